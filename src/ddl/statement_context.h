@@ -114,9 +114,9 @@ class StatementContext : public CatalogView {
     virtual bool claim_table_for_ddl(Oid table) = 0;
     /// Writes the audit records of accesses that are about to happen, or of their denial. `allowed` is the result of
     /// their privilege checks. Returns it, or the error that prevented the records.
-    virtual Status audit_access(std::span<const RelationAccess> accesses, Status allowed) = 0;
+    virtual Status report_access(std::span<const RelationAccess> accesses, Status allowed) = 0;
     /// Records in this database's ledger that the transaction deletes the ledger of `database`.
-    virtual Status record_dropped_ledger(const DatabaseDescriptor& database) = 0;
+    virtual Status before_drop_database(const DatabaseDescriptor& database) = 0;
 
     void notice(Severity severity, std::string message) {
         Diagnostic diagnostic;

@@ -26,8 +26,10 @@ struct BuiltInExtension {
         {};  ///< the only schema in which the extension can be installed
 };
 
-/// Returns the extensions of list.def, which live as long as the process.
+/// Returns the extensions of list.def and added_extensions(), which live as long as the process.
 std::span<const BuiltInExtension> built_in_extensions();
+/// Returns the extensions that the layers above add. It must not change after the first call of built_in_extensions().
+std::vector<BuiltInExtension (*)()>& added_extensions();
 
 #define AEROLITH_EXTENSION(name) [[gnu::cold]] BuiltInExtension name##_extension();
 #include "extensions/list.def"

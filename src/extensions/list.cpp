@@ -5,6 +5,11 @@
 
 namespace aerolith {
 
+std::vector<BuiltInExtension (*)()>& added_extensions() {
+    static auto* const added = new std::vector<BuiltInExtension (*)()>;
+    return *added;
+}
+
 std::span<const BuiltInExtension> built_in_extensions() {
     static const auto* const all = [] {
         std::vector<BuiltInExtension> list{
@@ -12,6 +17,7 @@ std::span<const BuiltInExtension> built_in_extensions() {
 #include "extensions/list.def"
 #undef AEROLITH_EXTENSION
         };
+        for (const auto define : added_extensions()) list.push_back(define());
         // These OIDs appear only in system views, and are never stored.
         Oid next_class = 14000;
         for (BuiltInExtension& extension : list) {

@@ -1,5 +1,6 @@
 #include "functions/eval_context.h"
 #include "functions/function.h"
+#include "functions/registry.h"
 #include "types/range/user_order.h"
 
 namespace aerolith {
@@ -42,9 +43,28 @@ Status EvalContext::call_routine(const Routine&, std::span<const Vector>, std::s
                  "user-defined functions cannot be called in this context");
 }
 
-Result<std::unique_ptr<SetSource>> EvalContext::open_catalog_rows(std::string_view name,
-                                                                  std::span<const Value>) {
-    return error(SqlState::kFeatureNotSupported, "{} cannot be called in this context", name);
+Result<Backend*> EvalContext::session() {
+    return Error(SqlState::kFeatureNotSupported, "this function cannot be called in this context");
+}
+Result<Oid> EvalContext::role_oid(std::string_view) {
+    return session().take_error();
+}
+Result<bool> EvalContext::has_user_parser(const std::vector<Value>&) {
+    return session().take_error();
+}
+Result<std::string> EvalContext::reset_setting(std::string_view, bool) {
+    return session().take_error();
+}
+
+Result<Value> EvalContext::call_built_in(Oid oid, const std::vector<Value>& arguments) {
+    const ScalarFunction* function = Registry::instance().scalar(oid);
+    if (!function)
+        return error(SqlState::kFeatureNotSupported, "function {} is not available", oid);
+    std::vector<Vector> constants;
+    for (const Value& argument : arguments) constants.push_back(Vector::constant(argument));
+    Vector out({function->signature.result}, 1);
+    TRY(call_function(*function, *this, constants, 1, out));
+    return out.value(0);
 }
 
 Result<std::unique_ptr<SetSource>> EvalContext::open_routine(const Routine&,

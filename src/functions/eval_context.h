@@ -14,6 +14,7 @@
 
 namespace aerolith {
 
+class Backend;
 struct Chunk;
 struct Routine;
 class SetSource;
@@ -66,9 +67,18 @@ class EvalContext {
     virtual std::string relation_name(Oid oid) = 0;
     /// Resolves a possibly qualified relation name, as a cast to regclass does.
     virtual Result<Oid> relation_oid(std::string_view name) = 0;
-    /// Evaluates the function `name` that needs catalog access, such as pg_get_expr.
-    virtual Result<Value> catalog_function(std::string_view name,
-                                           const std::vector<Value>& arguments) = 0;
+    /// Returns the name of a schema, or an empty string if it is not known.
+    virtual std::string schema_name(Oid) { return {}; }
+    /// Returns the role with exactly this name, or kInvalidOid.
+    virtual Result<Oid> role_oid(std::string_view name);
+    /// Returns whether a user-defined text search parser exists. Takes its OID, or its schema (possibly empty) and name.
+    virtual Result<bool> has_user_parser(const std::vector<Value>& oid_or_name);
+    /// Returns the estimated fraction of the rows or entries in an index that only other nodes store.
+    virtual double remote_row_fraction(std::uint32_t) { return 0; }
+    /// Returns the session, for the functions of the layers above (session/session_function.h). Fails in other contexts.
+    virtual Result<Backend*> session();
+    /// Calls the built-in function with this OID once. Fails with 0A000 if this program does not have it.
+    Result<Value> call_built_in(Oid function, const std::vector<Value>& arguments);
 
     /// Calls a user-defined function for each of `count` rows and stores the results in `out`.
     virtual Status call_routine(const Routine& routine, std::span<const Vector> arguments,
@@ -99,6 +109,8 @@ class EvalContext {
     virtual Result<std::string> setting(std::string_view name, bool missing_ok) = 0;
     virtual Result<std::string> set_setting(std::string_view name, std::string_view value,
                                             bool is_local) = 0;
+    /// Implements set_config(name, NULL, is_local).
+    virtual Result<std::string> reset_setting(std::string_view name, bool is_local);
 
     /// Returns a random number in [0, 1) from the session's generator.
     virtual double random() = 0;
@@ -106,10 +118,6 @@ class EvalContext {
     virtual Uuid random_uuid() = 0;
     /// Sends a notice or warning to the client.
     virtual void notice(Diagnostic diagnostic) = 0;
-
-    /// Like catalog_function(), for a function that returns rows.
-    virtual Result<std::unique_ptr<SetSource>> open_catalog_rows(std::string_view name,
-                                                                 std::span<const Value> arguments);
 
   protected:
     const FormatSettings* format_ = nullptr;

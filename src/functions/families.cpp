@@ -2,6 +2,11 @@
 
 namespace aerolith {
 
+Families& added_families() {
+    static auto* const added = new Families;
+    return *added;
+}
+
 Families all_families() {
     Families families;
     families.scalars = {
@@ -58,7 +63,6 @@ Families all_families() {
         money_functions(),
         xml_functions(),
         xml_constructor_functions(),
-        xml_mapping_functions(),
         xpath_functions(),
         bit_string_functions(),
         point_functions(),
@@ -71,26 +75,17 @@ Families all_families() {
         transition_functions(),
         regression_support_functions(),
         view_lookup_functions(),
-        server_file_functions(),
-        ledger_functions(),
-        replication_slot_functions(),
         snapshot_functions(),
         support_functions(),
         system_information_functions(),
         range_functions(),
         range_difference_functions(),
-        advisory_lock_functions(),
-        catalog_functions(),
-        restored_statistics_functions(),
-        large_object_functions(),
         statistics_functions(),
         client_functions(),
         declared_size_functions(),
         enum_functions(),
         sample_functions(),
         session_functions(),
-        cluster_functions(),
-        origin_functions(),
         text_functions(),
         like_functions(),
         collation_functions(),
@@ -116,14 +111,14 @@ Families all_families() {
     families.sets = {
         json_set_functions(),        json_path_set_functions(),
         json_record_set_functions(), json_text_set_functions(),
-        partition_set_functions(),   option_set_functions(),
-        view_set_functions(),        server_file_set_functions(),
+        option_set_functions(),      view_set_functions(),
         snapshot_set_functions(),    catalog_row_set_functions(),
         client_set_functions(),      set_functions(),
         full_text_set_functions(),   input_set_functions(),
         xml_set_functions(),         system_information_set_functions(),
-        ledger_set_functions(),      replication_slot_set_functions(),
     };
+    std::ranges::copy(added_families().scalars, std::back_inserter(families.scalars));
+    std::ranges::copy(added_families().sets, std::back_inserter(families.sets));
     return families;
 }
 

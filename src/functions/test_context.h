@@ -35,9 +35,6 @@ class TestContext : public EvalContext {
         if (name == "pg_class") return Oid{1259};
         return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name);
     }
-    Result<Value> catalog_function(std::string_view name, const std::vector<Value>&) override {
-        return Value::text(name);
-    }
     Result<std::string> setting(std::string_view name, bool missing_ok) override {
         if (auto found = settings_.find(std::string(name)); found != settings_.end())
             return found->second;

@@ -1,6 +1,6 @@
 #include "server/instance_backend.h"
 
-#include "features/audit/logins.h"
+#include "session/instance.h"
 
 namespace aerolith {
 
@@ -22,7 +22,7 @@ void InstanceBackend::cancel(std::int32_t process_id, std::int32_t cancel_key) {
 }
 
 Status InstanceBackend::admit(const SessionOptions& asked, Status authenticated) {
-    return admit_login(instance_, asked, std::move(authenticated));
+    return instance_.admit_login(asked, std::move(authenticated));
 }
 
 }  // namespace aerolith

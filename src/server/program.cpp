@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "features/list.h"
 #include "server/commands.h"
 
 namespace aerolith {
@@ -25,6 +26,7 @@ constexpr const char* kExamples =
 }  // namespace
 
 int run_program(int argc, char** argv) {
+    install_all_features();
     CLI::App app("AerolithDB: a PostgreSQL-compatible distributed SQL and JSON database",
                  "aerolith");
     app.footer(kExamples);

@@ -214,7 +214,7 @@ Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
 Status SessionImpl::parse(std::string_view name, std::string_view sql,
                           std::span<const Oid> parameter_types) {
     cancel_token().clear_statement();
-    if (backend_.audit().is_on()) backend_.audit().begin_statement(sql);
+    backend_.features().notify(&SessionHooks::begin_statement, sql);
     auto add = [&]() -> Status {
         TRY(backend_.prepared_statements().check_unused(name));
         const std::vector<Oid> replaced = with_own_row_types(parameter_types);
@@ -243,7 +243,7 @@ Status SessionImpl::decode_parameters(std::span<const ParameterValue> parameters
 Result<PortalPtr> SessionImpl::make_portal(const PreparedPtr& prepared,
                                            std::span<const ParameterValue> parameters,
                                            std::span<const ValueFormat> result_formats) {
-    if (backend_.audit().is_on()) backend_.audit().begin_statement(prepared->text);
+    backend_.features().notify(&SessionHooks::begin_statement, prepared->text);
     // The result columns are described before execution, so replan now if the catalog may have changed.
     SessionCatalog& catalog = backend_.catalog_state();
     const bool may_differ = catalog.has_own_changes() || !catalog.current() ||

@@ -74,7 +74,7 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
         TRY(backend_.catalog_state().load());
         backend_.eval().set_statement_time(backend_.eval().clock_time());
         const Signature& signature = TRY(function_to_call(oid, arguments.size()))->signature;
-        if (backend_.audit().is_on()) backend_.audit().begin_statement(call_text(signature));
+        backend_.features().notify(&SessionHooks::begin_statement, call_text(signature));
         Portal portal;
         portal.statement = std::make_shared<Prepared>();
         portal.statement->parameters = signature.arguments;

@@ -16,13 +16,11 @@
 #include "replication/stream/stream_host.h"
 #include "runtime/wall_clock.h"
 #include "security/md5_password.h"
-#include "features/audit/node_audit.h"
-#include "features/event_triggers/event_triggers.h"
+#include "session/feature.h"
 #include "session/instance_parts.h"
-#include "session/notification_reader.h"
 #include "session/jobs/start_scheduler.h"
-#include "features/ledger/checkpoint_scheduler.h"
 #include "session/monitor/lock_wait_log.h"
+#include "session/notification_reader.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/node/commit_groups.h"
@@ -148,13 +146,15 @@ static BackupPlan backup_plan(const SettingFiles& settings) {
 }
 
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
+    for (const Feature& feature : installed_features())
+        if (feature.node_hooks) parts_->features.push_back(feature.node_hooks(*this));
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = true;
 }
 
 Instance::~Instance() {
     terminate_sessions();
-    parts_->ledger_checkpoints->stop();
+    for (const auto& feature : parts_->features) feature->stop();
     parts_->job_scheduler.reset();  // its threads use this object
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = false;
@@ -257,8 +257,6 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
          std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});
     parts->notification_reader =
         std::make_shared<NotificationReader>(parts->storage->transactions(), parts->notifications);
-    parts->audit = std::make_shared<NodeAudit>(*parts);
-    parts->ledger_checkpoints = std::make_shared<LedgerCheckpointScheduler>(*parts);
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
     instance->parts_->job_scheduler = start_job_scheduler(*instance, leads, report);
     if (!instance->storage().cluster()) TRY(instance->join({}));
@@ -344,6 +342,12 @@ Result<std::optional<Instance::Credentials>> Instance::credentials(const Session
     return std::optional(Credentials{valid_password(*found), found->can_login, found->superuser});
 }
 
+Status Instance::admit_login(const SessionOptions& asked, Status authenticated) {
+    for (const auto& feature : parts_->features)
+        authenticated = feature->admit_login(asked, std::move(authenticated));
+    return authenticated;
+}
+
 Result<bool> Instance::may_monitor(std::string_view user, std::string_view password,
                                    const std::string& client_address) {
     const CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
@@ -352,7 +356,7 @@ Result<bool> Instance::may_monitor(std::string_view user, std::string_view passw
     if (!matches_password(role ? valid_password(*role) : "", user, password))
         checked = Error(SqlState::kInvalidPassword, "password authentication failed");
     const SessionOptions asked{.user = std::string(user), .client_address = client_address};
-    return parts_->audit->admit(asked, std::move(checked)).ok() && role->can_login &&
+    return admit_login(asked, std::move(checked)).ok() && role->can_login &&
            AccessChecker(*catalog, kInvalidOid).acts_as(role->oid, kMonitorRole);
 }
 
@@ -365,7 +369,9 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                                                          FiberExecutor& executor,
                                                          bool needs_login) {
     Result<std::unique_ptr<Session>> session = open_session(options, executor, needs_login);
-    if (!session.ok()) parts_->audit->record_rejection(options, session.error());
+    if (!session.ok())
+        for (const auto& feature : parts_->features)
+            feature->on_rejected_login(options, session.error());
     return session;
 }
 
@@ -420,10 +426,9 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(counted.take_error());
     }
-    if (Status audited = session->backend().audit().start(); !audited.ok())
-        return fatal(audited.take_error());
-    if (Status fired = fire_login_triggers(session->backend()); !fired.ok())
-        return fatal(fired.take_error());
+    if (Status started = session->backend().features().check(&SessionHooks::start, true);
+        !started.ok())
+        return fatal(started.take_error());
     NodeCounters::count(parts_->counters.sessions);
     parts_->counts.add({database->oid}, {{Count::kSessions, 1}});
     session->backend().log().connected();

@@ -73,6 +73,10 @@ class Instance {
     /// Returns the credentials of the role `asked.user`, or nullopt if the role does not exist. Waits until this node
     /// has applied all committed role changes.
     Result<std::optional<Credentials>> credentials(const SessionOptions& asked);
+    /// Must be called with the outcome of each check of a credential, before the client learns it. Returns that outcome,
+    /// or 28000 whatever the outcome while the user is throttled at this address. `asked` needs the user, the database and
+    /// the client's address. May wait for a commit.
+    Status admit_login(const SessionOptions& asked, Status authenticated);
     /// Returns whether the password is that of a role with LOGIN that is a superuser or has the
     /// privileges of pg_monitor. Uses this node's catalog, so it also answers without a leader.
     Result<bool> may_monitor(std::string_view user, std::string_view password,

@@ -21,6 +21,7 @@
 #include "session/monitor/activity.h"
 #include "session/monitor/auto_analyzer.h"
 #include "session/monitor/cluster_sessions.h"
+#include "session/node_hooks.h"
 #include "session/notifications.h"
 #include "session/settings/setting_files.h"
 #include "session/table_sizes.h"
@@ -49,8 +50,6 @@ class RowIdAllocator final : public RowIdSource {
 struct BackendProcess;
 class ChangeStream;
 class JobScheduler;
-class LedgerCheckpointScheduler;
-class NodeAudit;
 
 /// A session's entry in the node's registry. The pointers are valid while the session is registered.
 struct SessionEntry {
@@ -112,8 +111,15 @@ struct Instance::Parts {
     std::shared_ptr<JobScheduler> job_scheduler;
     std::shared_ptr<ChangeStream> changes;
     std::shared_ptr<class NotificationReader> notification_reader;
-    std::shared_ptr<NodeAudit> audit;
-    std::shared_ptr<LedgerCheckpointScheduler> ledger_checkpoints;
+    std::vector<std::unique_ptr<NodeHooks>> features;
+
+    /// Returns a feature's own object. REQUIRES: that feature is installed.
+    template <class T>
+    T& feature() {
+        for (const auto& each : features)
+            if (auto* own = dynamic_cast<T*>(each.get())) return *own;
+        std::abort();
+    }
 
     /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
     Result<CatalogPtr> catalog(Oid database);

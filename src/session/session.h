@@ -14,7 +14,7 @@
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
 #include "session/notifications.h"
-#include "features/logical_decoding/sender/replication_commands.h"
+#include "session/replication_commands.h"
 #include "session/tcp_settings.h"
 #include "types/text/encoding.h"
 

@@ -6,23 +6,24 @@
 
 #include "catalog/foreign_tables.h"
 #include "catalog/native_code.h"
+#include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "catalog/toast_tables.h"
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
+#include "ddl/names.h"
+#include "executor/rows/table_format.h"
 #include "executor/triggers/trigger_batch.h"
-#include "replication/watches/changed_rows.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
 #include "session/backend/stored_text.h"
-#include "features/foreign_data/foreign_access.h"
-#include "features/ledger/ledger_functions.h"
+#include "session/feature.h"
 #include "session/names.h"
-#include "features/logical_decoding/sender/slot_functions.h"
 #include "session/routines/class_calls.h"
 #include "session/routines/routine_calls.h"
+#include "session/session_function.h"
 #include "txn/node/cluster_node.h"
+#include "txn/rows/row_locator.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -289,16 +290,43 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
     return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", parts.back());
 }
 
-Result<Value> SessionEval::catalog_function(std::string_view name,
-                                            const std::vector<Value>& arguments) {
-    return call_catalog_function(session_, name, arguments);
+std::string SessionEval::schema_name(Oid oid) {
+    const SchemaDescriptor* schema = session_.catalog().schema(oid);
+    return schema ? schema->name : std::string();
 }
 
-Result<std::unique_ptr<SetSource>> SessionEval::open_catalog_rows(
-    std::string_view name, std::span<const Value> arguments) {
-    if (name.starts_with("ledger_")) return open_ledger_function(name, arguments, session_);
-    if (name == "changed_rows") return open_changed_rows(arguments, session_.catalog());
-    return open_slot_function(name, arguments, session_);
+Result<Oid> SessionEval::role_oid(std::string_view name) {
+    const RoleDescriptor* role = session_.catalog().find_role(name);
+    return role ? role->oid : kInvalidOid;
+}
+
+Result<bool> SessionEval::has_user_parser(const std::vector<Value>& oid_or_name) {
+    const Catalog& catalog = session_.catalog();
+    const auto& parsers = catalog.objects<TextParserDescriptor>();
+    if (oid_or_name.size() == 1) return parsers.find(oid_at(oid_or_name, 0)) != nullptr;
+    const auto qualifier = oid_or_name[0].as<std::string_view>();
+    const auto name = oid_or_name[1].as<std::string_view>();
+    if (qualifier.empty())
+        return find_on_path<TextParserDescriptor>(name, session_.search_path(), catalog) != nullptr;
+    const SchemaDescriptor* schema = catalog.find_schema(qualifier);
+    if (schema) TRY(require_schema_usage(qualifier, session_));
+    return schema && parsers.find(schema->oid, name);
+}
+
+double SessionEval::remote_row_fraction(std::uint32_t index) {
+    return remote_fraction(session_.storage().transactions().rows(),
+                           KeySpan::of_prefix(index_prefix(index)));
+}
+
+Result<std::string> SessionEval::reset_setting(std::string_view name, bool is_local) {
+    Settings& settings = session_.settings();
+    const SettingSpec* spec = settings.find_or_declare(name);
+    if (!spec)
+        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
+                     name);
+    std::string shown = TRY(set_setting(name, settings.initial_value(*spec), is_local));
+    if (!is_local) TRY(settings.reset(*spec));
+    return shown;
 }
 
 Status SessionEval::call_routine(const Routine& routine, std::span<const Vector> arguments,
@@ -307,9 +335,11 @@ Status SessionEval::call_routine(const Routine& routine, std::span<const Vector>
 }
 Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& routine,
                                                              std::span<const Value> arguments) {
-    if (&routine == &foreign_scan_routine()) return open_foreign_scan(arguments, session_);
-    if (routine.native && !routine.native->kernel)
-        return open_dblink_rows(routine.native->name(), arguments, session_);
+    if (&routine == &foreign_scan_routine() || (routine.native && !routine.native->kernel)) {
+        const auto open = find_feature_part(&Feature::open_external_rows);
+        if (!open) return not_supported("access to foreign data");
+        return open(routine, arguments, session_);
+    }
     return session_.routines().open(routine, arguments);
 }
 Result<bool> SessionEval::read_query(std::string_view sql, std::span<const Oid> columns,

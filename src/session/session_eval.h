@@ -58,10 +58,12 @@ class SessionEval final : public EvalContext {
     Result<std::int64_t> setval(Oid sequence, std::int64_t value, bool is_called) override;
     std::string relation_name(Oid oid) override;
     Result<Oid> relation_oid(std::string_view name) override;
-    Result<Value> catalog_function(std::string_view name,
-                                   const std::vector<Value>& arguments) override;
-    Result<std::unique_ptr<SetSource>> open_catalog_rows(std::string_view name,
-                                                         std::span<const Value> arguments) override;
+    std::string schema_name(Oid oid) override;
+    Result<Oid> role_oid(std::string_view name) override;
+    Result<bool> has_user_parser(const std::vector<Value>& oid_or_name) override;
+    double remote_row_fraction(std::uint32_t index) override;
+    Result<Backend*> session() override { return &session_; }
+    Result<std::string> reset_setting(std::string_view name, bool is_local) override;
     Status call_routine(const Routine& routine, std::span<const Vector> arguments,
                         std::size_t count, Vector& out) override;
     Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,

@@ -6,6 +6,7 @@
 #include "parser/backslash_quote.h"
 #include "portal/delaying_client.h"
 #include "runtime/fiber.h"
+#include "session/feature.h"
 #include "session/monitor/lock_wait_log.h"
 #include "session/routines/routine_calls.h"
 
@@ -19,13 +20,15 @@ SessionImpl::SessionImpl(Instance& instance, SessionOptions options, Oid databas
 
 Result<std::unique_ptr<ReplicationCommands>> SessionImpl::open_replication(
     std::unique_ptr<CopyBoth> link) {
-    return open_replication_commands(std::move(link), backend_);
+    const auto open = find_feature_part(&Feature::open_replication);
+    if (!open) return not_supported("a replication connection");
+    return open(std::move(link), backend_);
 }
 
 CancelTimer SessionImpl::begin_message(std::string_view state, std::string_view query) {
     cancel_token().clear_statement();
     transaction_.begin_request();
-    if (backend_.audit().is_on()) backend_.audit().begin_statement(query);
+    backend_.features().notify(&SessionHooks::begin_statement, query);
     process_.set_activity(state, query,
                           transaction_.is_open() ? transaction_.current().start_wall_micros() : 0);
     return {process_.executor, cancel_token(),
@@ -52,13 +55,13 @@ void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t b
 
 void SessionImpl::report(const Error& error, std::string_view statement) {
     const PreparedPtr failed = std::exchange(active_statement_, nullptr);
-    backend_.audit().write_denial(error);
+    backend_.features().notify(&SessionHooks::on_error, error);
     backend_.statistics().count_error(error.diagnostic());
     backend_.log().report(error.diagnostic(), failed ? std::string_view(failed->text) : statement);
 }
 
 Error SessionImpl::fail(Error error) {
-    backend_.audit().write_denial(error);
+    backend_.features().notify(&SessionHooks::on_error, error);
     if (error.diagnostic().severity == Severity::kError && settings_.boolean("exit_on_error"))
         error.diagnostic().severity = Severity::kFatal;
     transaction_.abort_statement();
@@ -119,8 +122,7 @@ bool SessionImpl::can_retry_statement(const Error& error, const DelayingClient& 
     constexpr int kMaxRuns = 50;
     return error.state() == SqlState::kSerializationFailure && !answer.has_sent_output() &&
            runs < kMaxRuns && cancel_token().check().ok() &&
-           backend_.routines().remote_links().dblink_transaction !=
-               backend_.eval().transaction_time();
+           backend_.process().external_effects_at != backend_.eval().transaction_time();
 }
 
 std::vector<Notification> SessionImpl::take_notifications() {

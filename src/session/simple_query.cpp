@@ -99,9 +99,9 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
 
 Status SessionImpl::run_counted(QueryStringStatement& part, Client& client) {
     backend_.statistics().begin_statement(part.raw.shape);
-    if (backend_.audit().is_on())
-        backend_.audit().begin_statement(part.parsed_text.substr(
-            static_cast<std::size_t>(part.raw.begin), static_cast<std::size_t>(part.raw.length)));
+    backend_.features().notify(&SessionHooks::begin_statement,
+                               part.parsed_text.substr(static_cast<std::size_t>(part.raw.begin),
+                                                       static_cast<std::size_t>(part.raw.length)));
     MeasuringClient answer(client);
     TRY(run_statement(part, answer));
     backend_.statistics().end_statement(part.raw, part.parsed_text, answer.run());

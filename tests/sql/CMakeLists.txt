@@ -22,7 +22,8 @@ endforeach()
 set_property(TEST sql.aerolith APPEND PROPERTY ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
 
 # The examples that functions document, too.
-aerolith_test_target(function_examples function_examples.cpp DEPENDS aerolith_functions)
+aerolith_test_target(function_examples function_examples.cpp)
+aerolith_link_layers(function_examples)
 set(examples ${CMAKE_CURRENT_BINARY_DIR}/function_examples.slt)
 add_custom_command(OUTPUT ${examples} COMMAND function_examples > ${examples} DEPENDS function_examples)
 add_custom_target(function_examples_script DEPENDS ${examples})

@@ -1,6 +1,7 @@
 /// Writes the examples that functions document as a script for sql_runner.
 #include <fmt/format.h>
 
+#include "features/list.h"
 #include "functions/registry.h"
 
 using namespace aerolith;
@@ -37,6 +38,7 @@ void write_examples(const Functions& functions) {
 }  // namespace
 
 int main() {
+    install_all_features();
     write_examples(Registry::instance().all_scalars());
     write_examples(Registry::instance().all_aggregates());
     write_examples(Registry::instance().all_sets());

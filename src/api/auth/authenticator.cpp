@@ -10,7 +10,7 @@
 #include "security/hash.h"
 #include "security/md5_password.h"
 #include "security/secure_random.h"
-#include "features/audit/logins.h"
+#include "session/instance.h"
 #include "session/instance_parts.h"
 #include "session/settings/settings.h"
 #include "types/json/json_writer.h"
@@ -176,7 +176,7 @@ Result<LoginPtr> Authenticator::log_in(std::string_view authorization, const Cli
 Status Authenticator::admit(const Login& login, Status verified) {
     // Wrong passwords must not lock a role's tokens out, which cannot be guessed.
     if (login.has_password() || !verified.ok())
-        verified = admit_login(instance_, login.session, std::move(verified));
+        verified = instance_.admit_login(login.session, std::move(verified));
     if (verified.ok()) return verified;
     ++api_counters.failed_logins;
     wire_.log(Severity::kLog, fmt::format("API login from {} failed: {}", login.client.host,

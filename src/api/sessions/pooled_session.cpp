@@ -82,14 +82,14 @@ void PooledSession::cancel() {
 }
 
 void PooledSession::omit_audited_reads() {
-    backend_.audit().omit_reads(true);
+    backend_.process().is_rechecking_read = true;
 }
 
 Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Catalog> catalog) {
     return_to(executor());
     cancel_token().clear_statement();
     catalog_ = std::move(catalog);
-    backend_.audit().omit_reads(false);
+    backend_.process().is_rechecking_read = false;
     if (claims_ == login.claims) return {};
     claims_ = login.claims;
     Status installed = backend_.settings().set_initial(kClaimsSetting, claims_);
@@ -106,8 +106,7 @@ bool PooledSession::has_session_state() {
     return backend_.transaction_state().is_open() ||
            session_->transaction_status() != TransactionStatus::kIdle ||
            backend_.catalog_state().has_temporary_schema() || !backend_.portals().all().empty() ||
-           !backend_.prepared_statements().all().empty() ||
-           !backend_.routines().remote_links().named.empty() || replay_state(backend_).claim ||
+           !backend_.prepared_statements().all().empty() || backend_.features().has_state() ||
            !backend_.parts().notifications.channels_of(backend_.notifications().mailbox()).empty();
 }
 

@@ -161,7 +161,7 @@ Status check_access(const BoundStatement& statement, StatementContext& context) 
     const std::optional<Timestamp> snapshot = context.transaction().fixed_snapshot();
     if (allowed.ok() && snapshot)
         allowed = check_snapshot_access(statement.accesses, *snapshot, context);
-    return context.audit_access(statement.accesses, std::move(allowed));
+    return context.report_access(statement.accesses, std::move(allowed));
 }
 
 }  // namespace aerolith

@@ -230,7 +230,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
             made.push_back(object_of(each, context));
     });
     for (const SchemaObject& object : made) TRY(erase_object(object, inside));
-    TRY(context.record_dropped_ledger(*kept));
+    TRY(context.before_drop_database(*kept));
     TRY(drop_ledger(oid, context));
     LargeObjectStore objects(context, oid);
     TRY(objects.for_each(

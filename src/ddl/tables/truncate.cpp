@@ -111,7 +111,7 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
     std::vector<RelationAccess> accesses;
     for (const RelationPtr& table : tables)
         accesses.push_back({.relation = table->oid, .needed = privilege::kTruncate});
-    TRY(context.audit_access(accesses, {}));
+    TRY(context.report_access(accesses, {}));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
     TRY(capture_truncate(
         tables,

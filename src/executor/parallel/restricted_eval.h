@@ -21,9 +21,7 @@ class RestrictedEval : public EvalContext {
     Result<std::int64_t> setval(Oid, std::int64_t, bool) override { return refuse("setval()"); }
     std::string relation_name(Oid) override { return {}; }
     Result<Oid> relation_oid(std::string_view) override { return refuse("a catalog lookup"); }
-    Result<Value> catalog_function(std::string_view name, const std::vector<Value>&) override {
-        return refuse(name);
-    }
+    Result<Backend*> session() override { return refuse("a function that needs the session"); }
     Result<std::string> setting(std::string_view, bool) override {
         return refuse("current_setting()");
     }

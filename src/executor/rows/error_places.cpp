@@ -5,11 +5,7 @@
 namespace aerolith {
 
 std::string schema_of(const RelationDescriptor& table, EvalContext& eval) {
-    Result<Value> name = eval.catalog_function(
-        "schema_name",
-        {Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(table.schema))});
-    return name.ok() && !name->is_null() ? std::string(name->as<std::string_view>())
-                                         : std::string();
+    return eval.schema_name(table.schema);
 }
 
 std::string value_text(const Vector& column, std::size_t row, const FormatSettings& settings) {

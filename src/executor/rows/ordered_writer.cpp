@@ -25,9 +25,10 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
     // Prints the expression as pg_get_indexdef() does, if the index is in the session's catalog.
     const auto shown_expression = [&](const IndexColumn& column) {
         const auto number = static_cast<std::int32_t>(&column - index_.columns.data() + 1);
-        const Result<Value> text = table_.context.eval.catalog_function(
-            "pg_get_indexdef", {Value::int4(static_cast<std::int32_t>(index_.oid)),
-                                Value::int4(number), Value::boolean(true)});
+        constexpr Oid kIndexDefinition = 2507;
+        const Result<Value> text = table_.context.eval.call_built_in(
+            kIndexDefinition, {Value::int4(static_cast<std::int32_t>(index_.oid)),
+                               Value::int4(number), Value::boolean(true)});
         if (text.ok() && !text->is_null()) return std::string(text->as<std::string_view>());
         const Result<std::string> qualified =
             print_key(column, table_.format.table(),

@@ -1,5 +1,5 @@
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "txn/locks/advisory_tag.h"
 #include "txn/locks/lock_manager.h"
 
@@ -55,27 +55,76 @@ constexpr auto kExclusiveMode = RelationLockMode::kExclusive;
 constexpr auto kShareMode = RelationLockMode::kShare;
 constexpr auto kTry = WaitPolicy::kSkipLocked;
 
-constexpr CatalogFunction kAdvisoryLocks[] = {
-    {"pg_advisory_lock", advisory_lock<kExclusiveMode, LockDuration::kSession, WaitPolicy::kBlock>},
-    {"pg_advisory_lock_shared",
-     advisory_lock<kShareMode, LockDuration::kSession, WaitPolicy::kBlock>},
-    {"pg_advisory_xact_lock",
-     advisory_lock<kExclusiveMode, LockDuration::kTransaction, WaitPolicy::kBlock>},
-    {"pg_advisory_xact_lock_shared",
-     advisory_lock<kShareMode, LockDuration::kTransaction, WaitPolicy::kBlock>},
-    {"pg_try_advisory_lock", advisory_lock<kExclusiveMode, LockDuration::kSession, kTry>},
-    {"pg_try_advisory_lock_shared", advisory_lock<kShareMode, LockDuration::kSession, kTry>},
-    {"pg_try_advisory_xact_lock", advisory_lock<kExclusiveMode, LockDuration::kTransaction, kTry>},
-    {"pg_try_advisory_xact_lock_shared",
-     advisory_lock<kShareMode, LockDuration::kTransaction, kTry>},
-    {"pg_advisory_unlock", advisory_unlock<kExclusiveMode>},
-    {"pg_advisory_unlock_shared", advisory_unlock<kShareMode>},
-    {"pg_advisory_unlock_all", advisory_unlock_all},
+constexpr FunctionSpec kAdvisoryLocks[] = {
+    volatile_(
+        internal(2880, "pg_advisory_lock(bigint) -> void",
+                 strict_session_kernel<
+                     advisory_lock<kExclusiveMode, LockDuration::kSession, WaitPolicy::kBlock>>)),
+    volatile_(
+        internal(2886, "pg_advisory_lock(integer, integer) -> void",
+                 strict_session_kernel<
+                     advisory_lock<kExclusiveMode, LockDuration::kSession, WaitPolicy::kBlock>>)),
+    volatile_(internal(2881, "pg_advisory_lock_shared(bigint) -> void",
+                       strict_session_kernel<
+                           advisory_lock<kShareMode, LockDuration::kSession, WaitPolicy::kBlock>>)),
+    volatile_(internal(2887, "pg_advisory_lock_shared(integer, integer) -> void",
+                       strict_session_kernel<
+                           advisory_lock<kShareMode, LockDuration::kSession, WaitPolicy::kBlock>>)),
+    volatile_(internal(2884, "pg_advisory_unlock(bigint) -> boolean",
+                       strict_session_kernel<advisory_unlock<kExclusiveMode>>)),
+    volatile_(internal(2890, "pg_advisory_unlock(integer, integer) -> boolean",
+                       strict_session_kernel<advisory_unlock<kExclusiveMode>>)),
+    volatile_(internal(2892, "pg_advisory_unlock_all() -> void",
+                       strict_session_kernel<advisory_unlock_all>)),
+    volatile_(internal(2885, "pg_advisory_unlock_shared(bigint) -> boolean",
+                       strict_session_kernel<advisory_unlock<kShareMode>>)),
+    volatile_(internal(2891, "pg_advisory_unlock_shared(integer, integer) -> boolean",
+                       strict_session_kernel<advisory_unlock<kShareMode>>)),
+    volatile_(internal(
+        3089, "pg_advisory_xact_lock(bigint) -> void",
+        strict_session_kernel<
+            advisory_lock<kExclusiveMode, LockDuration::kTransaction, WaitPolicy::kBlock>>)),
+    volatile_(internal(
+        3093, "pg_advisory_xact_lock(integer, integer) -> void",
+        strict_session_kernel<
+            advisory_lock<kExclusiveMode, LockDuration::kTransaction, WaitPolicy::kBlock>>)),
+    volatile_(
+        internal(3090, "pg_advisory_xact_lock_shared(bigint) -> void",
+                 strict_session_kernel<
+                     advisory_lock<kShareMode, LockDuration::kTransaction, WaitPolicy::kBlock>>)),
+    volatile_(
+        internal(3094, "pg_advisory_xact_lock_shared(integer, integer) -> void",
+                 strict_session_kernel<
+                     advisory_lock<kShareMode, LockDuration::kTransaction, WaitPolicy::kBlock>>)),
+    volatile_(internal(
+        2882, "pg_try_advisory_lock(bigint) -> boolean",
+        strict_session_kernel<advisory_lock<kExclusiveMode, LockDuration::kSession, kTry>>)),
+    volatile_(internal(
+        2888, "pg_try_advisory_lock(integer, integer) -> boolean",
+        strict_session_kernel<advisory_lock<kExclusiveMode, LockDuration::kSession, kTry>>)),
+    volatile_(
+        internal(2883, "pg_try_advisory_lock_shared(bigint) -> boolean",
+                 strict_session_kernel<advisory_lock<kShareMode, LockDuration::kSession, kTry>>)),
+    volatile_(
+        internal(2889, "pg_try_advisory_lock_shared(integer, integer) -> boolean",
+                 strict_session_kernel<advisory_lock<kShareMode, LockDuration::kSession, kTry>>)),
+    volatile_(internal(
+        3091, "pg_try_advisory_xact_lock(bigint) -> boolean",
+        strict_session_kernel<advisory_lock<kExclusiveMode, LockDuration::kTransaction, kTry>>)),
+    volatile_(internal(
+        3095, "pg_try_advisory_xact_lock(integer, integer) -> boolean",
+        strict_session_kernel<advisory_lock<kExclusiveMode, LockDuration::kTransaction, kTry>>)),
+    volatile_(internal(
+        3092, "pg_try_advisory_xact_lock_shared(bigint) -> boolean",
+        strict_session_kernel<advisory_lock<kShareMode, LockDuration::kTransaction, kTry>>)),
+    volatile_(internal(
+        3096, "pg_try_advisory_xact_lock_shared(integer, integer) -> boolean",
+        strict_session_kernel<advisory_lock<kShareMode, LockDuration::kTransaction, kTry>>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> advisory_lock_calls() {
+std::span<const FunctionSpec> advisory_lock_calls() {
     return kAdvisoryLocks;
 }
 

@@ -11,8 +11,9 @@
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/index_writer.h"
 #include "executor/rows/table_writer.h"
+#include "extensions/support/definitions.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -219,14 +220,39 @@ Result<Value> check_foreign_key(Backend& session, const std::vector<Value>& argu
                  name, table->name);
 }
 
-constexpr CatalogFunction kIndexCheckCalls[] = {{"bt_index_check", bt_index_check},
-                                                {"aerolith.check_relation", check_relation},
-                                                {"aerolith.check_foreign_key", check_foreign_key}};
+constexpr FunctionSpec kIndexCheckCalls[] = {
+    volatile_(internal(15116, "aerolith.check_relation(regclass) -> void",
+                       strict_session_kernel<check_relation>,
+                       "Raises an error if a table's rows are unreadable, or a B-tree index does "
+                       "not match them.")),
+    volatile_(internal(15117, "aerolith.check_foreign_key(regclass, name) -> void",
+                       strict_session_kernel<check_foreign_key>,
+                       "Raises an error if a row of the table violates the named foreign key.")),
+};
 
 }  // namespace
 
-std::span<const CatalogFunction> index_check_calls() {
+std::span<const FunctionSpec> index_check_calls() {
     return kIndexCheckCalls;
+}
+
+// The amcheck extension (PostgreSQL manual, F.2).
+BuiltInExtension amcheck_extension() {
+    BuiltInExtension extension{"amcheck", "1.3", "verify that indexes match their tables"};
+    extension.trusted = false;
+    // The Boolean arguments request more thorough checks, and there is only the most thorough one.
+    for (const char* head :
+         {"bt_index_check(index regclass)", "bt_index_check(index regclass, heapallindexed bool)",
+          "bt_index_parent_check(index regclass)",
+          "bt_index_parent_check(index regclass, heapallindexed bool)",
+          "bt_index_parent_check(index regclass, heapallindexed bool, rootdescend bool)"}) {
+        extension.functions.push_back({fmt::format("{} -> void", head),
+                                       strict_session_kernel<bt_index_check>,
+                                       {},
+                                       NativeFunction::kVolatile});
+        extension.script += fmt::format("REVOKE ALL ON FUNCTION {} FROM PUBLIC;", head);
+    }
+    return extension;
 }
 
 }  // namespace aerolith

@@ -1,11 +1,11 @@
 #include "catalog/api_tokens.h"
 #include "ddl/access/role_privileges.h"
+#include "features/audit/session_audit.h"
 #include "security/digest.h"
 #include "security/hash.h"
 #include "security/secure_random.h"
-#include "features/audit/session_audit.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -30,7 +30,7 @@ Status store_api_tokens(Backend& session, RoleDescriptor& role, std::span<const 
 
 Status audit_token_change(Backend& session, const char* command, const RoleDescriptor& role,
                           std::string_view token) {
-    SessionAudit& audit = session.audit();
+    SessionAudit& audit = audit_of(session);
     if (!audit.is_on() || !TRY(audit.settings())->classes.has(AuditClass::kRole)) return {};
     const std::uint64_t change = audit.new_change();
     TRY(audit.write({{.kind = AuditClass::kRole,
@@ -87,12 +87,21 @@ Result<Value> revoke_api_token(Backend& session, const std::vector<Value>& argum
     return Value::boolean(true);
 }
 
-constexpr CatalogFunction kApiTokenCalls[] = {{"aerolith.create_api_token", create_api_token},
-                                              {"aerolith.revoke_api_token", revoke_api_token}};
+constexpr FunctionSpec kApiTokenCalls[] = {
+    volatile_(internal(15540, "aerolith.create_api_token(text, text) -> text",
+                       strict_session_kernel<create_api_token>,
+                       "Creates and returns an API token for a role, under a name.")),
+    volatile_(internal(15541, "aerolith.create_api_token(text, text, timestamptz) -> text",
+                       strict_session_kernel<create_api_token>,
+                       "Creates and returns an API token that expires at the given time.")),
+    volatile_(internal(15542, "aerolith.revoke_api_token(text, text) -> boolean",
+                       strict_session_kernel<revoke_api_token>,
+                       "Revokes the API token of a role that has the given name.")),
+};
 
 }  // namespace
 
-std::span<const CatalogFunction> api_token_calls() {
+std::span<const FunctionSpec> api_token_calls() {
     return kApiTokenCalls;
 }
 

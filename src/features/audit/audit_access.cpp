@@ -141,7 +141,7 @@ bool is_audited_relation(const RelationDescriptor& relation, const AuditSettings
 
 Status audit_relations(std::span<const RelationAccess> accesses, Backend& session,
                        std::string_view nested) {
-    const AuditSettings& settings = *TRY(session.audit().settings());
+    const AuditSettings& settings = *TRY(audit_of(session).settings());
     const Catalog& catalog = session.catalog();
     const AuditGrants grants(settings, catalog);
     std::vector<AuditRecord> records;
@@ -159,17 +159,17 @@ Status audit_relations(std::span<const RelationAccess> accesses, Backend& sessio
         }
     }
     for (AuditRecord& record : records) record.nested_statement = nested;
-    return session.audit().write(std::move(records));
+    return audit_of(session).write(std::move(records));
 }
 
 Status audit_query(const Prepared& prepared, Backend& session) {
-    const AuditSettings& settings = *TRY(session.audit().settings());
+    const AuditSettings& settings = *TRY(audit_of(session).settings());
     const bool is_nested =
         session.routines().is_running() || prepared.from_sql || !prepared.generated.tables.empty();
     const std::string_view nested = is_nested ? prepared.text : std::string_view();
     if (prepared.accesses.empty() && !is_nested && settings.classes.has(AuditClass::kRead) &&
         settings.logs_catalog)
-        TRY(session.audit().write({{.kind = AuditClass::kRead, .command = "SELECT"}}));
+        TRY(audit_of(session).write({{.kind = AuditClass::kRead, .command = "SELECT"}}));
     TRY(audit_relations(prepared.accesses, session, nested));
     if (prepared.generated.only_inspects)
         TRY(audit_relations(unchecked_writes(prepared), session, nested));
@@ -184,30 +184,30 @@ void audit_denied_access(const Error& denial, std::span<const RelationAccess> ac
     const auto denied = std::ranges::find_if(accesses, [&](const RelationAccess& access) {
         return !check_privileges({&access, 1}, {}, session).ok();
     });
-    if (denied == accesses.end()) return session.audit().write_denial(denial);
+    if (denied == accesses.end()) return audit_of(session).write_denial(denial);
     const RelationPtr relation = session.catalog().relation(denied->relation);
-    session.audit().write_denial(
+    audit_of(session).write_denial(
         denial, audit_record_of(denied->relation, relation.get(),
                                 audited_uses(*denied, relation.get()).front(), session.catalog()));
 }
 
 Status audit_decoding(const RelationDescriptor& table, Backend& session) {
-    const AuditSettings& settings = *TRY(session.audit().settings());
-    const CatalogPtr catalog = TRY(session.audit().catalog());
+    const AuditSettings& settings = *TRY(audit_of(session).settings());
+    const CatalogPtr catalog = TRY(audit_of(session).catalog());
     const RelationPtr current = catalog->relation(table.oid);
     const RelationDescriptor& relation = current ? *current : table;
     const AuditedUse use{"DECODE", privilege::kSelect};
     if (!settings.classes.has(AuditClass::kRead) &&
         !AuditGrants(settings, *catalog).cover_with_ancestors(relation, use))
         return {};
-    return session.audit().write({audit_record_of(table.oid, &relation, use, *catalog)});
+    return audit_of(session).write({audit_record_of(table.oid, &relation, use, *catalog)});
 }
 
 Status audit_call(Oid oid, Backend& session) {
-    if (!TRY(session.audit().settings())->classes.has(AuditClass::kFunction)) return {};
+    if (!TRY(audit_of(session).settings())->classes.has(AuditClass::kFunction)) return {};
     const RoutinePtr routine = session.catalog().routines().find(oid);
     if (!routine) return {};
-    return session.audit().write(
+    return audit_of(session).write(
         {{.kind = AuditClass::kFunction,
           .command = "EXECUTE",
           .object_type = "function",
@@ -217,8 +217,8 @@ Status audit_call(Oid oid, Backend& session) {
 }
 
 Status audit_bulk_access(AuditClass kind, std::string_view command, Backend& session) {
-    if (!TRY(session.audit().settings())->is_on()) return {};
-    return session.audit().write({{.kind = kind, .command = std::string(command)}});
+    if (!TRY(audit_of(session).settings())->is_on()) return {};
+    return audit_of(session).write({{.kind = kind, .command = std::string(command)}});
 }
 
 }  // namespace aerolith

@@ -81,4 +81,50 @@ Status list_audit_records(std::span<const Value> arguments, Backend& session,
     return scan_audit_records_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), ledger, add);
 }
 
+namespace {
+
+// The indexes are the field numbers that append_audit_record() writes.
+constexpr std::pair<std::string_view, Oid> kAuditRecordColumns[] = {
+    {"position", type_oid::kInt8},
+    {"time", type_oid::kTimestamptz},
+    {"class", type_oid::kText},
+    {"command", type_oid::kText},
+    {"object_type", type_oid::kText},
+    {"object_name", type_oid::kText},
+    {"object_id", type_oid::kOid},
+    {"columns", type_oid::kTextArray},
+    {"login", type_oid::kText},
+    {"role", type_oid::kText},
+    {"database", type_oid::kText},
+    {"client_address", type_oid::kText},
+    {"application_name", type_oid::kText},
+    {"pid", type_oid::kInt4},
+    {"statement", type_oid::kText},
+    {"nested_statement", type_oid::kText},
+    {"sqlstate", type_oid::kText},
+    {"detail", type_oid::kText},
+    {"committed", type_oid::kBool},
+    {"identity", type_oid::kText}};
+
+constexpr SetFunctionSpec kAuditSets[] = {
+    {.oid = 15740,
+     .signature = "aerolith.audit_records() -> setof record",
+     .summary = "Lists the records of the audit log.",
+     .columns = kAuditRecordColumns,
+     .volatility = Volatility::kVolatile,
+     .open = open_ledger_rows<list_audit_records>},
+    {.oid = 15520,
+     .signature = "aerolith_audit_records_of(oid) -> setof record",
+     .summary = "Lists the audit records about one object, by index.",
+     .columns = kAuditRecordColumns,
+     .volatility = Volatility::kVolatile,
+     .open = open_ledger_rows<list_audit_records>},
+};
+
+}  // namespace
+
+std::span<const SetFunctionSpec> audit_sets() {
+    return kAuditSets;
+}
+
 }  // namespace aerolith

@@ -2,13 +2,13 @@
 
 #include "common/clip_text.h"
 #include "ddl/command_tag.h"
+#include "features/audit/audit_access.h"
+#include "features/catalog_functions/addresses.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
 #include "parser/hide_constants.h"
-#include "features/audit/audit_access.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/addresses.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/utility.h"
 #include "session/statements/session_statements.h"
@@ -119,7 +119,7 @@ class AuditedObjects {
     /// Adds a copy of `record` for each object. With `all`, the statement already has a durable record, so the copies
     /// join its transaction. Otherwise commits a copy for each audited relation.
     Status append(AuditRecord record, bool all, const AuditSettings& settings) {
-        if (all) TRY(session_.audit().describe(record));
+        if (all) TRY(audit_of(session_).describe(record));
         bool found = false;
         for (const Oid oid : changed()) {
             const RelationPtr relation = before_.relation(oid);
@@ -131,10 +131,10 @@ class AuditedObjects {
             record.object_type = addresses[0].type;
             record.object_name = addresses[0].identity;
             TRY(all ? append_audit_record(record, session_.transaction())
-                    : session_.audit().write({record}));
+                    : audit_of(session_).write({record}));
             found = true;
         }
-        if (found && !all) session_.audit().note_change(record.change);
+        if (found && !all) audit_of(session_).note_change(record.change);
         return {};
     }
 
@@ -167,7 +167,7 @@ bool configures_audit(const ast::Statement& statement, Backend& session) {
 
 Result<std::string> with_audit(const ast::Statement& statement, std::string_view text,
                                Backend& session, const std::function<Result<std::string>()>& run) {
-    SessionAudit& audit = session.audit();
+    SessionAudit& audit = audit_of(session);
     const AuditSettings settings = *TRY(audit.settings());
     if (!audit.is_on()) audit.begin_statement(text);
     const std::optional<AuditClass> kind =
@@ -194,12 +194,12 @@ Result<std::string> with_audit(const ast::Statement& statement, std::string_view
 }
 
 Status audit_setting(const SettingSpec& spec, const std::string& value, Backend& session) {
-    if (!TRY(session.audit().settings())->classes.has(AuditClass::kMiscSet)) return {};
-    return session.audit().write({{.kind = AuditClass::kMiscSet,
-                                   .command = "SET",
-                                   .object_type = "setting",
-                                   .object_name = std::string(clip_text(spec.name, 256)),
-                                   .detail = has_auditable_value(spec) ? value : ""}});
+    if (!TRY(audit_of(session).settings())->classes.has(AuditClass::kMiscSet)) return {};
+    return audit_of(session).write({{.kind = AuditClass::kMiscSet,
+                                     .command = "SET",
+                                     .object_type = "setting",
+                                     .object_name = std::string(clip_text(spec.name, 256)),
+                                     .detail = has_auditable_value(spec) ? value : ""}});
 }
 
 }  // namespace aerolith

@@ -1,8 +1,8 @@
 #include "features/audit/ledger_drop.h"
 
 #include "ddl/alter_table/table_rewrite.h"
-#include "security/base64.h"
 #include "features/ledger/ledger_access.h"
+#include "security/base64.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -40,8 +40,8 @@ Status record_ledger_drop(const DatabaseDescriptor& dropped, Backend& session) {
                        .object = dropped.oid,
                        .detail = state.ok() ? *state : std::string(state.error().message())};
     if (record.detail.empty()) return {};
-    if (!session.audit().is_on()) session.audit().begin_statement(session.frame().utility_text);
-    TRY(session.audit().describe(record));
+    if (!audit_of(session).is_on()) audit_of(session).begin_statement(session.frame().utility_text);
+    TRY(audit_of(session).describe(record));
     return append_audit_record(record, session.transaction());
 }
 

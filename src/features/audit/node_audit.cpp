@@ -2,11 +2,11 @@
 
 #include "catalog/global_settings.h"
 #include "features/audit/audit_notices.h"
-#include "features/audit/logins.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/transaction_manager.h"
+#include "session/monitor/node_metrics.h"
 
 namespace aerolith {
 namespace {
@@ -51,10 +51,6 @@ bool is_wrong_password(const Error& failure) {
 
 }  // namespace
 
-Status admit_login(Instance& instance, const SessionOptions& asked, Status authenticated) {
-    return instance.parts().audit->admit(asked, std::move(authenticated));
-}
-
 std::int64_t NodeAudit::expire_failures() {
     const std::int64_t now = system_clock().monotonic_nanos();
     const std::int64_t start =
@@ -64,7 +60,7 @@ std::int64_t NodeAudit::expire_failures() {
     return now;
 }
 
-Status NodeAudit::admit(const SessionOptions& asked, Status authenticated) {
+Status NodeAudit::admit_login(const SessionOptions& asked, Status authenticated) {
     constexpr std::size_t kMaxNameBytes = 63;
     // HTTP logins have no server port. Strangers send them through a local proxy or browser, and must not lock out SQL.
     const std::string key = fmt::format("{} {} {}", asked.client_address, asked.server_port,
@@ -84,14 +80,14 @@ Status NodeAudit::admit(const SessionOptions& asked, Status authenticated) {
         else if (!authenticated.ok() && is_wrong_password(authenticated.error()))
             reaches_limit = by_user_.add(key, now) == limit;
     }
-    if (!authenticated.ok()) record_rejection(asked, authenticated.error());
+    if (!authenticated.ok()) on_rejected_login(asked, authenticated.error());
     if (reaches_limit)
         alert(asked, fmt::format("throttling a user after {} failed logins from {}", limit,
                                  asked.client_address));
     return authenticated;
 }
 
-void NodeAudit::record_rejection(const SessionOptions& asked, const Error& failure) {
+void NodeAudit::on_rejected_login(const SessionOptions& asked, const Error& failure) {
     // Records cannot be deleted, so an unauthenticated client must not be able to fill the disk.
     constexpr std::int64_t kMaxRecordsPerAddress = 100;
     const std::string_view code = sqlstate_code(failure.state());
@@ -191,6 +187,15 @@ void NodeAudit::report_unwritten(const AuditRecord& record, std::string_view cau
                     "client={} statement={}",
                     cause, audit_class_name(record.kind), record.command, record.object_name,
                     record.login, record.client, record.statement));
+}
+
+void NodeAudit::add_metrics(MetricList& list) {
+    list.count("failed_logins", failed_logins, "",
+               "Number of logins rejected for their credentials or privileges.");
+    list.count("login_alerts", login_alerts, "",
+               "Number of times that a user or an address reached its limit of failed logins.");
+    list.count("unwritten_audit_records", unwritten_records, "",
+               "Number of audit records that could only be written to the server log.");
 }
 
 }  // namespace aerolith

@@ -3,18 +3,20 @@
 #include "features/audit/audit_record.h"
 #include "features/audit/failure_counter.h"
 #include "session/instance_parts.h"
+#include "session/node_hooks.h"
 
 namespace aerolith {
 
 /// Audits the events that belong to no session, and throttles failed logins. Thread-safe.
-class NodeAudit {
+class NodeAudit final : public NodeHooks {
   public:
     explicit NodeAudit(Instance::Parts& node) : node_(node) {}
 
-    /// Implements admit_login().
-    Status admit(const SessionOptions& asked, Status authenticated);
+    /// Throttles the user at this address after too many failures, and records a failure.
+    Status admit_login(const SessionOptions& asked, Status authenticated) override;
     /// Counts and records a rejected login. Ignores errors that do not concern authorization, such as a disconnect.
-    void record_rejection(const SessionOptions& asked, const Error& failure);
+    void on_rejected_login(const SessionOptions& asked, const Error& failure) override;
+    void add_metrics(MetricList& list) override;
     /// Records the audit settings of the configuration files and the command line, if they differ from those that this
     /// node recorded last, also before a restart.
     Status record_settings();

@@ -4,10 +4,10 @@
 #include "common/clip_text.h"
 #include "common/fast_paths.h"
 #include "executor/rows/ledger_capture.h"
-#include "parser/hide_constants.h"
-#include "security/secure_random.h"
 #include "features/audit/audit_notices.h"
 #include "features/audit/node_audit.h"
+#include "parser/hide_constants.h"
+#include "security/secure_random.h"
 #include "session/backend/backend.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/json/json_tree.h"
@@ -55,11 +55,12 @@ std::string audited_identity(Backend& session) {
 
 Status SessionAudit::start() {
     TRY(load_settings());
-    if (Status recorded = session_.parts().audit->record_settings(); !recorded.ok()) {
-        if (!session_.roles().is_superuser() || !session_.parts().audit->is_unwritable())
+    if (Status recorded = session_.parts().feature<NodeAudit>().record_settings(); !recorded.ok()) {
+        if (!session_.roles().is_superuser() ||
+            !session_.parts().feature<NodeAudit>().is_unwritable())
             return recorded;
-        session_.parts().audit->report_unwritten({.command = "CONFIGURE"},
-                                                 recorded.error().message());
+        session_.parts().feature<NodeAudit>().report_unwritten({.command = "CONFIGURE"},
+                                                               recorded.error().message());
     }
     if (!settings_.classes.has(AuditClass::kLogin)) return {};
     return write({{.kind = AuditClass::kLogin,
@@ -155,7 +156,7 @@ Status SessionAudit::write(std::vector<AuditRecord> records) {
     std::vector<AuditRecord> missing;
     std::map<Digest, Written> added;
     for (AuditRecord& record : records) {
-        if (omits_reads_ && record.kind == AuditClass::kRead) continue;
+        if (session_.process().is_rechecking_read && record.kind == AuditClass::kRead) continue;
         TRY(describe(record));
         const Digest& key = keys.emplace_back(audit_record_key(record));
         if (written_.contains(key) || added.contains(key)) continue;
@@ -188,7 +189,7 @@ Status SessionAudit::commit(std::span<const AuditRecord> records) {
         room.error().diagnostic().context = "writing the audit log";
         return room;
     }
-    NodeAudit& node = *session_.parts().audit;
+    NodeAudit& node = session_.parts().feature<NodeAudit>();
     const bool only_reads =
         session_.settings().hot().reads_without_leader &&
         (!session_.transaction_state().is_open() || session_.transaction().read_only());
@@ -230,7 +231,7 @@ void SessionAudit::write_denial(const Error& failure, AuditRecord about) {
     about.sqlstate = sqlstate_code(failure.state());
     if (has_built_in_message(failure)) about.detail = failure.message();
     if (Status written = write({about}); !written.ok() && describe(about).ok())
-        session_.parts().audit->report_unwritten(about, written.error().message());
+        session_.parts().feature<NodeAudit>().report_unwritten(about, written.error().message());
 }
 
 std::uint64_t SessionAudit::new_change() {

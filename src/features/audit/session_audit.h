@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "security/digest.h"
 #include "features/audit/audit_record.h"
+#include "security/digest.h"
 
 namespace aerolith {
 
@@ -46,8 +46,6 @@ class SessionAudit {
     /// Describes and commits records. Omits those that the client's current statement has already written, for example
     /// in a row trigger. Calls note_change() for those of class WRITE.
     Status write(std::vector<AuditRecord> records);
-    /// Sets whether write() skips the class READ, for statements that only check that a recorded read is still allowed.
-    void omit_reads(bool omits) { omits_reads_ = omits; }
     /// Records `failure` if it is a denial (42501) that has no record yet. `about` may name the command and the object.
     void write_denial(const Error& failure, AuditRecord about = {});
 
@@ -78,7 +76,6 @@ class SessionAudit {
 
     Backend& session_;
     bool is_started_ = false, is_on_ = false, is_stale_ = false, is_job_ = false;
-    bool omits_reads_ = false;
     AuditSettings settings_;
     std::map<std::string_view, std::string> values_;  // from which `settings_` was made
     std::string statement_;
@@ -88,5 +85,8 @@ class SessionAudit {
     std::vector<Change> changes_;
     std::uint64_t last_change_ = 0;
 };
+
+/// Returns the audit state of a session.
+SessionAudit& audit_of(Backend& session);
 
 }  // namespace aerolith

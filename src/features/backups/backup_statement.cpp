@@ -4,11 +4,11 @@
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
 #include "ddl/tables/storage_clauses.h"
+#include "features/backups/repository_jobs.h"
+#include "features/backups/restore_database.h"
+#include "features/backups/staged_tables.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
-#include "features/backups/restore_database.h"
-#include "features/backups/repository_jobs.h"
-#include "features/backups/staged_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "session/system_time.h"
@@ -263,7 +263,7 @@ Result<Summaries> carry_out(const ast::BackupStatement& statement, Backend& sess
 
 }  // namespace
 
-std::vector<ResultField> backup_fields() {
+std::vector<ResultField> backup_fields(const ast::Statement&) {
     return {{"backup", {type_oid::kText}},    {"taken_at", {type_oid::kTimestamptz}},
             {"entries", {type_oid::kInt8}},   {"bytes", {type_oid::kInt8}},
             {"own_bytes", {type_oid::kInt8}}, {"until", {type_oid::kTimestamptz}},
@@ -275,7 +275,7 @@ Result<std::string> execute_backup(const ast::Statement& syntax, std::string_vie
     const auto& statement = syntax.as<ast::BackupStatement>();
     TRY(check_may_run(statement, session));
     const Summaries summaries = TRY(carry_out(statement, session, client));
-    const std::vector<ResultField> fields = backup_fields();
+    const std::vector<ResultField> fields = backup_fields(syntax);
     session.eval().return_home();
     TRY(client.describe_rows(fields, {}));
     for (const std::vector<Value>& summary : summaries) {

@@ -6,10 +6,11 @@
 #include "catalog/incremental_view.h"
 #include "ddl/catalog/system_sequences.h"
 #include "ddl/objects/database.h"
+#include "features/backups/repository_jobs.h"
+#include "features/database_copy/copy_database.h"
+#include "features/database_copy/renumbering.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
-#include "features/database_copy/copy_database.h"
-#include "features/backups/repository_jobs.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {

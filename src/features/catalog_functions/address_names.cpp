@@ -1,10 +1,10 @@
 #include "features/catalog_functions/address_names.h"
 #include "common/name_list.h"
+#include "ddl/catalog/comments.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
 #include "planner/deparse/catalog_names.h"
-#include "features/catalog_functions/comments.h"
 #include "types/type_info.h"
 
 namespace aerolith {

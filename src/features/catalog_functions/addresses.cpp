@@ -4,9 +4,9 @@
 #include "catalog/languages.h"
 #include "catalog/table_objects.h"
 #include "catalog/toast_tables.h"
+#include "ddl/catalog/comments.h"
 #include "ddl/names.h"
 #include "planner/deparse/catalog_names.h"
-#include "features/catalog_functions/comments.h"
 #include "types/type_info.h"
 
 namespace aerolith {

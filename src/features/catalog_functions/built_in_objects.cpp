@@ -3,9 +3,9 @@
 #include "catalog/built_in_access.h"
 #include "catalog/index_methods.h"
 #include "catalog/virtual_table.h"
+#include "ddl/catalog/comments.h"
 #include "functions/registry.h"
 #include "functions/type_functions.h"
-#include "features/catalog_functions/comments.h"
 #include "session/names.h"
 
 namespace aerolith {

@@ -2,7 +2,8 @@
 #include "catalog/lockable_catalogs.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/statement_context.h"
-#include "features/catalog_functions/list.h"
+#include "functions/misc/lock_catalog_row.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -56,11 +57,16 @@ Result<Value> lock_catalog_row(StatementContext& session, const std::vector<Valu
     return Value::boolean(!latest.deleted);
 }
 
-constexpr CatalogFunction kCatalogLockCalls[] = {{"aerolith.lock_catalog_row", lock_catalog_row}};
+constexpr FunctionSpec kCatalogLockCalls[] = {
+    on_null(in_turn(internal(kLockCatalogRowFunction,
+                             "aerolith.lock_catalog_row(text, oid, integer, integer) -> boolean",
+                             session_kernel<lock_catalog_row>,
+                             "Implements a locking clause for a row of a system catalog."))),
+};
 
 }  // namespace
 
-std::span<const CatalogFunction> catalog_lock_calls() {
+std::span<const FunctionSpec> catalog_lock_calls() {
     return kCatalogLockCalls;
 }
 

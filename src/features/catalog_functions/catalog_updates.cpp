@@ -2,7 +2,7 @@
 #include "catalog/updatable_catalogs.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_store.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -57,11 +57,15 @@ Result<Value> update_catalog(StatementContext& session, const std::vector<Value>
     return Value::boolean(true);
 }
 
-constexpr CatalogFunction kCatalogUpdateCalls[] = {{"aerolith.update_catalog", update_catalog}};
+constexpr FunctionSpec kCatalogUpdateCalls[] = {
+    on_null(in_turn(internal(15127, "aerolith.update_catalog(text, oid, anyelement) -> boolean",
+                             session_kernel<update_catalog>,
+                             "Implements UPDATE of a column of a system catalog."))),
+};
 
 }  // namespace
 
-std::span<const CatalogFunction> catalog_update_calls() {
+std::span<const FunctionSpec> catalog_update_calls() {
     return kCatalogUpdateCalls;
 }
 

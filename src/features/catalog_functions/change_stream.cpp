@@ -1,6 +1,6 @@
 #include "executor/rows/change_capture.h"
-#include "features/catalog_functions/list.h"
 #include "session/backend/stream_access.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -47,15 +47,24 @@ Result<Value> reset_slot_statistics(Backend& session, const std::vector<Value>& 
                  wanted.as<std::string_view>());
 }
 
-constexpr CatalogFunction kChangeStreamCalls[] = {
-    {"pg_current_wal_lsn", end_of_change_stream},
-    {"pg_logical_emit_message", emit_logical_message},
-    {"pg_stat_reset_replication_slot", reset_slot_statistics},
+constexpr FunctionSpec kChangeStreamCalls[] = {
+    volatile_(internal(2849, "pg_current_wal_lsn() -> pg_lsn",
+                       strict_session_kernel<end_of_change_stream>)),
+    volatile_(internal(3577, "pg_logical_emit_message(boolean, text, text) -> pg_lsn",
+                       strict_session_kernel<emit_logical_message>)),
+    volatile_(internal(3578, "pg_logical_emit_message(boolean, text, bytea) -> pg_lsn",
+                       strict_session_kernel<emit_logical_message>)),
+    volatile_(internal(3330, "pg_current_wal_flush_lsn() -> pg_lsn",
+                       strict_session_kernel<end_of_change_stream>)),
+    volatile_(internal(2852, "pg_current_wal_insert_lsn() -> pg_lsn",
+                       strict_session_kernel<end_of_change_stream>)),
+    volatile_(on_null(internal(6170, "pg_stat_reset_replication_slot(text) -> void",
+                               session_kernel<reset_slot_statistics>))),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> change_stream_calls() {
+std::span<const FunctionSpec> change_stream_calls() {
     return kChangeStreamCalls;
 }
 

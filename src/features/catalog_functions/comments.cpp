@@ -1,5 +1,4 @@
-#include "features/catalog_functions/comments.h"
-
+#include "ddl/catalog/comments.h"
 #include "catalog/plpgsql_oids.h"
 #include "catalog/table_objects.h"
 #include "catalog/virtual_table.h"
@@ -8,56 +7,9 @@
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/subscriptions/subscription_store.h"
 #include "features/catalog_functions/built_in_objects.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
-
-std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool shared) {
-    std::vector<CommentRow> rows;
-    auto add = [&](Oid object, Oid class_oid, std::int32_t column, std::string_view text) {
-        if (!text.empty()) rows.push_back({object, class_oid, column, text});
-    };
-    const auto add_object = [&](const auto& object) {
-        add(object.oid, object.kCatalog, 0, object.comment);
-    };
-    if (shared) {
-        for (const auto& [oid, each] : catalog.databases())
-            add(oid, kDatabaseClass, 0, each->comment);
-        for (const auto& [oid, role] : catalog.roles()) add(oid, kRoleClass, 0, role->comment);
-        for (const auto& [oid, each] : catalog.objects<TablespaceDescriptor>()) add_object(*each);
-        return rows;
-    }
-    for (const auto& [oid, schema] : catalog.schemas()) add(oid, kSchemaClass, 0, schema->comment);
-    for (const auto& [oid, relation] : catalog.relations()) {
-        add(oid, kRelationClass, 0, relation->comment);
-        for (const ColumnDescriptor& column : relation->columns) {
-            if (!column.dropped) add(oid, kRelationClass, column.number, column.comment);
-        }
-        for (const IndexDescriptor& index : relation->indexes)
-            add(index.oid, kRelationClass, 0, index.comment);
-        for (const ConstraintDescriptor& constraint : relation->constraints)
-            add(constraint.oid, kConstraintClass, 0, constraint.comment);
-        for_each_table_object(*relation, add_object);
-    }
-    for (const auto& [oid, type] : catalog.types()) {
-        for (const DomainCheck& check : type->checks)
-            add(check.oid, kConstraintClass, 0, check.comment);
-        for (const ColumnDescriptor& attribute : type->attributes)
-            if (!attribute.dropped)
-                add(type->relation, kRelationClass, attribute.number, attribute.comment);
-    }
-    const DatabaseDescriptor& here = *catalog.databases().at(database);
-    for (const ExtensionDescriptor& extension : here.extensions)
-        add(extension.oid, kExtensionClass, 0, extension.comment);
-    if (here.plpgsql) {
-        add(kPlpgsqlExtension, kExtensionClass, 0, *here.plpgsql);
-        add(kPlpgsqlLanguage, kLanguageClass, 0, "PL/pgSQL procedural language");
-    }
-    catalog.for_each_object([&](const auto& object) {
-        if (!is_shared(class_of(object))) add_object(object);
-    });
-    return rows;
-}
 
 namespace {
 
@@ -118,15 +70,20 @@ Result<Value> column_description(CatalogView& session, const std::vector<Value>&
     return find_comment(session, arguments, false, arguments[1].as<std::int32_t>(), "pg_class");
 }
 
-constexpr CatalogFunction kCommentFunctions[] = {
-    {"col_description", column_description},
-    {"obj_description", object_description},
-    {"shobj_description", shared_description},
+constexpr FunctionSpec kCommentFunctions[] = {
+    stable(internal(1216, "col_description(oid, integer) -> text",
+                    strict_session_kernel<column_description>)),
+    stable(internal(1215, "obj_description(oid, name) -> text",
+                    strict_session_kernel<object_description>)),
+    stable(
+        internal(1348, "obj_description(oid) -> text", strict_session_kernel<object_description>)),
+    stable(internal(1993, "shobj_description(oid, name) -> text",
+                    strict_session_kernel<shared_description>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> comment_functions() {
+std::span<const FunctionSpec> comment_functions() {
     return kCommentFunctions;
 }
 

@@ -1,5 +1,5 @@
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -59,11 +59,15 @@ Result<Value> current_place(Backend& session, const std::vector<Value>& argument
     return portal.places->at(at);
 }
 
-constexpr CatalogFunction kCursorCalls[] = {{"aerolith.current_of", current_place}};
+constexpr FunctionSpec kCursorCalls[] = {
+    stable(internal(
+        15610, "aerolith.current_of(text, oid) -> tid", strict_session_kernel<current_place>,
+        "Row ID of the table row on which a cursor is positioned; implements WHERE CURRENT OF.")),
+};
 
 }  // namespace
 
-std::span<const CatalogFunction> cursor_calls() {
+std::span<const FunctionSpec> cursor_calls() {
     return kCursorCalls;
 }
 

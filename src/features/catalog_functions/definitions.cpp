@@ -18,14 +18,12 @@
 #include "ddl/objects/operator_family.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/triggers/row_triggers.h"
+#include "features/catalog_functions/built_in_objects.h"
 #include "planner/bind/settings_update.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
-#include "features/catalog_functions/built_in_objects.h"
-#include "features/catalog_functions/list.h"
 #include "session/backend/stored_text.h"
-#include "features/catalog_functions/address_names.h"
-#include "features/catalog_functions/addresses.h"
+#include "session/session_function.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 #include "types/user_defined/class_calls.h"
@@ -317,61 +315,45 @@ Result<Value> get_statistics_expressions(CatalogView& session,
     return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
 }
 
-/// Returns NULL for most built-in objects.
-Result<Value> describe_object(StatementContext& session, const std::vector<Value>& arguments) {
-    const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
-               object = static_cast<Oid>(arguments[1].as<std::int32_t>());
-    constexpr Oid kPgClass = 1259, kPgNamespace = 2615, kPgOpclass = 2616, kPgOpfamily = 2753;
-    if ((catalog == kPgClass && arguments[2].as<std::int32_t>() == 0 &&
-         session.catalog().relation(object)) ||
-        (catalog == kPgNamespace && session.catalog().schema(object)))
-        return Value::text(describe_member(object, session));
-    for (const OperatorClass* each : extension_operator_classes())
-        if ((catalog == kPgOpclass && object == each->oid) ||
-            (catalog == kPgOpfamily && object == each->family()))
-            return Value::text(fmt::format("operator {} {} for access method {}",
-                                           catalog == kPgOpclass ? "class" : "family", each->name,
-                                           each->method));
-    if (const std::string text =
-            describe_built_in({catalog, object, arguments[2].as<std::int32_t>()}, session);
-        !text.empty())
-        return Value::text(text);
-    if (catalog != kInvalidOid && session.catalog().catalog_of(object) == catalog)
-        return Value::text(object_of(object, session).text());
-    const ObjectAddress wanted{catalog, object, arguments[2].as<std::int32_t>()};
-    const ObjectAddress address = complete_address(wanted, session.catalog(), session.database());
-    return address.type.empty() ? no_text() : Value::text(describe_address(address, session));
-}
-
-/// Produces one row. See SessionRows for the calling convention.
-Result<Value> identify_object(CatalogView& session, const std::vector<Value>& arguments) {
-    if (arguments.size() == 3) return Value::int8(1);
-    const ObjectAddress wanted{oid_at(arguments, 0), oid_at(arguments, 1),
-                               arguments[2].as<std::int32_t>()};
-    const ObjectAddress address = complete_address(wanted, session.catalog(), session.database());
-    auto name = [&](const std::string& text) { return text.empty() ? text : quoted_name(text); };
-    // A column has the name of its table.
-    const std::string row[] = {address.type, name(address.schema),
-                               name(address.column ? address.names[1] : address.name),
-                               address.identity};
-    const std::string& text = row[arguments[4].as<std::int64_t>()];
-    return text.empty() ? no_text() : Value::text(text);
-}
-
-constexpr CatalogFunction kDefinitionFunctions[] = {
-    {"pg_get_indexdef", get_index_definition},
-    {"pg_get_constraintdef", get_constraint_definition},
-    {"pg_get_expr", get_expression},
-    {"pg_get_viewdef", get_view_definition},
-    {"pg_get_serial_sequence", get_serial_sequence},
-    {"pg_get_ruledef", get_rule_definition},
-    {"pg_get_partkeydef", get_partition_key},
-    {"pg_get_partition_constraintdef", get_partition_condition},
-    {"pg_get_statisticsobjdef_columns", get_statistics_columns},
-    {"pg_get_statisticsobjdef_expressions", get_statistics_expressions},
-    {"pg_get_statisticsobjdef", get_statistics_definition},
-    {"pg_describe_object", describe_object},
-    {"pg_identify_object", identify_object},
+constexpr FunctionSpec kDefinitionFunctions[] = {
+    stable(internal(1387, "pg_get_constraintdef(oid) -> text",
+                    strict_session_kernel<get_constraint_definition>)),
+    stable(internal(2508, "pg_get_constraintdef(oid, boolean) -> text",
+                    strict_session_kernel<get_constraint_definition>)),
+    stable(internal(1716, "pg_get_expr(pg_node_tree, oid) -> text",
+                    strict_session_kernel<get_expression>)),
+    stable(internal(2509, "pg_get_expr(pg_node_tree, oid, boolean) -> text",
+                    strict_session_kernel<get_expression>)),
+    stable(internal(1643, "pg_get_indexdef(oid) -> text",
+                    strict_session_kernel<get_index_definition>)),
+    stable(internal(2507, "pg_get_indexdef(oid, integer, boolean) -> text",
+                    strict_session_kernel<get_index_definition>)),
+    stable(internal(3408, "pg_get_partition_constraintdef(oid) -> text",
+                    strict_session_kernel<get_partition_condition>)),
+    stable(
+        internal(3352, "pg_get_partkeydef(oid) -> text", strict_session_kernel<get_partition_key>)),
+    stable(
+        internal(1573, "pg_get_ruledef(oid) -> text", strict_session_kernel<get_rule_definition>)),
+    stable(internal(2504, "pg_get_ruledef(oid, boolean) -> text",
+                    strict_session_kernel<get_rule_definition>)),
+    stable(internal(1665, "pg_get_serial_sequence(text, text) -> text",
+                    strict_session_kernel<get_serial_sequence>)),
+    stable(internal(3415, "pg_get_statisticsobjdef(oid) -> text",
+                    strict_session_kernel<get_statistics_definition>)),
+    stable(internal(6173, "pg_get_statisticsobjdef_expressions(oid) -> text[]",
+                    strict_session_kernel<get_statistics_expressions>)),
+    stable(internal(6174, "pg_get_statisticsobjdef_columns(oid) -> text",
+                    strict_session_kernel<get_statistics_columns>)),
+    stable(
+        internal(1640, "pg_get_viewdef(text) -> text", strict_session_kernel<get_view_definition>)),
+    stable(
+        internal(1641, "pg_get_viewdef(oid) -> text", strict_session_kernel<get_view_definition>)),
+    stable(internal(2505, "pg_get_viewdef(text, boolean) -> text",
+                    strict_session_kernel<get_view_definition>)),
+    stable(internal(2506, "pg_get_viewdef(oid, boolean) -> text",
+                    strict_session_kernel<get_view_definition>)),
+    stable(internal(3159, "pg_get_viewdef(oid, integer) -> text",
+                    strict_session_kernel<get_view_definition>)),
 };
 
 }  // namespace
@@ -561,7 +543,7 @@ Result<std::string> constraint_definition(CatalogView& session, const RelationDe
     return constraint.validated ? text : text + " NOT VALID";
 }
 
-std::span<const CatalogFunction> definition_functions() {
+std::span<const FunctionSpec> definition_functions() {
     return kDefinitionFunctions;
 }
 

@@ -2,7 +2,7 @@
 
 #include "catalog/index_methods.h"
 #include "ddl/catalog/catalog_view.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -74,15 +74,18 @@ Result<Value> method_property(CatalogView&, const std::vector<Value>& arguments)
     return is_known ? Value::boolean(true) : no_answer();
 }
 
-constexpr CatalogFunction kIndexFunctions[] = {
-    {"pg_index_column_has_property", column_property},
-    {"pg_index_has_property", index_property},
-    {"pg_indexam_has_property", method_property},
+constexpr FunctionSpec kIndexFunctions[] = {
+    stable(internal(638, "pg_index_column_has_property(regclass, integer, text) -> boolean",
+                    strict_session_kernel<column_property>)),
+    stable(internal(637, "pg_index_has_property(regclass, text) -> boolean",
+                    strict_session_kernel<index_property>)),
+    stable(internal(636, "pg_indexam_has_property(oid, text) -> boolean",
+                    strict_session_kernel<method_property>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> index_property_functions() {
+std::span<const FunctionSpec> index_property_functions() {
     return kIndexFunctions;
 }
 

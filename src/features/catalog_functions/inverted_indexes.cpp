@@ -6,7 +6,7 @@
 #include "ddl/indexes/inverted_check.h"
 #include "executor/inverted/posting_keys.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -46,7 +46,11 @@ Result<Value> clean_pending_list(StatementContext& session, const std::vector<Va
     return Value::int8(static_cast<std::int64_t>((bytes + kPageBytes - 1) / kPageBytes));
 }
 
-constexpr CatalogFunction kInvertedIndexCalls[] = {{"gin_clean_pending_list", clean_pending_list}};
+constexpr FunctionSpec kInvertedIndexCalls[] = {
+    in_turn(function(3789, "gin_clean_pending_list(regclass) -> bigint",
+                     strict_session_kernel<clean_pending_list>,
+                     "Rebuilds a GIN index if rows have changed.")),
+};
 
 }  // namespace
 
@@ -72,7 +76,7 @@ Status check_inverted_indexes(Backend& session) {
     return {};
 }
 
-std::span<const CatalogFunction> inverted_index_calls() {
+std::span<const FunctionSpec> inverted_index_calls() {
     return kInvertedIndexCalls;
 }
 

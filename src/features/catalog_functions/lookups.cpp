@@ -3,7 +3,7 @@
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/views/simple_view.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "types/oid/object_names.h"
 #include "types/text/encoding.h"
 
@@ -36,12 +36,6 @@ Result<Value> encoding_number(CatalogView&, const std::vector<Value>& arguments)
 
 Result<Value> database_encoding_name(CatalogView& session, const std::vector<Value>&) {
     return Value::of<std::string_view>({type_oid::kName}, session.catalog().encoding().name);
-}
-
-Result<Value> schema_name(CatalogView& session, const std::vector<Value>& arguments) {
-    const SchemaDescriptor* schema =
-        session.catalog().schema(static_cast<Oid>(arguments[0].as<std::int32_t>()));
-    return schema ? Value::text(schema->name) : Value::null({type_oid::kText});
 }
 
 Result<Value> relation_is_publishable(CatalogView& session, const std::vector<Value>& arguments) {
@@ -82,13 +76,6 @@ Result<Value> replica_identity_index(CatalogView& session, const std::vector<Val
         index = session.catalog().index(relation->identity_index).index;
     if (!index) return Value::null({type_oid::kRegclass});
     return Value::of<std::int32_t>({type_oid::kRegclass}, static_cast<std::int32_t>(index->oid));
-}
-
-/// Finds a role by its exact name, without the identifier parsing of to_regrole().
-Result<Value> role_by_exact_name(CatalogView& session, const std::vector<Value>& arguments) {
-    const RoleDescriptor* role = session.catalog().find_role(arguments[0].as<std::string_view>());
-    return role ? Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(role->oid))
-                : Value::null({type_oid::kOid});
 }
 
 Result<Value> is_other_temp_schema(CatalogView& session, const std::vector<Value>& arguments) {
@@ -133,34 +120,56 @@ Result<Value> database_collation_version(CatalogView& session,
     return version_or_null(locale ? find_collation(locale->collation) : nullptr);
 }
 
-constexpr CatalogFunction kLookupFunctions[] = {
-    {"aerolith_role", role_by_exact_name},
-    {"to_regclass", look_up<type_oid::kRegclass>},
-    {"to_regtype", look_up<type_oid::kRegtype>},
-    {"to_regproc", look_up<type_oid::kRegproc>},
-    {"to_regprocedure", look_up<type_oid::kRegprocedure>},
-    {"to_regoper", look_up<type_oid::kRegoper>},
-    {"to_regoperator", look_up<2204>},
-    {"to_regcollation", look_up<4191>},
-    {"pg_collation_actual_version", collation_actual_version},
-    {"pg_database_collation_actual_version", database_collation_version},
-    {"to_regtypemod", look_up_type_modifier},
-    {"to_regrole", look_up<type_oid::kRegrole>},
-    {"to_regnamespace", look_up<type_oid::kRegnamespace>},
-    {"pg_encoding_to_char", encoding_name},
-    {"pg_char_to_encoding", encoding_number},
-    {"getdatabaseencoding", database_encoding_name},
-    {"schema_name", schema_name},
-    {"pg_relation_is_publishable", relation_is_publishable},
-    {"pg_is_other_temp_schema", is_other_temp_schema},
-    {"pg_relation_is_updatable", relation_is_updatable},
-    {"pg_column_is_updatable", column_is_updatable},
-    {"pg_get_replica_identity_index", replica_identity_index},
+constexpr FunctionSpec kLookupFunctions[] = {
+    stable(internal(1039, "getdatabaseencoding() -> name",
+                    strict_session_kernel<database_encoding_name>)),
+    stable(internal(1264, "pg_char_to_encoding(name) -> integer",
+                    strict_session_kernel<encoding_number>)),
+    stable(internal(3843, "pg_column_is_updatable(regclass, smallint, boolean) -> boolean",
+                    strict_session_kernel<column_is_updatable>)),
+    stable(internal(1597, "pg_encoding_to_char(integer) -> name",
+                    strict_session_kernel<encoding_name>)),
+    stable(internal(6120, "pg_get_replica_identity_index(regclass) -> regclass",
+                    strict_session_kernel<replica_identity_index>)),
+    stable(internal(2855, "pg_is_other_temp_schema(oid) -> boolean",
+                    strict_session_kernel<is_other_temp_schema>)),
+    stable(internal(6121, "pg_relation_is_publishable(regclass) -> boolean",
+                    strict_session_kernel<relation_is_publishable>)),
+    stable(internal(3842, "pg_relation_is_updatable(regclass, boolean) -> integer",
+                    strict_session_kernel<relation_is_updatable>)),
+    stable(internal(3495, "to_regclass(text) -> regclass",
+                    strict_session_kernel<look_up<type_oid::kRegclass>>)),
+    stable(internal(4086, "to_regnamespace(text) -> regnamespace",
+                    strict_session_kernel<look_up<type_oid::kRegnamespace>>)),
+    stable(internal(3492, "to_regoper(text) -> regoper",
+                    strict_session_kernel<look_up<type_oid::kRegoper>>)),
+    stable(internal(3494, "to_regproc(text) -> regproc",
+                    strict_session_kernel<look_up<type_oid::kRegproc>>)),
+    stable(internal(3479, "to_regprocedure(text) -> regprocedure",
+                    strict_session_kernel<look_up<type_oid::kRegprocedure>>)),
+    stable(internal(4093, "to_regrole(text) -> regrole",
+                    strict_session_kernel<look_up<type_oid::kRegrole>>)),
+    stable(internal(3493, "to_regtype(text) -> regtype",
+                    strict_session_kernel<look_up<type_oid::kRegtype>>)),
+    stable(internal(3476, "to_regoperator(text) -> regoperator",
+                    strict_session_kernel<look_up<2204>>)),
+    stable(internal(4195, "to_regcollation(text) -> regcollation",
+                    strict_session_kernel<look_up<4191>>)),
+    volatile_(function(3448, "pg_collation_actual_version(oid) -> text",
+                       strict_session_kernel<collation_actual_version>,
+                       "This server's version of a collation.")),
+    volatile_(function(6249, "pg_database_collation_actual_version(oid) -> text",
+                       strict_session_kernel<database_collation_version>,
+                       "This server's version of a database's default collation.")),
+    stable(function(15801, "to_regtypemod(text) -> integer",
+                    strict_session_kernel<look_up_type_modifier>,
+                    "Type modifier in a type name, or -1 if it has none.",
+                    {"SELECT to_regtypemod('varchar(8)')", "12"})),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> lookup_functions() {
+std::span<const FunctionSpec> lookup_functions() {
     return kLookupFunctions;
 }
 

@@ -4,7 +4,7 @@
 #include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "session/statements/transaction_statements.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/rows/row_locator.h"
@@ -291,68 +291,77 @@ Result<Value> extension_config_dump(Backend& session, const std::vector<Value>& 
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-/// Implements set_config(name, NULL, is_local).
-Result<Value> reset_config(Backend& session, const std::vector<Value>& arguments) {
-    Settings& settings = session.settings();
-    const auto name = arguments[0].as<std::string_view>();
-    const SettingSpec* spec = settings.find_or_declare(name);
-    if (!spec)
-        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
-                     name);
-    const bool is_local = arguments[1].as<bool>();
-    const std::string shown =
-        TRY(session.eval().set_setting(name, settings.initial_value(*spec), is_local));
-    if (!is_local) TRY(settings.reset(*spec));
-    return Value::text(shown);
-}
-
-/// Called only by the planner, with the id of a table's storage; see remote_row_fraction().
-Result<Value> remote_fraction_of_storage(CatalogView& session,
-                                         const std::vector<Value>& arguments) {
-    const auto storage = static_cast<IndexId>(arguments[0].as<std::int64_t>());
-    return Value::of<double>({type_oid::kFloat8},
-                             remote_fraction(session.storage().transactions().rows(),
-                                             KeySpan::of_prefix(index_prefix(storage))));
-}
-
-constexpr CatalogFunction kNodeFunctions[] = {
-    {"remote_row_fraction", remote_fraction_of_storage},
-    {"pg_extension_config_dump", extension_config_dump},
-    {"pg_export_snapshot", export_snapshot},
-    {"pg_relation_size", relation_fork_size},
-    {"pg_table_size", relation_size<true, false>},
-    {"pg_total_relation_size", relation_size<true, true>},
-    {"pg_indexes_size", relation_size<false, true>},
-    {"pg_tablespace_size", tablespace_size},
-    {"pg_database_size", database_size},
-    {"pg_relation_filenode", relation_filenode},
-    {"pg_relation_filepath", null_text},
-    {"pg_tablespace_location", tablespace_location},
-    {"pg_blocking_pids", blocking_sessions},
-    {"pg_safe_snapshot_blocking_pids", safe_snapshot_blockers},
-    {"pg_isolation_test_session_is_blocked", is_blocked_by},
-    {"pg_postmaster_start_time", start_time},
-    {"pg_conf_load_time", load_time},
-    {"pg_is_in_recovery", is_false},
-    {"pg_jit_available", is_false},
-    {"pg_settings_get_flags", setting_flags},
-    {"pg_reload_conf", reload_configuration},
-    {"reset_config", reset_config},
-    {"pg_rotate_logfile", rotate_log},
-    {"pg_my_temp_schema", my_temp_schema},
-    {"current_query", running_query},
-    {"pg_notify", notify},
-    {"pg_notification_queue_usage", notification_usage},
-    {"inet_client_addr", connection_address<&SessionOptions::client_address>},
-    {"inet_client_port", connection_port<&SessionOptions::client_port>},
-    {"inet_server_addr", connection_address<&SessionOptions::server_address>},
-    {"inet_server_port", connection_port<&SessionOptions::server_port>},
-    {"system_user", system_user},
+constexpr FunctionSpec kNodeFunctions[] = {
+    volatile_(on_null(internal(817, "current_query() -> text", session_kernel<running_query>))),
+    stable(function(15860, "system_user() -> text", session_kernel<system_user>,
+                    "Authentication method and identity of the client, or NULL if it was not "
+                    "authenticated.")),
+    stable(on_null(internal(2196, "inet_client_addr() -> inet",
+                            session_kernel<connection_address<&SessionOptions::client_address>>))),
+    stable(on_null(internal(2198, "inet_server_addr() -> inet",
+                            session_kernel<connection_address<&SessionOptions::server_address>>))),
+    stable(on_null(internal(2197, "inet_client_port() -> integer",
+                            session_kernel<connection_port<&SessionOptions::client_port>>))),
+    stable(on_null(internal(2199, "inet_server_port() -> integer",
+                            session_kernel<connection_port<&SessionOptions::server_port>>))),
+    volatile_(internal(2561, "pg_blocking_pids(integer) -> integer[]",
+                       strict_session_kernel<blocking_sessions>)),
+    volatile_(internal(3378, "pg_isolation_test_session_is_blocked(integer, integer[]) -> boolean",
+                       strict_session_kernel<is_blocked_by>)),
+    stable(internal(2034, "pg_conf_load_time() -> timestamp with time zone",
+                    strict_session_kernel<load_time>)),
+    volatile_(
+        internal(2168, "pg_database_size(name) -> bigint", strict_session_kernel<database_size>)),
+    volatile_(
+        internal(2324, "pg_database_size(oid) -> bigint", strict_session_kernel<database_size>)),
+    volatile_(
+        internal(3809, "pg_export_snapshot() -> text", strict_session_kernel<export_snapshot>)),
+    volatile_(internal(2998, "pg_indexes_size(regclass) -> bigint",
+                       strict_session_kernel<relation_size<false, true>>)),
+    volatile_(internal(3810, "pg_is_in_recovery() -> boolean", strict_session_kernel<is_false>)),
+    volatile_(internal(315, "pg_jit_available() -> boolean", strict_session_kernel<is_false>)),
+    stable(internal(2854, "pg_my_temp_schema() -> oid", strict_session_kernel<my_temp_schema>)),
+    volatile_(internal(3296, "pg_notification_queue_usage() -> double precision",
+                       strict_session_kernel<notification_usage>)),
+    volatile_(on_null(internal(3036, "pg_notify(text, text) -> void", session_kernel<notify>))),
+    stable(internal(2560, "pg_postmaster_start_time() -> timestamp with time zone",
+                    strict_session_kernel<start_time>)),
+    stable(internal(2999, "pg_relation_filenode(regclass) -> oid",
+                    strict_session_kernel<relation_filenode>)),
+    stable(
+        internal(3034, "pg_relation_filepath(regclass) -> text", strict_session_kernel<null_text>)),
+    volatile_(internal(2325, "pg_relation_size(regclass) -> bigint",
+                       strict_session_kernel<relation_fork_size>)),
+    volatile_(internal(2332, "pg_relation_size(regclass, text) -> bigint",
+                       strict_session_kernel<relation_fork_size>)),
+    volatile_(
+        internal(2621, "pg_reload_conf() -> boolean", strict_session_kernel<reload_configuration>)),
+    volatile_(internal(2622, "pg_rotate_logfile() -> boolean", strict_session_kernel<rotate_log>)),
+    volatile_(internal(2997, "pg_table_size(regclass) -> bigint",
+                       strict_session_kernel<relation_size<true, false>>)),
+    stable(internal(3778, "pg_tablespace_location(oid) -> text",
+                    strict_session_kernel<tablespace_location>)),
+    volatile_(internal(2322, "pg_tablespace_size(oid) -> bigint",
+                       strict_session_kernel<tablespace_size>)),
+    volatile_(internal(2323, "pg_tablespace_size(name) -> bigint",
+                       strict_session_kernel<tablespace_size>)),
+    volatile_(internal(2286, "pg_total_relation_size(regclass) -> bigint",
+                       strict_session_kernel<relation_size<true, true>>)),
+    volatile_(function(3376, "pg_safe_snapshot_blocking_pids(integer) -> integer[]",
+                       strict_session_kernel<safe_snapshot_blockers>,
+                       "Sessions that keep a DEFERRABLE transaction from taking its snapshot.")),
+    stable(function(6240, "pg_settings_get_flags(text) -> text[]",
+                    strict_session_kernel<setting_flags>,
+                    "Flags of a setting, or NULL if the setting does not exist.",
+                    {"SELECT pg_settings_get_flags('work_mem')", "{EXPLAIN}"})),
+    volatile_(function(3086, "pg_extension_config_dump(regclass, text) -> void",
+                       strict_session_kernel<extension_config_dump>,
+                       "Marks a table of an extension, so that pg_dump dumps its rows.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> node_functions() {
+std::span<const FunctionSpec> node_functions() {
     return kNodeFunctions;
 }
 

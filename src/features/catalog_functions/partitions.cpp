@@ -5,7 +5,7 @@
 #include "catalog/support_call.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/misc/hash_partition.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -153,17 +153,46 @@ Result<Value> satisfies_hash_partition(CatalogView& session, const std::vector<V
     return Value::boolean(std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder));
 }
 
-constexpr CatalogFunction kPartitionCalls[] = {
-    {"pg_partition_ancestors", rows<ancestors_of>},
-    {"pg_partition_tree", rows<tree_of>},
-    {"pg_partition_root", root},
-    {"satisfies_hash_partition", satisfies_hash_partition},
+constexpr std::pair<std::string_view, Oid> kAncestorColumns[] = {{"relid", type_oid::kRegclass}};
+constexpr std::pair<std::string_view, Oid> kTreeColumns[] = {{"relid", type_oid::kRegclass},
+                                                             {"parentrelid", type_oid::kRegclass},
+                                                             {"isleaf", type_oid::kBool},
+                                                             {"level", type_oid::kInt4}};
+
+constexpr FunctionSpec kPartitionCalls[] = {
+    stable(on_null(
+        function(kSatisfiesHashPartition,
+                 "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
+                 session_kernel<satisfies_hash_partition>,
+                 "Tests whether key values belong to the hash partition with the given modulus "
+                 "and remainder.",
+                 {}))),
+    stable(internal(3424, "pg_partition_root(regclass) -> regclass", strict_session_kernel<root>)),
+};
+
+constexpr SetFunctionSpec kPartitionSets[] = {
+    {.oid = 3425,
+     .signature = "pg_partition_ancestors(regclass) -> setof regclass",
+     .summary = "Lists the ancestor relations of a partition.",
+     .columns = kAncestorColumns,
+     .volatility = Volatility::kVolatile,
+     .open = open_cell_rows<rows<ancestors_of>>},
+    {.oid = 3423,
+     .signature = "pg_partition_tree(regclass) -> setof record",
+     .summary = "Lists a partitioned table or index and all its partitions, with the parent and "
+                "level of each.",
+     .columns = kTreeColumns,
+     .volatility = Volatility::kVolatile,
+     .open = open_cell_rows<rows<tree_of>>},
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> partition_calls() {
+std::span<const FunctionSpec> partition_calls() {
     return kPartitionCalls;
+}
+std::span<const SetFunctionSpec> partition_sets() {
+    return kPartitionSets;
 }
 
 }  // namespace aerolith

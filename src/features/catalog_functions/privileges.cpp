@@ -9,7 +9,7 @@
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
 #include "functions/registry.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "types/array/array.h"
 #include "types/oid/object_names.h"
 #include "types/type_info.h"
@@ -412,35 +412,182 @@ Result<Value> row_security_is_active(CatalogView& session, const std::vector<Val
                           has_row_security(*table, session.current_role(), authority(session)));
 }
 
-constexpr CatalogFunction kPrivilegeFunctions[] = {
-    {"acldefault", default_privileges},
-    {"has_any_column_privilege", has_any_column_privilege},
-    {"has_column_privilege", has_column_privilege},
-    {"has_database_privilege", has_database_privilege},
-    {"has_foreign_data_wrapper_privilege",
-     has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>},
-    {"has_function_privilege", has_function_privilege},
-    {"has_language_privilege", has_language_privilege},
-    {"has_parameter_privilege", has_setting_privilege},
-    {"has_schema_privilege", has_schema_privilege},
-    {"has_sequence_privilege", has_sequence_privilege},
-    {"has_server_privilege",
-     has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>},
-    {"has_table_privilege", has_table_privilege},
-    {"has_tablespace_privilege", has_tablespace_privilege},
-    {"has_largeobject_privilege", has_largeobject_privilege},
-    {"has_type_privilege", has_type_privilege},
-    {"makeaclitem", make_acl_item},
-    {"pg_has_role", has_role},
-    {"aerolith.membership_inherits", granted_role_option<true>},
-    {"aerolith.membership_allows_set", granted_role_option<false>},
-    {"pg_get_userbyid", user_name_by_oid},
-    {"row_security_active", row_security_is_active},
+template <auto call>
+constexpr FunctionSpec privilege_test(Oid oid, std::string_view signature) {
+    return stable(internal(oid, signature, strict_session_kernel<call>));
+}
+
+constexpr FunctionSpec kPrivilegeFunctions[] = {
+    privilege_test<has_any_column_privilege>(
+        3024, "has_any_column_privilege(name, text, text) -> boolean"),
+    privilege_test<has_any_column_privilege>(
+        3025, "has_any_column_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_any_column_privilege>(
+        3026, "has_any_column_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_any_column_privilege>(3027,
+                                             "has_any_column_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_any_column_privilege>(3028,
+                                             "has_any_column_privilege(text, text) -> boolean"),
+    privilege_test<has_any_column_privilege>(3029,
+                                             "has_any_column_privilege(oid, text) -> boolean"),
+    privilege_test<has_column_privilege>(3012,
+                                         "has_column_privilege(name, text, text, text) -> boolean"),
+    privilege_test<has_column_privilege>(
+        3013, "has_column_privilege(name, text, smallint, text) -> boolean"),
+    privilege_test<has_column_privilege>(3014,
+                                         "has_column_privilege(name, oid, text, text) -> boolean"),
+    privilege_test<has_column_privilege>(
+        3015, "has_column_privilege(name, oid, smallint, text) -> boolean"),
+    privilege_test<has_column_privilege>(3016,
+                                         "has_column_privilege(oid, text, text, text) -> boolean"),
+    privilege_test<has_column_privilege>(
+        3017, "has_column_privilege(oid, text, smallint, text) -> boolean"),
+    privilege_test<has_column_privilege>(3018,
+                                         "has_column_privilege(oid, oid, text, text) -> boolean"),
+    privilege_test<has_column_privilege>(
+        3019, "has_column_privilege(oid, oid, smallint, text) -> boolean"),
+    privilege_test<has_column_privilege>(3020, "has_column_privilege(text, text, text) -> boolean"),
+    privilege_test<has_column_privilege>(3021,
+                                         "has_column_privilege(text, smallint, text) -> boolean"),
+    privilege_test<has_column_privilege>(3022, "has_column_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_column_privilege>(3023,
+                                         "has_column_privilege(oid, smallint, text) -> boolean"),
+    privilege_test<has_database_privilege>(2250,
+                                           "has_database_privilege(name, text, text) -> boolean"),
+    privilege_test<has_database_privilege>(2251,
+                                           "has_database_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_database_privilege>(2252,
+                                           "has_database_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_database_privilege>(2253,
+                                           "has_database_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_database_privilege>(2254, "has_database_privilege(text, text) -> boolean"),
+    privilege_test<has_database_privilege>(2255, "has_database_privilege(oid, text) -> boolean"),
+    privilege_test<has_function_privilege>(2256,
+                                           "has_function_privilege(name, text, text) -> boolean"),
+    privilege_test<has_function_privilege>(2257,
+                                           "has_function_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_function_privilege>(2258,
+                                           "has_function_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_function_privilege>(2259,
+                                           "has_function_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_function_privilege>(2260, "has_function_privilege(text, text) -> boolean"),
+    privilege_test<has_function_privilege>(2261, "has_function_privilege(oid, text) -> boolean"),
+    privilege_test<has_language_privilege>(2262,
+                                           "has_language_privilege(name, text, text) -> boolean"),
+    privilege_test<has_language_privilege>(2263,
+                                           "has_language_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_language_privilege>(2264,
+                                           "has_language_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_language_privilege>(2265,
+                                           "has_language_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_language_privilege>(2266, "has_language_privilege(text, text) -> boolean"),
+    privilege_test<has_language_privilege>(2267, "has_language_privilege(oid, text) -> boolean"),
+    privilege_test<has_schema_privilege>(2268, "has_schema_privilege(name, text, text) -> boolean"),
+    privilege_test<has_schema_privilege>(2269, "has_schema_privilege(name, oid, text) -> boolean"),
+    stable(internal(15886, "aerolith.membership_inherits(oid, oid) -> boolean",
+                    strict_session_kernel<granted_role_option<true>>,
+                    "The INHERIT option of the grant of a role to a member.")),
+    stable(internal(15887, "aerolith.membership_allows_set(oid, oid) -> boolean",
+                    strict_session_kernel<granted_role_option<false>>,
+                    "The SET option of the grant of a role to a member.")),
+    stable(function(15864, "has_largeobject_privilege(oid, text) -> boolean",
+                    strict_session_kernel<has_largeobject_privilege>,
+                    "Tests whether a role has a privilege on a large object.")),
+    stable(function(15865, "has_largeobject_privilege(name, oid, text) -> boolean",
+                    strict_session_kernel<has_largeobject_privilege>,
+                    "Tests whether a role has a privilege on a large object.")),
+    stable(function(15866, "has_largeobject_privilege(oid, oid, text) -> boolean",
+                    strict_session_kernel<has_largeobject_privilege>,
+                    "Tests whether a role has a privilege on a large object.")),
+    internal(3943, "acldefault(\"char\", oid) -> aclitem[]",
+             strict_session_kernel<default_privileges>),
+    privilege_test<has_schema_privilege>(2270, "has_schema_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_schema_privilege>(2271, "has_schema_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_schema_privilege>(2272, "has_schema_privilege(text, text) -> boolean"),
+    privilege_test<has_schema_privilege>(2273, "has_schema_privilege(oid, text) -> boolean"),
+    privilege_test<has_sequence_privilege>(2181,
+                                           "has_sequence_privilege(name, text, text) -> boolean"),
+    privilege_test<has_sequence_privilege>(2182,
+                                           "has_sequence_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_sequence_privilege>(2183,
+                                           "has_sequence_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_sequence_privilege>(2184,
+                                           "has_sequence_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_sequence_privilege>(2185, "has_sequence_privilege(text, text) -> boolean"),
+    privilege_test<has_sequence_privilege>(2186, "has_sequence_privilege(oid, text) -> boolean"),
+    privilege_test<has_table_privilege>(1922, "has_table_privilege(name, text, text) -> boolean"),
+    privilege_test<has_table_privilege>(1923, "has_table_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_table_privilege>(1924, "has_table_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_table_privilege>(1925, "has_table_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_table_privilege>(1926, "has_table_privilege(text, text) -> boolean"),
+    privilege_test<has_table_privilege>(1927, "has_table_privilege(oid, text) -> boolean"),
+    privilege_test<has_tablespace_privilege>(
+        2390, "has_tablespace_privilege(name, text, text) -> boolean"),
+    privilege_test<has_tablespace_privilege>(
+        2391, "has_tablespace_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_tablespace_privilege>(
+        2392, "has_tablespace_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_tablespace_privilege>(2393,
+                                             "has_tablespace_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_tablespace_privilege>(2394,
+                                             "has_tablespace_privilege(text, text) -> boolean"),
+    privilege_test<has_tablespace_privilege>(2395,
+                                             "has_tablespace_privilege(oid, text) -> boolean"),
+    privilege_test<has_type_privilege>(3138, "has_type_privilege(name, text, text) -> boolean"),
+    privilege_test<has_type_privilege>(3139, "has_type_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_type_privilege>(3140, "has_type_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_type_privilege>(3141, "has_type_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_type_privilege>(3142, "has_type_privilege(text, text) -> boolean"),
+    privilege_test<has_type_privilege>(3143, "has_type_privilege(oid, text) -> boolean"),
+    stable(internal(1642, "pg_get_userbyid(oid) -> name", strict_session_kernel<user_name_by_oid>)),
+    privilege_test<has_role>(2705, "pg_has_role(name, name, text) -> boolean"),
+    privilege_test<has_role>(2706, "pg_has_role(name, oid, text) -> boolean"),
+    privilege_test<has_role>(2707, "pg_has_role(oid, name, text) -> boolean"),
+    privilege_test<has_role>(2708, "pg_has_role(oid, oid, text) -> boolean"),
+    stable(internal(2709, "pg_has_role(name, text) -> boolean", strict_session_kernel<has_role>)),
+    stable(internal(2710, "pg_has_role(oid, text) -> boolean", strict_session_kernel<has_role>)),
+    stable(internal(3298, "row_security_active(oid) -> boolean",
+                    strict_session_kernel<row_security_is_active>)),
+    stable(internal(3299, "row_security_active(text) -> boolean",
+                    strict_session_kernel<row_security_is_active>)),
+    stable(
+        function(1365, "makeaclitem(oid, oid, text, boolean) -> aclitem",
+                 strict_session_kernel<make_acl_item>,
+                 "Creates an access control list item from a grantee, a grantor and a privilege.")),
+    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
+        3000, "has_foreign_data_wrapper_privilege(name, text, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
+        3001, "has_foreign_data_wrapper_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
+        3002, "has_foreign_data_wrapper_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
+        3003, "has_foreign_data_wrapper_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
+        3004, "has_foreign_data_wrapper_privilege(text, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
+        3005, "has_foreign_data_wrapper_privilege(oid, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
+        3006, "has_server_privilege(name, text, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
+        3007, "has_server_privilege(name, oid, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
+        3008, "has_server_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
+        3009, "has_server_privilege(oid, oid, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
+        3010, "has_server_privilege(text, text) -> boolean"),
+    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
+        3011, "has_server_privilege(oid, text) -> boolean"),
+    privilege_test<has_setting_privilege>(6205,
+                                          "has_parameter_privilege(name, text, text) -> boolean"),
+    privilege_test<has_setting_privilege>(6206,
+                                          "has_parameter_privilege(oid, text, text) -> boolean"),
+    privilege_test<has_setting_privilege>(6207, "has_parameter_privilege(text, text) -> boolean"),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> privilege_functions() {
+std::span<const FunctionSpec> privilege_functions() {
     return kPrivilegeFunctions;
 }
 

@@ -3,13 +3,13 @@
 #include "catalog/foreign_key_triggers.h"
 #include "catalog/internal_aggregates.h"
 #include "catalog/library_symbols.h"
+#include "features/catalog_functions/built_in_objects.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/built_in_objects.h"
-#include "features/catalog_functions/list.h"
 #include "session/backend/stored_text.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
+#include "session/session_function.h"
 #include "types/type_info.h"
 
 /// Functions that reconstruct the SQL definitions of routines and triggers.
@@ -210,15 +210,26 @@ Result<Value> get_trigger_depth(Backend& session, const std::vector<Value>&) {
     return Value::int4(session.routines().trigger_depth());
 }
 
-constexpr CatalogFunction kProgramFunctions[] = {
-    {"pg_trigger_depth", get_trigger_depth},
-    {"pg_get_functiondef", get_function_definition},
-    {"pg_get_function_arguments", get_arguments<true>},
-    {"pg_get_function_identity_arguments", get_arguments<false>},
-    {"pg_get_function_result", get_result},
-    {"pg_get_function_arg_default", get_argument_default},
-    {"pg_get_function_sqlbody", get_function_body},
-    {"pg_get_triggerdef", get_trigger_definition},
+constexpr FunctionSpec kProgramFunctions[] = {
+    stable(function(3163, "pg_trigger_depth() -> integer", strict_session_kernel<get_trigger_depth>,
+                    "Current nesting level of triggers, or 0 outside a trigger.")),
+    stable(internal(2162, "pg_get_function_arguments(oid) -> text",
+                    strict_session_kernel<get_arguments<true>>)),
+    stable(internal(2232, "pg_get_function_identity_arguments(oid) -> text",
+                    strict_session_kernel<get_arguments<false>>)),
+    stable(
+        internal(2165, "pg_get_function_result(oid) -> text", strict_session_kernel<get_result>)),
+    stable(internal(2098, "pg_get_functiondef(oid) -> text",
+                    strict_session_kernel<get_function_definition>)),
+    stable(internal(1662, "pg_get_triggerdef(oid) -> text",
+                    strict_session_kernel<get_trigger_definition>)),
+    stable(internal(2730, "pg_get_triggerdef(oid, boolean) -> text",
+                    strict_session_kernel<get_trigger_definition>)),
+    stable(internal(3808, "pg_get_function_arg_default(oid, integer) -> text",
+                    strict_session_kernel<get_argument_default>)),
+    stable(function(6197, "pg_get_function_sqlbody(oid) -> text",
+                    strict_session_kernel<get_function_body>,
+                    "Body of a function that was defined with a SQL-standard body.")),
 };
 
 }  // namespace
@@ -271,7 +282,7 @@ Result<std::string> trigger_definition(CatalogView& session, const RelationDescr
     return text + ")";
 }
 
-std::span<const CatalogFunction> routine_definition_functions() {
+std::span<const FunctionSpec> routine_definition_functions() {
     return kProgramFunctions;
 }
 

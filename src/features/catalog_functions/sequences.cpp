@@ -1,6 +1,6 @@
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
 #include "session/run/local_reads.h"
+#include "session/session_function.h"
 #include "txn/node/cluster_node.h"
 #include "txn/sequences/sequence_table.h"
 
@@ -45,14 +45,16 @@ Result<Value> sequence_column(Backend& session, const std::vector<Value>& argume
                                          : 0);
 }
 
-constexpr CatalogFunction kSequenceFunctions[] = {
-    {"pg_sequence_last_value", sequence_last_value},
-    {"aerolith_sequence_column", sequence_column},
+constexpr FunctionSpec kSequenceFunctions[] = {
+    volatile_(internal(4032, "pg_sequence_last_value(regclass) -> bigint",
+                       strict_session_kernel<sequence_last_value>)),
+    volatile_(internal(15900, "aerolith_sequence_column(oid, integer) -> bigint",
+                       strict_session_kernel<sequence_column>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> sequence_functions() {
+std::span<const FunctionSpec> sequence_functions() {
     return kSequenceFunctions;
 }
 

@@ -1,25 +1,10 @@
-#include "features/catalog_functions/signals.h"
+#include "session/monitor/stop_privilege.h"
 
 #include "catalog/authority.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
-
-Status check_may_stop(CatalogView& session, Oid owner, CancelReason reason) {
-    const bool cancels = reason == CancelReason::kUserRequest;
-    const AccessChecker authority(session.catalog(), session.database());
-    const Oid role = session.current_role();
-    if (authority.is_superuser(role)) return {};
-    if (authority.is_superuser(owner)) {
-        return error(SqlState::kInsufficientPrivilege, "must be a superuser to {}",
-                     cancels ? "cancel superuser query" : "terminate superuser process");
-    }
-    if (authority.acts_as(role, owner) || authority.acts_as(role, kSignalBackendRole)) return {};
-    return error(SqlState::kInsufficientPrivilege,
-                 "must be a member of the role whose {} or member of pg_signal_backend",
-                 cancels ? "query is being canceled" : "process is being terminated");
-}
 
 namespace {
 
@@ -38,14 +23,16 @@ Result<Value> stop_session(Backend& session, const std::vector<Value>& arguments
     return Value::boolean(false);
 }
 
-constexpr CatalogFunction kSignalFunctions[] = {
-    {"pg_cancel_backend", stop_session<CancelReason::kUserRequest>},
-    {"pg_terminate_backend", stop_session<CancelReason::kAdministrator>},
+constexpr FunctionSpec kSignalFunctions[] = {
+    volatile_(internal(2096, "pg_terminate_backend(integer, bigint = 0) -> boolean",
+                       strict_session_kernel<stop_session<CancelReason::kAdministrator>>)),
+    volatile_(internal(2171, "pg_cancel_backend(integer) -> boolean",
+                       strict_session_kernel<stop_session<CancelReason::kUserRequest>>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> signal_functions() {
+std::span<const FunctionSpec> signal_functions() {
     return kSignalFunctions;
 }
 

@@ -1,7 +1,7 @@
 // The functions that report transaction IDs, their states and snapshots of them.
 #include "common/bytes.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "txn/node/find_xid_source.h"
 
 namespace aerolith {
@@ -48,18 +48,28 @@ Result<Value> xid_status(Backend& session, const std::vector<Value>& arguments) 
     return no_text();
 }
 
-constexpr CatalogFunction kTransactionIdCalls[] = {
-    {"txid_current", current_xid},
-    {"pg_current_xact_id", current_xid},
-    {"txid_current_if_assigned", assigned_xid},
-    {"pg_current_xact_id_if_assigned", assigned_xid},
-    {"pg_current_snapshot", current_xid_snapshot},
-    {"pg_xact_status", xid_status},
+constexpr FunctionSpec kTransactionIdCalls[] = {
+    stable(internal(5059, "pg_current_xact_id() -> xid8", strict_session_kernel<current_xid>)),
+    stable(internal(5060, "pg_current_xact_id_if_assigned() -> xid8",
+                    strict_session_kernel<assigned_xid>)),
+    stable(function(5061, "pg_current_snapshot() -> pg_snapshot",
+                    strict_session_kernel<current_xid_snapshot>,
+                    "Current snapshot as transaction IDs, on a standalone node.")),
+    stable(function(2944, "txid_current_snapshot() -> txid_snapshot",
+                    strict_session_kernel<current_xid_snapshot>,
+                    "Current snapshot as transaction IDs, on a standalone node.")),
+    volatile_(function(5066, "pg_xact_status(xid8) -> text", strict_session_kernel<xid_status>,
+                       "Commit status of a recent transaction, on a standalone node.")),
+    volatile_(function(3360, "txid_status(bigint) -> text", strict_session_kernel<xid_status>,
+                       "Commit status of a recent transaction, on a standalone node.")),
+    stable(internal(2943, "txid_current() -> bigint", strict_session_kernel<current_xid>)),
+    stable(internal(3348, "txid_current_if_assigned() -> bigint",
+                    strict_session_kernel<assigned_xid>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> transaction_id_calls() {
+std::span<const FunctionSpec> transaction_id_calls() {
     return kTransactionIdCalls;
 }
 

@@ -7,9 +7,9 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/function.h"
-#include "features/catalog_functions/list.h"
 #include "session/backend/stored_text.h"
 #include "session/names.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -74,41 +74,38 @@ Result<Value> is_visible(CatalogView& session, const std::vector<Value>& argumen
         !is_hidden(oid_at(arguments, 0), session.search_path(), session.catalog()));
 }
 
-/// Returns whether a user-defined text search parser exists. Takes its OID, or its schema (possibly empty) and name.
-Result<Value> is_user_parser(CatalogView& session, const std::vector<Value>& arguments) {
-    const Catalog& catalog = session.catalog();
-    const auto& parsers = catalog.objects<TextParserDescriptor>();
-    if (arguments.size() == 1) return Value::boolean(parsers.find(oid_at(arguments, 0)) != nullptr);
-    const auto qualifier = arguments[0].as<std::string_view>();
-    const auto name = arguments[1].as<std::string_view>();
-    if (qualifier.empty())
-        return Value::boolean(
-            find_on_path<TextParserDescriptor>(name, session.search_path(), catalog) != nullptr);
-    const SchemaDescriptor* schema = catalog.find_schema(qualifier);
-    if (schema) TRY(require_schema_usage(qualifier, session));
-    return Value::boolean(schema && parsers.find(schema->oid, name));
-}
-
-constexpr CatalogFunction kVisibilityFunctions[] = {
-    {"is_user_parser", is_user_parser},
-    {"pg_table_is_visible", table_is_visible},
-    {"pg_type_is_visible", type_is_visible},
-    {"pg_function_is_visible", function_is_visible},
-    {"pg_operator_is_visible", operator_is_visible},
-    {"pg_opclass_is_visible", is_visible},
-    {"pg_opfamily_is_visible", is_visible},
-    {"pg_collation_is_visible", is_visible},
-    {"pg_conversion_is_visible", is_visible},
-    {"pg_ts_config_is_visible", text_search_is_visible<fts::kRegconfig>},
-    {"pg_ts_dict_is_visible", text_search_is_visible<fts::kRegdictionary>},
-    {"pg_ts_parser_is_visible", is_visible},
-    {"pg_ts_template_is_visible", is_visible},
-    {"pg_statistics_obj_is_visible", is_visible},
+constexpr FunctionSpec kVisibilityFunctions[] = {
+    stable(internal(3815, "pg_collation_is_visible(oid) -> boolean",
+                    strict_session_kernel<is_visible>)),
+    stable(internal(2093, "pg_conversion_is_visible(oid) -> boolean",
+                    strict_session_kernel<is_visible>)),
+    stable(internal(2081, "pg_function_is_visible(oid) -> boolean",
+                    strict_session_kernel<function_is_visible>)),
+    stable(
+        internal(2083, "pg_opclass_is_visible(oid) -> boolean", strict_session_kernel<is_visible>)),
+    stable(internal(2082, "pg_operator_is_visible(oid) -> boolean",
+                    strict_session_kernel<operator_is_visible>)),
+    stable(internal(3829, "pg_opfamily_is_visible(oid) -> boolean",
+                    strict_session_kernel<is_visible>)),
+    stable(internal(3403, "pg_statistics_obj_is_visible(oid) -> boolean",
+                    strict_session_kernel<is_visible>)),
+    stable(internal(2079, "pg_table_is_visible(oid) -> boolean",
+                    strict_session_kernel<table_is_visible>)),
+    stable(internal(3758, "pg_ts_config_is_visible(oid) -> boolean",
+                    strict_session_kernel<text_search_is_visible<fts::kRegconfig>>)),
+    stable(internal(3757, "pg_ts_dict_is_visible(oid) -> boolean",
+                    strict_session_kernel<text_search_is_visible<fts::kRegdictionary>>)),
+    stable(internal(3756, "pg_ts_parser_is_visible(oid) -> boolean",
+                    strict_session_kernel<is_visible>)),
+    stable(internal(3768, "pg_ts_template_is_visible(oid) -> boolean",
+                    strict_session_kernel<is_visible>)),
+    stable(internal(2080, "pg_type_is_visible(oid) -> boolean",
+                    strict_session_kernel<type_is_visible>)),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> visibility_functions() {
+std::span<const FunctionSpec> visibility_functions() {
     return kVisibilityFunctions;
 }
 

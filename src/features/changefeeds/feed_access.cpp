@@ -37,8 +37,8 @@ Status check_feed_access(const FeedDefinition& feed, StatementContext& session) 
             return permission_denied(*table);
     }
     TRY(check_privileges(accesses, {}, session));
-    return session.audit_access(accesses,
-                                check_history_access(accesses, session.current_role(), session));
+    return session.report_access(accesses,
+                                 check_history_access(accesses, session.current_role(), session));
 }
 
 Result<std::vector<RelationPtr>> feed_leaves(const FeedDefinition& feed, const Catalog& catalog) {

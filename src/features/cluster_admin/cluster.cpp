@@ -1,7 +1,6 @@
 #include "executor/rows/table_format.h"
-#include "features/audit/audit_access.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/cluster_node_receipts.h"
 #include "txn/node/repair_groups.h"
@@ -113,7 +112,8 @@ Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
     std::uint64_t index = session.transaction_state().last_log_index();
     if (!arguments.empty()) {
         cluster = TRY(cluster_for(session));
-        TRY(audit_bulk_access(AuditClass::kRead, "RECEIPT", session));
+        TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
+                                     "RECEIPT"));
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     }
     if (!cluster || index == 0) return Value::null({type_oid::kJson});
@@ -182,31 +182,69 @@ Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments)
     const std::string key = TRY(row_key(session, table, std::span(arguments).subspan(1)));
     const SchemaDescriptor* schema = session.catalog().schema(table->schema);
     const std::string name = (schema ? schema->name + "." : "") + table->name;
-    TRY(audit_bulk_access(AuditClass::kRead, "RECEIPT", session));
+    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "RECEIPT"));
     const Receipt receipt = TRY(cluster->row_receipt(key, name, session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }
 
-constexpr CatalogFunction kClusterCalls[] = {
-    {"aerolith.transfer_leadership", transfer_leadership},
-    {"aerolith.drain_node", drain_node},
-    {"aerolith.remove_node", remove_node},
-    {"aerolith.check_stop", change_node<&ClusterAdministration::check_stop>},
-    {"aerolith.repair_groups", repair_lost_groups},
-    {"aerolith.resume_node", change_node<&ClusterAdministration::resume_node>},
-    {"aerolith.quarantine_node", change_node<&ClusterAdministration::quarantine_node>},
-    {"aerolith.end_quarantine", change_node<&ClusterAdministration::end_quarantine>},
-    {"aerolith.label_node", label_node},
-    {"aerolith.set_replication", set_replication},
-    {"aerolith.upgrade", upgrade},
-    {"aerolith.last_commit", last_commit},
-    {"aerolith.receipt", receipt},
-    {"aerolith.row_receipt", row_receipt},
+constexpr FunctionSpec kClusterCalls[] = {
+    volatile_(internal(15101, "aerolith.transfer_leadership(bigint) -> boolean",
+                       strict_session_kernel<transfer_leadership>,
+                       "Transfers leadership to the given node; returns false on timeout.")),
+    volatile_(
+        internal(15106, "aerolith.transfer_leadership(bigint, bigint) -> boolean",
+                 strict_session_kernel<transfer_leadership>,
+                 "Transfers leadership of a consensus group to a node; returns false on timeout.")),
+    volatile_(internal(15107, "aerolith.drain_node(bigint) -> boolean",
+                       strict_session_kernel<drain_node>,
+                       "Moves all leadership off a node and stops it from accepting new "
+                       "connections; returns false if it still leads a group.")),
+    volatile_(internal(15108, "aerolith.resume_node(bigint) -> void",
+                       strict_session_kernel<change_node<&ClusterAdministration::resume_node>>,
+                       "Returns a node that was drained with drain_node() to service.")),
+    volatile_(internal(15109, "aerolith.quarantine_node(bigint) -> void",
+                       strict_session_kernel<change_node<&ClusterAdministration::quarantine_node>>,
+                       "Quarantines a node, so that the other nodes ignore its messages.")),
+    volatile_(internal(
+        15110, "aerolith.end_quarantine(bigint) -> void",
+        strict_session_kernel<change_node<&ClusterAdministration::end_quarantine>>,
+        "Ends the quarantine of a node, so that the other nodes accept its messages again.")),
+    volatile_(internal(15112, "aerolith.label_node(bigint, text) -> void",
+                       strict_session_kernel<label_node>,
+                       "Sets a node's placement labels, such as region=eu,zone=a; an empty value "
+                       "removes the label.")),
+    volatile_(internal(15111, "aerolith.set_replication(text) -> void",
+                       strict_session_kernel<set_replication>,
+                       "Switches the cluster to another replication mode and restarts all nodes; "
+                       "not supported in unsigned mode.")),
+    volatile_(internal(15113, "aerolith.upgrade() -> void", session_kernel<upgrade>,
+                       "Completes a rolling upgrade by switching the cluster to the newest version "
+                       "that all its nodes support.")),
+    volatile_(internal(15102, "aerolith.remove_node(bigint) -> void",
+                       strict_session_kernel<remove_node>,
+                       "Moves all replicas off a node, and then removes it permanently.")),
+    volatile_(internal(15114, "aerolith.check_stop(bigint) -> void",
+                       strict_session_kernel<change_node<&ClusterAdministration::check_stop>>,
+                       "Raises an error if stopping the node would make some rows unavailable.")),
+    volatile_(
+        internal(15115, "aerolith.repair_groups(bigint[]) -> void",
+                 strict_session_kernel<repair_lost_groups>,
+                 "Gives up lost nodes, and rebuilds their commit groups from surviving replicas.")),
+    volatile_(internal(15103, "aerolith.last_commit() -> bigint", session_kernel<last_commit>,
+                       "Log position of this session's last write transaction.")),
+    volatile_(internal(15104, "aerolith.receipt() -> json", session_kernel<receipt>,
+                       "Receipt that proves the commit of this session's last write transaction.")),
+    volatile_(internal(15105, "aerolith.receipt(bigint) -> json", strict_session_kernel<receipt>,
+                       "Receipt that proves the log entry at the given position.")),
+    volatile_(
+        internal(15120, "aerolith.row_receipt(regclass, variadic \"any\") -> json",
+                 strict_session_kernel<row_receipt>,
+                 "Receipt for the transaction that last changed the row with the given key.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> cluster_calls() {
+std::span<const FunctionSpec> cluster_calls() {
     return kClusterCalls;
 }
 

@@ -1,6 +1,6 @@
-#include "session/backend/backend.h"
 #include "features/catalog_functions/inverted_indexes.h"
-#include "features/catalog_functions/list.h"
+#include "session/backend/backend.h"
+#include "session/session_function.h"
 #include "txn/node/node_storage.h"
 
 namespace aerolith {
@@ -21,15 +21,20 @@ Result<Value> cancel_scrub(CatalogView& session, const std::vector<Value>&) {
     return Value::boolean(session.storage().cancel_scrub());
 }
 
-constexpr CatalogFunction kDigestCalls[] = {
-    {"aerolith.take_digests", take_digests},
-    {"aerolith.scrub", scrub},
-    {"aerolith.cancel_scrub", cancel_scrub},
+constexpr FunctionSpec kDigestCalls[] = {
+    volatile_(internal(
+        15121, "aerolith.take_digests() -> bigint", session_kernel<take_digests>,
+        "Makes all nodes compute and sign digests of their data; returns the log position.")),
+    volatile_(internal(
+        15122, "aerolith.scrub() -> bigint", session_kernel<scrub>,
+        "Checks the data on this node for corruption; returns the number of rows checked.")),
+    volatile_(internal(15123, "aerolith.cancel_scrub() -> boolean", session_kernel<cancel_scrub>,
+                       "Cancels the scrub that is running on this node.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> digest_calls() {
+std::span<const FunctionSpec> digest_calls() {
     return kDigestCalls;
 }
 

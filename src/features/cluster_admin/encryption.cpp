@@ -1,7 +1,7 @@
 // Functions that manage encryption at rest on the session's node.
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/node/node_storage.h"
 
@@ -28,14 +28,18 @@ Result<Value> rotate_data_key(Backend& session, const std::vector<Value>&) {
     return change_encryption_keys([&] { return session.storage().encryption().rotate(); });
 }
 
-constexpr CatalogFunction kEncryptionCalls[] = {
-    {"aerolith.set_master_key", set_master_key},
-    {"aerolith.rotate_data_key", rotate_data_key},
+constexpr FunctionSpec kEncryptionCalls[] = {
+    volatile_(internal(15680, "aerolith.set_master_key(text) -> bigint",
+                       strict_session_kernel<set_master_key>,
+                       "Enables encryption at rest on this node, or changes its master key.")),
+    volatile_(internal(15681, "aerolith.rotate_data_key() -> bigint",
+                       session_kernel<rotate_data_key>,
+                       "Starts re-encrypting this node's files under a new data key.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> encryption_calls() {
+std::span<const FunctionSpec> encryption_calls() {
     return kEncryptionCalls;
 }
 

@@ -1,6 +1,6 @@
 #include "common/assert.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -20,8 +20,9 @@ Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
     if (how == "exception") return Value::int8(std::vector<int>().at(session.search_path().size()));
     if (how == "memory") return Value::int8(std::string(std::size_t{1} << 50, 'x').size());
     if (how == "recursion") return Value::int8(static_cast<std::int64_t>(descend(0)));
-    return Error(SqlState::kInvalidParameterValue,
-                 "invalid failure kind: must be \"assertion\", \"exception\", \"memory\" or \"recursion\"");
+    return Error(
+        SqlState::kInvalidParameterValue,
+        "invalid failure kind: must be \"assertion\", \"exception\", \"memory\" or \"recursion\"");
 }
 
 Result<Value> fail_allocations(Backend& session, const std::vector<Value>& arguments) {
@@ -29,14 +30,19 @@ Result<Value> fail_allocations(Backend& session, const std::vector<Value>& argum
     return arguments[0];
 }
 
-constexpr CatalogFunction kFailureCalls[] = {
-    {"aerolith.fail", fail},
-    {"aerolith.fail_allocations", fail_allocations},
+constexpr FunctionSpec kFailureCalls[] = {
+    volatile_(internal(15130, "aerolith.fail(text) -> bigint", strict_session_kernel<fail>,
+                       "For tests only: injects a failure of the given kind (assertion, exception, "
+                       "memory or recursion).")),
+    volatile_(internal(15131, "aerolith.fail_allocations(bigint) -> bigint",
+                       strict_session_kernel<fail_allocations>,
+                       "For tests only: makes an allocation of this session fail each time about "
+                       "the given number of bytes has been allocated; 0 disables this.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> failure_calls() {
+std::span<const FunctionSpec> failure_calls() {
     return kFailureCalls;
 }
 

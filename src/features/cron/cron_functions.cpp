@@ -4,10 +4,11 @@
 #include "executor/operators/operator.h"
 #include "jobs/crontab_schedule.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "features/cron/cron_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/embedded_statements.h"
+#include "extensions/support/definitions.h"
 
 namespace aerolith {
 namespace {
@@ -156,17 +157,93 @@ Result<Value> may_schedule_as(Backend& session, const std::vector<Value>& argume
                           arguments[0].as<std::string_view>() == session.eval().current_user());
 }
 
-constexpr CatalogFunction kCronCalls[] = {{"cron.schedule_unnamed", schedule_unnamed},
-                                          {"cron.schedule", schedule_named},
-                                          {"cron.alter_job", alter_cron_job},
-                                          {"cron.unschedule", unschedule_by_id},
-                                          {"cron.unschedule_named", unschedule_by_name},
-                                          {"cron.may_schedule_as", may_schedule_as}};
 
 }  // namespace
 
-std::span<const CatalogFunction> cron_calls() {
-    return kCronCalls;
+
+// The SQL interface of pg_cron 1.6. features/cron implements the functions and runs the jobs).
+BuiltInExtension pg_cron_extension() {
+    constexpr unsigned kStrict = NativeFunction::kVolatile,
+                       kOnNull = kStrict | NativeFunction::kCalledOnNull;
+    BuiltInExtension extension{"pg_cron", "1.6", "Job scheduler for PostgreSQL"};
+    extension.trusted = false;
+    extension.own_schema = "cron";
+    extension.functions = {
+        {"schedule(schedule text, command text) -> int8",
+         strict_session_kernel<schedule_unnamed>,
+         {},
+         kStrict},
+        {"schedule(job_name text, schedule text, command text) -> int8",
+         session_kernel<schedule_named>,
+         {},
+         kOnNull},
+        {"schedule_in_database(job_name text, schedule text, command text, database text, "
+         "username text = NULL, active bool = true) -> int8",
+         session_kernel<schedule_named>,
+         {},
+         kOnNull},
+        {"alter_job(job_id int8, schedule text = NULL, command text = NULL, database text = NULL, "
+         "username text = NULL, active bool = NULL) -> void",
+         session_kernel<alter_cron_job>,
+         {},
+         kOnNull},
+        {"unschedule(job_id int8) -> bool", strict_session_kernel<unschedule_by_id>, {}, kStrict},
+        {"unschedule(job_name text) -> bool",
+         strict_session_kernel<unschedule_by_name>,
+         {},
+         kStrict},
+        {"may_schedule_as(username text) -> bool",
+         strict_session_kernel<may_schedule_as>,
+         {},
+         NativeFunction::kStable}};
+    // The CHECK constraint also binds roles that bypass row security. job_state holds the time, in seconds since 1970,
+    // up to which each job's runs have been started; it is not dumped.
+    extension.script = R"(
+        CREATE SEQUENCE cron.jobid_seq;
+        CREATE SEQUENCE cron.runid_seq;
+        CREATE TABLE cron.job (
+            jobid bigint PRIMARY KEY DEFAULT pg_catalog.nextval('cron.jobid_seq'),
+            schedule text NOT NULL,
+            command text NOT NULL,
+            nodename text NOT NULL DEFAULT 'localhost',
+            nodeport integer NOT NULL DEFAULT pg_catalog.current_setting('port')::integer,
+            database text NOT NULL DEFAULT pg_catalog.current_database(),
+            username text NOT NULL DEFAULT CURRENT_USER,
+            active boolean NOT NULL DEFAULT true,
+            jobname text,
+            CONSTRAINT jobname_username_uniq UNIQUE (jobname, username),
+            CONSTRAINT job_of_current_user CHECK (cron.may_schedule_as(username)));
+        CREATE TABLE cron.job_run_details (
+            jobid bigint,
+            runid bigint PRIMARY KEY DEFAULT pg_catalog.nextval('cron.runid_seq'),
+            job_pid integer,
+            database text,
+            username text,
+            command text,
+            status text,
+            return_message text,
+            start_time timestamptz,
+            end_time timestamptz);
+        CREATE TABLE cron.job_state (
+            jobid bigint PRIMARY KEY,
+            schedule text NOT NULL,
+            started_until bigint NOT NULL);
+        ALTER TABLE cron.job ENABLE ROW LEVEL SECURITY;
+        ALTER TABLE cron.job_run_details ENABLE ROW LEVEL SECURITY;
+        ALTER TABLE cron.job_state ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY cron_job_policy ON cron.job
+            USING (username OPERATOR(pg_catalog.=) CURRENT_USER);
+        CREATE POLICY cron_job_run_details_policy ON cron.job_run_details
+            USING (username OPERATOR(pg_catalog.=) CURRENT_USER);
+        GRANT SELECT ON cron.job TO PUBLIC;
+        GRANT SELECT, DELETE ON cron.job_run_details TO PUBLIC;
+        GRANT SELECT ON SEQUENCE cron.jobid_seq, cron.runid_seq TO PUBLIC;
+        REVOKE ALL ON FUNCTION cron.alter_job, cron.schedule_in_database FROM PUBLIC;
+        SELECT pg_catalog.pg_extension_config_dump('cron.job', '');
+        SELECT pg_catalog.pg_extension_config_dump('cron.jobid_seq', '');
+        SELECT pg_catalog.pg_extension_config_dump('cron.job_run_details', '');
+        SELECT pg_catalog.pg_extension_config_dump('cron.runid_seq', '');)";
+    return extension;
 }
 
 }  // namespace aerolith

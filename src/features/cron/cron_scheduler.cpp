@@ -22,13 +22,14 @@ struct CronScheduler::Round {
     std::multimap<std::int64_t, std::pair<Oid, CronTask>> overdue = {};
 };
 
-void CronScheduler::add_due_jobs(std::vector<std::unique_ptr<DurableJob>>& due,
+Status CronScheduler::add_due_jobs(std::span<const StoredJob>, std::vector<std::unique_ptr<DurableJob>>& due,
                                  CancelToken& cancel) {
     const std::int64_t now = system_clock().wall_micros() / 1'000'000;
     const std::int64_t before = std::exchange(now_, now);
-    if (now == before) return;
+    if (now == before) return {};
     if (now - before > kMaxCronDelaySeconds) idle_until_.clear();
     report(kInvalidOid, run_round(due, cancel));
+    return {};
 }
 
 /// Logs an error only if it differs from the last one.

@@ -3,19 +3,22 @@
 #include <map>
 
 #include "features/cron/cron_run.h"
+#include "session/node_hooks.h"
 #include "types/datetime/zone.h"
 
 namespace aerolith {
 
 /// Decides when the jobs of pg_cron start, in every database that has the extension. Runs at the leader. Not
 /// thread-safe: only the JobScheduler's thread uses it. Times are in seconds since 1970.
-class CronScheduler {
+class CronScheduler final : public NodeHooks {
   public:
     explicit CronScheduler(Instance& instance) : instance_(instance) {}
 
     /// Appends a durable job for each cron job that is due and not running, the most overdue first. Also cancels the
     /// runs of jobs that were unscheduled, and deletes the durable jobs of finished runs. Logs errors.
-    void add_due_jobs(std::vector<std::unique_ptr<DurableJob>>& due, CancelToken& cancel);
+    Status add_due_jobs(std::span<const StoredJob> stored,
+                        std::vector<std::unique_ptr<DurableJob>>& due,
+                        CancelToken& cancel) override;
 
   private:
     using JobKey = std::pair<Oid, std::int64_t>;  // the database of cron.job, and jobid

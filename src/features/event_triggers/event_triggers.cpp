@@ -5,11 +5,12 @@
 #include "common/metered.h"
 #include "ddl/command_tag.h"
 #include "ddl/names.h"
+#include "features/event_triggers/event_rows.h"
 #include "parser/ast/alter_table.h"
 #include "parser/ast/user_type.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
 #include "session/routines/routine_calls.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -115,21 +116,62 @@ Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
     return event->rows.at(at(0)).at(at(1));
 }
 
-constexpr CatalogFunction kEventCalls[] = {
-    {"pg_event_trigger_table_rewrite_oid", rewrite_event_value<0>},
-    {"pg_event_trigger_table_rewrite_reason", rewrite_event_value<1>},
-    {"pg_event_trigger_dropped_objects",
-     [](Backend& session, const std::vector<Value>& arguments) {
-         return event_value(session, arguments, "sql_drop",
-                            "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
-                            "event trigger function");
-     }},
-    {"pg_event_trigger_ddl_commands",
-     [](Backend& session, const std::vector<Value>& arguments) {
-         return event_value(
-             session, arguments, "ddl_command_end",
-             "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
-     }},
+Result<Value> dropped_object_value(Backend& session, const std::vector<Value>& arguments) {
+    return event_value(session, arguments, "sql_drop",
+                       "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
+                       "event trigger function");
+}
+
+Result<Value> ddl_command_value(Backend& session, const std::vector<Value>& arguments) {
+    return event_value(
+        session, arguments, "ddl_command_end",
+        "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
+}
+
+constexpr std::pair<std::string_view, Oid> kDroppedColumns[] = {
+    {"classid", type_oid::kOid},
+    {"objid", type_oid::kOid},
+    {"objsubid", type_oid::kInt4},
+    {"original", type_oid::kBool},
+    {"normal", type_oid::kBool},
+    {"is_temporary", type_oid::kBool},
+    {"object_type", type_oid::kText},
+    {"schema_name", type_oid::kText},
+    {"object_name", type_oid::kText},
+    {"object_identity", type_oid::kText},
+    {"address_names", type_oid::kTextArray},
+    {"address_args", type_oid::kTextArray}};
+
+constexpr std::pair<std::string_view, Oid> kCommandColumns[] = {
+    {"classid", type_oid::kOid},          {"objid", type_oid::kOid},
+    {"objsubid", type_oid::kInt4},        {"command_tag", type_oid::kText},
+    {"object_type", type_oid::kText},     {"schema_name", type_oid::kText},
+    {"object_identity", type_oid::kText}, {"in_extension", type_oid::kBool}};
+
+constexpr FunctionSpec kEventCalls[] = {
+    stable(function(4566, "pg_event_trigger_table_rewrite_oid() -> oid",
+                    strict_session_kernel<rewrite_event_value<0>>,
+                    "Table that is about to be rewritten, in a table_rewrite event trigger.")),
+    stable(
+        function(4567, "pg_event_trigger_table_rewrite_reason() -> integer",
+                 strict_session_kernel<rewrite_event_value<1>>,
+                 "Reasons for a table rewrite: 2 for a new column, plus 4 for a changed column.")),
+};
+
+constexpr SetFunctionSpec kEventTriggerSets[] = {
+    {.oid = 3566,
+     .signature = "pg_event_trigger_dropped_objects() -> setof record",
+     .summary = "Lists the objects dropped by the current command, in a sql_drop event trigger.",
+     .columns = kDroppedColumns,
+     .volatility = Volatility::kStable,
+     .open = open_cell_rows<dropped_object_value>},
+    {.oid = 4568,
+     .signature = "pg_event_trigger_ddl_commands() -> setof record",
+     .summary = "Lists the objects created or changed by the current command, in a ddl_command_end "
+                "event trigger.",
+     .columns = kCommandColumns,
+     .volatility = Volatility::kStable,
+     .open = open_cell_rows<ddl_command_value>},
 };
 
 }  // namespace
@@ -179,8 +221,11 @@ Status fire_login_triggers(Backend& session) {
     });
 }
 
-std::span<const CatalogFunction> event_trigger_calls() {
+std::span<const FunctionSpec> event_trigger_calls() {
     return kEventCalls;
+}
+std::span<const SetFunctionSpec> event_trigger_sets() {
+    return kEventTriggerSets;
 }
 
 }  // namespace aerolith

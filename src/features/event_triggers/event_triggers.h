@@ -9,13 +9,6 @@ namespace aerolith {
 
 class Backend;
 
-/// The event for which an event trigger function is called.
-struct DdlEvent {
-    std::string_view name;  // the event name, such as "sql_drop"
-    std::string_view tag;
-    const EventRows& rows;
-};
-
 /// Calls `run` to execute a DDL statement, and fires the event triggers around it. Returns the result of `run`.
 Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run);

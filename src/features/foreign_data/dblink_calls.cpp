@@ -1,10 +1,12 @@
 // Implements the functions that extensions/dblink declares.
 #include "ddl/access/authorize.h"
 #include "ddl/objects/foreign_data.h"
-#include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "extensions/support/definitions.h"
 #include "features/foreign_data/foreign_access.h"
+#include "features/foreign_data/remote_links.h"
+#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
+#include "session/session_function.h"
 #include "types/array/array.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -35,8 +37,10 @@ Result<std::shared_ptr<RemoteConnection>> connect_to(const std::string& target,
 /// A call with the arguments ([connection,] `count` operands [, fail_on_error]).
 struct Call {
     Call(Backend& backend, std::span<const Value> arguments, std::size_t count)
-        : session(backend), links(backend.routines().remote_links().named), operands(arguments) {
-        backend.routines().remote_links().dblink_transaction = backend.eval().transaction_time();
+        : session(backend),
+          links(backend.features().get<RemoteLinks>().named),
+          operands(arguments) {
+        backend.process().external_effects_at = backend.eval().transaction_time();
         if (!operands.empty() && base_type(operands.back().type()).oid == type_oid::kBool) {
             fails_on_error = operands.back().as<bool>();
             operands = operands.first(operands.size() - 1);
@@ -164,7 +168,7 @@ Result<Value> error_message(Backend& session, const Arguments& arguments) {
 }
 
 Result<Value> link_names(Backend& session, const Arguments&) {
-    const auto& links = session.routines().remote_links().named;
+    const auto& links = session.features().get<RemoteLinks>().named;
     if (links.size() == links.count(std::nullopt)) return Value::null({type_oid::kTextArray});
     ArrayBuilder names(type_oid::kText);
     for (const auto& [name, link] : links)
@@ -189,20 +193,8 @@ std::unique_ptr<SetSource> rows_of(RemoteResult result) {
     });
 }
 
-constexpr CatalogFunction kCalls[] = {
-    {"dblink_connect", add_link<false>},   {"dblink_connect_u", add_link<true>},
-    {"dblink_disconnect", remove_link},    {"dblink_exec", execute},
-    {"dblink_open", open_cursor},          {"dblink_close", close_cursor},
-    {"dblink_send_query", send_query},     {"dblink_is_busy", is_busy},
-    {"dblink_cancel_query", cancel_query}, {"dblink_error_message", error_message},
-    {"dblink_get_connections", link_names}};
-
 }  // namespace
 }  // namespace dblink
-
-std::span<const CatalogFunction> dblink_calls() {
-    return dblink::kCalls;
-}
 
 Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
                                                     std::span<const Value> arguments,
@@ -222,6 +214,48 @@ Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
     std::optional<RemoteResult> result = TRY(TRY(call.link())->connection->receive());
     if (!result) return listed_rows({});
     return dblink::rows_of(TRY(call.checked(std::move(*result))));
+}
+
+// The dblink extension (PostgreSQL manual, F.12).
+BuiltInExtension dblink_extension() {
+    BuiltInExtension extension{"dblink", "1.2", "run statements in other databases"};
+    extension.trusted = false;
+    // Without a kernel, a call goes to EvalContext::open_routine().
+    const auto add = [&](std::string declaration, ScalarKernel kernel = nullptr) {
+        extension.functions.push_back(
+            {std::move(declaration), kernel, {}, NativeFunction::kVolatile});
+    };
+    for (const char* name : {"", "text, "}) {
+        add(fmt::format("dblink_connect({}text) -> text", name),
+            strict_session_kernel<dblink::add_link<false>>);
+        add(fmt::format("dblink_connect_u({}text) -> text", name),
+            strict_session_kernel<dblink::add_link<true>>);
+        for (const char* fails : {"", ", bool"}) {
+            add(fmt::format("dblink({}text{}) -> setof record", name, fails));
+            add(fmt::format("dblink_fetch({}text, int4{}) -> setof record", name, fails));
+            add(fmt::format("dblink_exec({}text{}) -> text", name, fails),
+                strict_session_kernel<dblink::execute>);
+            add(fmt::format("dblink_open({}text, text{}) -> text", name, fails),
+                strict_session_kernel<dblink::open_cursor>);
+            add(fmt::format("dblink_close({}text{}) -> text", name, fails),
+                strict_session_kernel<dblink::close_cursor>);
+        }
+    }
+    add("dblink_disconnect() -> text", strict_session_kernel<dblink::remove_link>);
+    add("dblink_disconnect(text) -> text", strict_session_kernel<dblink::remove_link>);
+    add("dblink_send_query(text, text) -> int4", strict_session_kernel<dblink::send_query>);
+    add("dblink_is_busy(text) -> int4", strict_session_kernel<dblink::is_busy>);
+    add("dblink_get_result(text) -> setof record");
+    add("dblink_get_result(text, bool) -> setof record");
+    add("dblink_cancel_query(text) -> text", strict_session_kernel<dblink::cancel_query>);
+    add("dblink_error_message(text) -> text", strict_session_kernel<dblink::error_message>);
+    add("dblink_get_connections() -> text[]", strict_session_kernel<dblink::link_names>);
+    add("dblink_fdw_validator(options text[], catalog oid) -> void", dblink_validator());
+    extension.script = R"(
+        CREATE FUNCTION dblink_current_query() RETURNS text RETURN pg_catalog.current_query();
+        CREATE FOREIGN DATA WRAPPER dblink_fdw VALIDATOR dblink_fdw_validator;
+        REVOKE ALL ON FUNCTION dblink_connect_u(text), dblink_connect_u(text, text) FROM PUBLIC;)";
+    return extension;
 }
 
 }  // namespace aerolith

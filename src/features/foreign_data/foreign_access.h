@@ -19,6 +19,8 @@ Status check_connection_files(const ForeignOptions& options, StatementContext& s
 /// Converts the options of a table of file_fdw, and validates them as COPY does.
 Result<CopyOptions> file_copy_options(const ForeignOptions& options);
 
+/// Returns the kernel of dblink_fdw_validator().
+ScalarKernel dblink_validator();
 /// Implements foreign_scan_routine(). The caller has checked the privileges on the table.
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
                                                      Backend& session);

@@ -5,9 +5,9 @@
 #include "copy/copy_options.h"
 #include "ddl/access/authorize.h"
 #include "extensions/support/definitions.h"
-#include "features/catalog_functions/list.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/newer_connection_options.h"
+#include "session/session_function.h"
 #include "types/boolean/boolean.h"
 #include "types/text/database_encoding.h"
 
@@ -137,17 +137,7 @@ Result<Value> call_fdw_handler(StatementContext&, const std::vector<Value>&) {
     return Error(SqlState::kFeatureNotSupported, "cannot display a value of type fdw_handler");
 }
 
-constexpr CatalogFunction kWrapperValidators[] = {
-    {"call_fdw_handler", call_fdw_handler},
-    {"dblink_fdw_validator", dblink_fdw_validator},
-    {"postgres_fdw_validator", postgres_fdw_validator},
-    {"file_fdw_validator", file_fdw_validator}};
-
 }  // namespace
-
-std::span<const CatalogFunction> wrapper_validator_calls() {
-    return kWrapperValidators;
-}
 
 Status check_connection_files(const ForeignOptions& options, StatementContext& session) {
     if (authority_of(session).acts_as(session.current_role(), kReadServerFilesRole)) return {};
@@ -198,6 +188,46 @@ Result<CopyOptions> file_copy_options(const ForeignOptions& options) {
     statement.is_from = true;
     statement.options = list;
     return read_copy_options(statement, database_conversion());
+}
+
+// The file_fdw extension (PostgreSQL manual, F.16).
+BuiltInExtension file_fdw_extension() {
+    BuiltInExtension extension{"file_fdw", "1.0", "read files on the server as tables"};
+    extension.trusted = false;
+    extension.functions = {{"file_fdw_validator(text[], oid) -> void",
+                            strict_session_kernel<file_fdw_validator>,
+                            {},
+                            NativeFunction::kVolatile},
+                           {"file_fdw_handler() -> fdw_handler",
+                            strict_session_kernel<call_fdw_handler>,
+                            {},
+                            NativeFunction::kVolatile}};
+    extension.script =
+        "CREATE FOREIGN DATA WRAPPER file_fdw HANDLER file_fdw_handler VALIDATOR "
+        "file_fdw_validator";
+    return extension;
+}
+
+// The postgres_fdw extension (PostgreSQL manual, F.38).
+BuiltInExtension postgres_fdw_extension() {
+    BuiltInExtension extension{"postgres_fdw", "1.1", "read the tables of other servers"};
+    extension.trusted = false;
+    extension.functions = {{"postgres_fdw_validator(text[], oid) -> void",
+                            strict_session_kernel<postgres_fdw_validator>,
+                            {},
+                            NativeFunction::kVolatile},
+                           {"postgres_fdw_handler() -> fdw_handler",
+                            strict_session_kernel<call_fdw_handler>,
+                            {},
+                            NativeFunction::kVolatile}};
+    extension.script =
+        "CREATE FOREIGN DATA WRAPPER postgres_fdw HANDLER postgres_fdw_handler VALIDATOR "
+        "postgres_fdw_validator";
+    return extension;
+}
+
+ScalarKernel dblink_validator() {
+    return strict_session_kernel<dblink_fdw_validator>;
 }
 
 }  // namespace aerolith

@@ -3,10 +3,11 @@
 #include "copy/copy_file.h"
 #include "copy/copy_reader.h"
 #include "ddl/access/authorize.h"
+#include "features/foreign_data/foreign_access.h"
+#include "features/foreign_data/remote_links.h"
 #include "functions/json/populate.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
-#include "features/foreign_data/foreign_access.h"
 #include "session/routines/routine_calls.h"
 #include "types/boolean/boolean.h"
 
@@ -17,7 +18,7 @@ namespace {
 Result<std::shared_ptr<RemoteConnection>> connection_for_scans(Oid server, Oid role,
                                                                Backend& session) {
     ForeignOptions options = TRY(mapped_server_options(server, role, session.catalog()));
-    auto& cached = session.routines().remote_links().of_transaction[{server, role}];
+    auto& cached = session.features().get<RemoteLinks>().of_transaction[{server, role}];
     if (cached) {
         if (!cached->is_usable()) TRY(cached->run("ROLLBACK TO scan"));
         return cached;
@@ -71,7 +72,7 @@ Result<std::unique_ptr<SetSource>> scan_remote_table(const RelationDescriptor& t
         TRY(connection_for_scans(table.server, role, session));
     TRY(close_abandoned_cursors(*link.lock()));
     const auto cursor = std::make_shared<std::string>(
-        fmt::format("c{}", ++session.routines().remote_links().last_cursor));
+        fmt::format("c{}", ++session.features().get<RemoteLinks>().last_cursor));
     // Moving the savepoint lets this cursor survive the failure of a later scan.
     TRY(link.lock()->run(
         fmt::format("DECLARE {} NO SCROLL CURSOR FOR {}; RELEASE scan; SAVEPOINT scan", *cursor,

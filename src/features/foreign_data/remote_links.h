@@ -5,15 +5,15 @@
 #include <optional>
 #include <string>
 
-#include "session/backend/replay_state.h"
+#include "session/backend/session_hooks.h"
 #include "types/value.h"
 
 namespace aerolith {
 
 class RemoteConnection;
 
-/// The connections of one session to other servers, and its state for replaying their changes.
-struct RemoteLinks {
+/// The connections of one session to other servers.
+struct RemoteLinks final : SessionHooks {
     struct Link {
         std::shared_ptr<RemoteConnection> connection;
         /// The number of open cursors, if dblink_open() began the remote transaction; otherwise 0.
@@ -24,9 +24,10 @@ struct RemoteLinks {
     /// The connections of postgres_fdw by server and role. They are closed when the local transaction ends.
     std::map<std::pair<Oid, Oid>, std::shared_ptr<RemoteConnection>> of_transaction;
     std::uint64_t last_cursor = 0;  ///< numbers the remote cursors of postgres_fdw
-    std::int64_t dblink_transaction =
-        -1;  ///< the start time of the last transaction that used dblink
-    ReplayState replay;
+
+    explicit RemoteLinks(Backend&) {}
+    bool has_state() const override { return !named.empty(); }
+    void end_transaction() override { of_transaction.clear(); }
 };
 
 }  // namespace aerolith

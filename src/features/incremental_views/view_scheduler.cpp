@@ -1,14 +1,12 @@
 #include "features/incremental_views/view_scheduler.h"
 
 #include "catalog/incremental_view.h"
-#include "replication/feeds/feed_definition.h"
-#include "replication/watches/watch_slot.h"
 #include "session/instance_parts.h"
 #include "session/jobs/stream_jobs.h"
 
 namespace aerolith {
 
-Status StreamJobScheduler::refresh_views() {
+Status ViewScheduler::refresh_views() {
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
     std::erase_if(databases_, [&](const auto& known) {
         return shared->databases().find(known.first) == shared->databases().end();
@@ -25,23 +23,16 @@ Status StreamJobScheduler::refresh_views() {
     return {};
 }
 
-Status StreamJobScheduler::end_if_obsolete(const StoredJob& job, CancelToken& cancel) {
-    const bool is_view = job.record.kind == kIncrementalViewJob;
-    if (job.record.state != JobState::kPaused || (!is_view && job.record.kind != kChangefeedJob))
-        return {};
+Status ViewScheduler::end_if_obsolete(const StoredJob& job, CancelToken& cancel) {
+    if (job.record.state != JobState::kPaused || job.record.kind != kIncrementalViewJob) return {};
     const auto database = databases_.find(job.origin.database);
-    if (database != databases_.end() && (!is_view || database->second.views.contains(job.table)))
-        return {};
-    const auto end = [](std::optional<StoredJob>& found) {
-        if (found && !found->record.has_ended()) found->record.state = JobState::kCancelling;
-        return Status();
-    };
-    return JobTable(node_.storage->transactions()).change(job.record.number, end, &cancel);
+    if (database != databases_.end() && database->second.views.contains(job.table)) return {};
+    return cancel_obsolete_job(job, *node_.storage, cancel);
 }
 
-Status StreamJobScheduler::add_due_jobs(std::span<const StoredJob> stored,
-                                        std::vector<std::unique_ptr<DurableJob>>& due,
-                                        CancelToken& cancel) {
+Status ViewScheduler::add_due_jobs(std::span<const StoredJob> stored,
+                                   std::vector<std::unique_ptr<DurableJob>>& due,
+                                   CancelToken& cancel) {
     TRY(refresh_views());
     std::erase_if(started_, [](const auto& each) { return !jobs().is_running(each.second); });
     std::erase_if(next_start_, [](const auto& each) { return each.second.passed(); });
@@ -55,15 +46,12 @@ Status StreamJobScheduler::add_due_jobs(std::span<const StoredJob> stored,
     // DROP DATABASE cancels the jobs, and needs a moment without them.
     for (const Oid view : maintained)
         next_start_.insert_or_assign(view, Deadline::after(std::chrono::seconds(2)));
-    TRY(start_views(std::move(maintained), due));
-    if (!next_sweep_.passed()) return {};
-    next_sweep_ = Deadline::after(std::chrono::seconds(5));
-    return drop_unused_slots(cancel);
+    return start_views(std::move(maintained), due);
 }
 
 /// A role gets another job only while it has fewer than remain free, so that it cannot starve the other roles.
-Status StreamJobScheduler::start_views(std::set<Oid> maintained,
-                                       std::vector<std::unique_ptr<DurableJob>>& due) {
+Status ViewScheduler::start_views(std::set<Oid> maintained,
+                                  std::vector<std::unique_ptr<DurableJob>>& due) {
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
     std::map<Oid, std::size_t> held;  // by owner
     for (const auto& [database, known] : databases_)
@@ -82,42 +70,6 @@ Status StreamJobScheduler::start_views(std::set<Oid> maintained,
             started_[oid] = due.back()->stored().record.number;
             maintained.insert(oid);
         }
-    }
-    return {};
-}
-
-/// The slot of an ended changefeed stays for a while, so that a new feed can start at one of its cursors. Of the slots
-/// that became unused within one minute, the one with the oldest position serves all cursors.
-Status StreamJobScheduler::drop_unused_slots(CancelToken& cancel) {
-    constexpr std::chrono::minutes kMinute{1}, kCursorLifetime{10};
-    std::vector<SlotStatus> slots = TRY(node_.changes->slots());
-    std::ranges::sort(slots, {}, [](const SlotStatus& slot) {
-        return std::pair(slot.state.invalidated || slot.state.confirmed == 0, slot.state.confirmed);
-    });
-    // The jobs are listed second, because CREATE CHANGEFEED releases its slot after it has stored the job.
-    std::set<std::string> owned;
-    for (const StoredJob& job : TRY(JobTable(node_.storage->transactions()).list()))
-        if (!job.record.has_ended()) owned.insert(job_slot(job.record.number, kInvalidOid).name);
-    const std::chrono::nanoseconds now(system_clock().monotonic_nanos());
-    auto before = std::exchange(unused_since_, {});
-    std::set<std::pair<Oid, std::int64_t>> covered;
-    for (const SlotStatus& status : slots) {
-        const SlotDefinition& slot = status.state.definition;
-        if (slot.plugin != kJobSlotPlugin || status.active_process || owned.contains(slot.name))
-            continue;
-        if (slot.name == WatchSlot::name_of(slot.database)) {
-            const std::chrono::milliseconds retention(
-                node_.setting_files->integer("aerolith.watch_retention"));
-            if (WatchSlot::is_abandoned(status.state, retention))
-                (void)node_.changes->drop_slot(slot.name, {0, slot.database, cancel});
-            continue;
-        }
-        const auto since = unused_since_[slot.name] =
-            before.try_emplace(slot.name, now).first->second;
-        if (since == now) continue;
-        if (now - since > kCursorLifetime + kMinute || !databases_.contains(slot.database) ||
-            !covered.emplace(slot.database, since / kMinute).second)
-            (void)node_.changes->drop_slot(slot.name, {0, slot.database, cancel});
     }
     return {};
 }

@@ -6,18 +6,20 @@
 #include "catalog/catalog.h"
 #include "jobs/durable_job.h"
 #include "session/instance.h"
+#include "session/node_hooks.h"
 
 namespace aerolith {
 
-/// Starts a job for each incremental view, and removes the jobs and slots that views and changefeeds no longer need.
+/// Starts a job for each incremental view, and ends the jobs of dropped views.
 /// Runs on the leader. Not thread-safe: only the JobScheduler's thread uses it.
-class StreamJobScheduler {
+class ViewScheduler final : public NodeHooks {
   public:
-    explicit StreamJobScheduler(Instance::Parts& node) : node_(node) {}
+    explicit ViewScheduler(Instance::Parts& node) : node_(node) {}
 
     /// Appends the jobs to start to `due`. After an error, the next call does the remaining work.
     Status add_due_jobs(std::span<const StoredJob> stored,
-                        std::vector<std::unique_ptr<DurableJob>>& due, CancelToken& cancel);
+                        std::vector<std::unique_ptr<DurableJob>>& due,
+                        CancelToken& cancel) override;
 
   private:
     struct Database {
@@ -30,14 +32,11 @@ class StreamJobScheduler {
     Status end_if_obsolete(const StoredJob& job, CancelToken& cancel);
     /// Appends jobs for the views that are not among the `maintained` ones, as far as the limits allow.
     Status start_views(std::set<Oid> maintained, std::vector<std::unique_ptr<DurableJob>>& due);
-    Status drop_unused_slots(CancelToken& cancel);
 
     Instance::Parts& node_;
     std::map<Oid, Database> databases_;
     std::map<Oid, Deadline> next_start_;    // by view
     std::map<Oid, std::uint64_t> started_;  // by view: a job that may not be stored yet
-    std::map<std::string, std::chrono::nanoseconds> unused_since_;  // by slot
-    Deadline next_sweep_ = Deadline::after(std::chrono::seconds(0));
 };
 
 }  // namespace aerolith

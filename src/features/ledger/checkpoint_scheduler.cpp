@@ -3,11 +3,12 @@
 #include "backup/backup.h"
 #include "backup/point_catalog.h"
 #include "ddl/tables/ledger_placement.h"
+#include "features/ledger/ledger_signing.h"
 #include "jobs/job_table.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "replication/ledger/ledger_sealer.h"
 #include "replication/ledger/ledger_store.h"
-#include "features/ledger/ledger_signing.h"
+#include "session/monitor/node_metrics.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/transaction_manager.h"
 
@@ -132,6 +133,11 @@ Status LedgerCheckpointScheduler::update(Oid database) {
     TRY(publish_ledger_checkpoint(text, location, stop_));
     published_[database] = {location, text};
     return {};
+}
+
+void LedgerCheckpointScheduler::add_metrics(MetricList& list) {
+    list.count("ledger_checkpoint_failures", failures_, "",
+               "Number of scheduled ledger checkpoints that could not be signed or published.");
 }
 
 }  // namespace aerolith

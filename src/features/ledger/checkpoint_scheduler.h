@@ -1,20 +1,20 @@
 #pragma once
 
 #include "session/instance_parts.h"
+#include "session/node_hooks.h"
 
 namespace aerolith {
 
 /// Background service that, on the leader, signs a checkpoint of each ledger that has grown, and publishes it. See the
 /// settings aerolith.ledger_checkpoint_interval and aerolith.ledger_checkpoint_to.
-class LedgerCheckpointScheduler {
+class LedgerCheckpointScheduler final : public NodeHooks {
   public:
     explicit LedgerCheckpointScheduler(Instance::Parts& node);
-    ~LedgerCheckpointScheduler() { stop(); }
+    ~LedgerCheckpointScheduler() override { stop(); }
 
     /// Cancels the current round and waits for its end.
-    void stop();
-    /// Returns the number of checkpoints that could not be signed or published. Thread-safe.
-    std::uint64_t failures() const { return failures_; }
+    void stop() override;
+    void add_metrics(MetricList& list) override;
 
   private:
     void step();

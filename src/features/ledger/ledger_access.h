@@ -40,6 +40,18 @@ class LedgerResult final : public SetSource {
     std::size_t bytes_ = 0;
 };
 
+/// Implements SetFunctionSpec::open with `fill(arguments, session, result)`.
+template <auto fill>
+Result<std::unique_ptr<SetSource>> open_ledger_rows(EvalContext& context,
+                                                    std::span<const Value> arguments) {
+    Backend& session = *TRY(context.session());
+    const SessionEval::Away away = session.away();
+    auto result = std::make_unique<LedgerResult>(session);
+    TRY(fill(arguments, session, *result));
+    TRY(result->finish());
+    return std::unique_ptr<SetSource>(std::move(result));
+}
+
 /// Converts text to a value, without checking the constraints of a domain.
 Result<Value> parse_ledger_value(std::string_view text, Type type, const FormatSettings& format);
 /// Appends the position, operation, transaction ID, role and time of an entry to `row`.

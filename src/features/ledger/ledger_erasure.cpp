@@ -6,9 +6,8 @@
 #include "ddl/tables/referencing.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/table_writer.h"
-#include "features/audit/audit_access.h"
-#include "features/catalog_functions/list.h"
 #include "features/ledger/erasure_key.h"
+#include "session/session_function.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -42,7 +41,8 @@ Status check_versions_ended(const RelationDescriptor& table, const ErasureFilter
 
 /// Only sealed entries can be erased, and only committed ones can be sealed.
 Status prepare_erasure(Backend& session) {
-    TRY(audit_bulk_access(AuditClass::kWrite, "LEDGER ERASE", session));
+    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kWrite,
+                                 "LEDGER ERASE"));
     if (TRY(session.transaction().ledger_log())->flags & ChangeHead::kHasLedgerRows)
         return Error(
             SqlState::kActiveSqlTransaction,

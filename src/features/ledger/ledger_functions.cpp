@@ -1,17 +1,14 @@
-#include "features/ledger/ledger_functions.h"
 
 #include "ddl/access/authorize.h"
+#include "features/ledger/ledger_erasure.h"
+#include "features/ledger/ledger_history.h"
+#include "features/ledger/ledger_signing.h"
 #include "replication/ledger/audit_index.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
 #include "security/base64.h"
-#include "features/audit/audit_access.h"
-#include "features/audit/audit_rows.h"
-#include "features/catalog_functions/list.h"
-#include "features/ledger/ledger_erasure.h"
-#include "features/ledger/ledger_history.h"
-#include "features/ledger/ledger_signing.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -65,7 +62,8 @@ struct ProofTarget {
 Result<Value> ledger_inclusion_call(Backend& session, const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     const ProofTarget target = TRY(ProofTarget::of(arguments, session));
-    TRY(audit_bulk_access(AuditClass::kRead, "LEDGER PROOF", session));
+    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
+                                 "LEDGER PROOF"));
     const auto position = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     if (position >= target.size)
         return error(SqlState::kInvalidParameterValue, "the ledger checkpoint has no entry {}",
@@ -97,8 +95,9 @@ Result<Value> ledger_table_id_call(Backend& session, const std::vector<Value>& a
     return id ? Value::int8(id) : Value::null({type_oid::kInt8});
 }
 
-Status list_ledger_entries(Backend& session, LedgerResult& result) {
-    TRY(audit_bulk_access(AuditClass::kRead, "LEDGER ENTRIES", session));
+Status list_ledger_entries(std::span<const Value>, Backend& session, LedgerResult& result) {
+    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
+                                 "LEDGER ENTRIES"));
     TRY(require_unmasked_ledger(session));
     return statement_ledger(session).scan({}, [&](const LedgerEntry& entry) -> Status {
         std::vector<Value> row;
@@ -148,40 +147,83 @@ Status write_ledger_export(Backend& session, LedgerResult& result, Job& job) {
     }
 }
 
-Status export_ledger(Backend& session, LedgerResult& result) {
-    TRY(audit_bulk_access(AuditClass::kRead, "LEDGER EXPORT", session));
+Status export_ledger(std::span<const Value>, Backend& session, LedgerResult& result) {
+    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
+                                 "LEDGER EXPORT"));
     TRY(require_unmasked_ledger(session));
     return run_as_job("ledger export", fmt::format("database {}", session.database()),
                       session.cancel_token(),
                       [&](Job& job) { return write_ledger_export(session, result, job); });
 }
 
-constexpr CatalogFunction kLedgerCalls[] = {
-    {"ledger_checkpoint", ledger_checkpoint_call},
-    {"ledger_inclusion_proof", ledger_inclusion_call},
-    {"ledger_consistency_proof", ledger_consistency_call},
-    {"ledger_table_id", ledger_table_id_call},
-    {"ledger_erase", erase_ledger_rows},
-    {"ledger_erase_dropped", erase_dropped_ledger_rows},
+constexpr std::pair<std::string_view, Oid> kLedgerEntryColumns[] = {
+    {"position", type_oid::kInt8},
+    {"operation", type_oid::kText},
+    {"xid", type_oid::kInt8},
+    {"role", type_oid::kText},
+    {"committed", type_oid::kTimestamptz},
+    {"table_id", type_oid::kInt8},
+    {"fields", type_oid::kJson}};
+
+constexpr FunctionSpec kLedgerCalls[] = {
+    volatile_(internal(15730, "aerolith.ledger_checkpoint() -> text",
+                       strict_session_kernel<ledger_checkpoint_call>,
+                       "Returns a signed checkpoint of the ledger.")),
+    volatile_(
+        internal(15731, "aerolith.ledger_checkpoint(text) -> text",
+                 strict_session_kernel<ledger_checkpoint_call>,
+                 "Returns a signed checkpoint of the ledger, and writes it to a folder or S3.")),
+    volatile_(internal(15732, "aerolith.ledger_inclusion_proof(bigint) -> text",
+                       strict_session_kernel<ledger_inclusion_call>,
+                       "Proves that an entry is in the ledger.")),
+    volatile_(internal(15733, "aerolith.ledger_inclusion_proof(bigint, text) -> text",
+                       strict_session_kernel<ledger_inclusion_call>,
+                       "Proves that the given checkpoint includes an entry.")),
+    volatile_(internal(15734, "aerolith.ledger_consistency_proof(text) -> text",
+                       strict_session_kernel<ledger_consistency_call>,
+                       "Proves that the ledger extends an earlier checkpoint.")),
+    volatile_(internal(15735, "aerolith.ledger_consistency_proof(text, text) -> text",
+                       strict_session_kernel<ledger_consistency_call>,
+                       "Proves that the second checkpoint extends the first.")),
+    volatile_(internal(15736, "aerolith.ledger_table_id(regclass) -> bigint",
+                       strict_session_kernel<ledger_table_id_call>,
+                       "Returns the ID of a table in the ledger, or NULL.")),
+    in_turn(internal(15737, "aerolith.ledger_erase(regclass, name, text, text) -> bigint",
+                     strict_session_kernel<erase_ledger_rows>,
+                     "Erases the rows and row versions that have a value in a column.")),
+    in_turn(internal(15738, "aerolith.ledger_erase_dropped(bigint, integer, text, text) -> bigint",
+                     strict_session_kernel<erase_dropped_ledger_rows>,
+                     "Erases row versions of a dropped table, or by a dropped column.")),
+};
+
+constexpr SetFunctionSpec kLedgerSets[] = {
+    {.oid = 15720,
+     .signature = "aerolith.ledger_entries() -> setof record",
+     .summary = "Lists all entries of the ledger.",
+     .columns = kLedgerEntryColumns,
+     .volatility = Volatility::kVolatile,
+     .open = open_ledger_rows<list_ledger_entries>},
+    {.oid = 15721,
+     .signature = "aerolith.ledger_export() -> setof text",
+     .summary = "Returns a checkpoint and all its entries, for aerolith verify.",
+     .volatility = Volatility::kVolatile,
+     .open = open_ledger_rows<export_ledger>},
+    {.oid = 15722,
+     .signature = "aerolith_ledger_versions(oid, boolean, boolean, timestamptz, timestamptz, "
+                  "bytea) -> setof record",
+     .summary = "Implements FOR SYSTEM_TIME.",
+     .volatility = Volatility::kVolatile,
+     .takes_definitions = true,
+     .open = open_ledger_rows<read_ledger_versions>},
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> ledger_calls() {
+std::span<const FunctionSpec> ledger_calls() {
     return kLedgerCalls;
 }
-
-Result<std::unique_ptr<SetSource>> open_ledger_function(std::string_view name,
-                                                        std::span<const Value> arguments,
-                                                        Backend& session) {
-    const SessionEval::Away away = session.away();
-    auto result = std::make_unique<LedgerResult>(session);
-    TRY(name == "ledger_versions"  ? read_ledger_versions(arguments, session, *result)
-        : name == "ledger_audit"   ? list_audit_records(arguments, session, *result)
-        : name == "ledger_entries" ? list_ledger_entries(session, *result)
-                                   : export_ledger(session, *result));
-    TRY(result->finish());
-    return std::unique_ptr<SetSource>(std::move(result));
+std::span<const SetFunctionSpec> ledger_sets() {
+    return kLedgerSets;
 }
 
 }  // namespace aerolith

@@ -1,13 +1,13 @@
 #include "features/ledger/ledger_signing.h"
 
 #include "backup/object_store.h"
+#include "features/ledger/ledger_access.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "replication/ledger/ledger_sealer.h"
 #include "runtime/blocking.h"
 #include "runtime/clock.h"
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
-#include "features/ledger/ledger_access.h"
 #include "storage/encoding/fields.h"
 #include "txn/node/commit_groups.h"
 #include "txn/placement/group_placement.h"
@@ -123,7 +123,7 @@ Result<std::string> request_ledger_signature(RaftNode voter, const LedgerCheckpo
     const Deadline deadline = Deadline::after(kLimit * failure_timeout_scale);
     while (cluster.connected(voter) && !deadline.passed()) {
         const std::string line = TRY(cluster.network().call(
-            voter, PeerService::kSessions, static_cast<char>(SessionRequest::kSignLedger) + request,
+            voter, PeerService::kSessions, static_cast<char>(SessionRequest::kSign) + request,
             deadline, &task.slot.cancel()));
         if (!line.empty()) {
             const std::string authority =

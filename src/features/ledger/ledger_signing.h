@@ -21,7 +21,7 @@ Result<std::string> take_ledger_checkpoint(const CheckpointTask& task);
 /// Writes a checkpoint to a file:/// or s3:// location.
 Status publish_ledger_checkpoint(const std::string& text, std::string_view uri,
                                  CancelToken& cancel);
-/// Serves SessionRequest::kSignLedger. Returns a signature line if this node's own entries yield the proposed
+/// Serves SessionRequest::kSign. Returns a signature line if this node's own entries yield the proposed
 /// checkpoint, and an empty string if it has not applied them yet.
 Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::Parts& node);
 

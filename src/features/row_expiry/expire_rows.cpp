@@ -3,9 +3,9 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
 #include "session/jobs/job_session.h"
 #include "session/routines/routine_calls.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -50,11 +50,15 @@ Result<Value> expire_rows(Backend& session, const std::vector<Value>& arguments)
     return Value::int8(static_cast<std::int64_t>(deleted));
 }
 
-constexpr CatalogFunction kExpiryCalls[] = {{"aerolith.expire_rows", expire_rows}};
+constexpr FunctionSpec kExpiryCalls[] = {
+    volatile_(internal(
+        15126, "aerolith.expire_rows(regclass) -> bigint", strict_session_kernel<expire_rows>,
+        "Runs the row expiry job of a table now; returns the number of rows deleted.")),
+};
 
 }  // namespace
 
-std::span<const CatalogFunction> expiry_calls() {
+std::span<const FunctionSpec> expiry_calls() {
     return kExpiryCalls;
 }
 

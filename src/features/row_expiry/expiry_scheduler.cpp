@@ -30,11 +30,9 @@ Status ExpiryScheduler::refresh_tables() {
     return {};
 }
 
-Result<std::vector<std::unique_ptr<DurableJob>>> ExpiryScheduler::due_jobs(
-    std::span<const StoredJob> stored, CancelToken& cancel) {
+Status ExpiryScheduler::add_due_jobs(std::span<const StoredJob> stored, std::vector<std::unique_ptr<DurableJob>>& due, CancelToken& cancel) {
     constexpr std::size_t kMaxRunning = 4, kMaxRunningPerOwner = 2;
-    std::vector<std::unique_ptr<DurableJob>> due;
-    if (!next_round_.passed()) return due;
+    if (!next_round_.passed()) return {};
     next_round_ = Deadline::after(std::chrono::seconds(1));
     const std::int64_t now = system_clock().wall_micros();
     TRY(refresh_tables());
@@ -76,7 +74,7 @@ Result<std::vector<std::unique_ptr<DurableJob>>> ExpiryScheduler::due_jobs(
         table->last_start = now;
         due.push_back(make_expiry_job(*table->descriptor, database, true, *node_.storage));
     }
-    return due;
+    return {};
 }
 
 }  // namespace aerolith

@@ -6,19 +6,21 @@
 #include "jobs/cron_schedule.h"
 #include "jobs/durable_job.h"
 #include "session/instance.h"
+#include "session/node_hooks.h"
 
 namespace aerolith {
 
 /// Decides when each table's row expiry job starts. Not thread-safe: only the JobScheduler's thread uses it.
-class ExpiryScheduler {
+class ExpiryScheduler final : public NodeHooks {
   public:
     explicit ExpiryScheduler(Instance::Parts& node) : node_(node) {}
 
-    /// Returns a new job for each table that is due and has no unfinished job, the most overdue first. A table's
+    /// Appends a new job for each table that is due and has no unfinished job, the most overdue first. A table's
     /// schedule counts from its last stored job or, if there is none, from when this node first saw the table. Also
     /// deletes all but the newest finished job of each table.
-    Result<std::vector<std::unique_ptr<DurableJob>>> due_jobs(std::span<const StoredJob> stored,
-                                                              CancelToken& cancel);
+    Status add_due_jobs(std::span<const StoredJob> stored,
+                        std::vector<std::unique_ptr<DurableJob>>& due,
+                        CancelToken& cancel) override;
 
   private:
     struct Table {

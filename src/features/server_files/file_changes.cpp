@@ -1,8 +1,9 @@
 // The functions of adminpack, which change files on the session's node.
 #include "copy/server_file.h"
 #include "ddl/access/authorize.h"
+#include "extensions/support/definitions.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -77,15 +78,31 @@ Result<Value> rename_server_file(StatementContext& session, const std::vector<Va
     return renamed.take_error();
 }
 
-constexpr CatalogFunction kFileChangeCalls[] = {{"pg_file_write", write_server_file},
-                                                {"pg_file_sync", sync_server_file},
-                                                {"pg_file_unlink", unlink_server_file},
-                                                {"pg_file_rename", rename_server_file}};
-
 }  // namespace
 
-std::span<const CatalogFunction> file_change_calls() {
-    return kFileChangeCalls;
+// The adminpack extension (PostgreSQL manual, F.1).
+BuiltInExtension adminpack_extension() {
+    BuiltInExtension extension{"adminpack", "2.1", "write, rename and remove files on the server"};
+    extension.trusted = false;
+    extension.fixed_schema = "pg_catalog";
+    constexpr unsigned kVolatile = NativeFunction::kVolatile;
+    extension.functions = {
+        {"pg_file_write(text, text, bool) -> int8",
+         strict_session_kernel<write_server_file>,
+         {},
+         kVolatile},
+        {"pg_file_sync(text) -> void", strict_session_kernel<sync_server_file>, {}, kVolatile},
+        {"pg_file_unlink(text) -> bool", strict_session_kernel<unlink_server_file>, {}, kVolatile},
+        {"pg_file_rename(text, text, text) -> bool",
+         session_kernel<rename_server_file>,
+         {},
+         kVolatile | NativeFunction::kCalledOnNull}};
+    extension.script = R"(
+        CREATE FUNCTION pg_file_rename(text, text) RETURNS bool STRICT
+            RETURN pg_catalog.pg_file_rename($1, $2, NULL::text);
+        REVOKE ALL ON FUNCTION pg_file_write, pg_file_sync, pg_file_unlink,
+            pg_file_rename(text, text, text) FROM PUBLIC;)";
+    return extension;
 }
 
 }  // namespace aerolith

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "ddl/access/authorize.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "types/array/array.h"
 #include "types/range/user_order.h"
 
@@ -304,16 +304,30 @@ Result<Value> clear_column_statistics(StatementContext& session,
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-constexpr CatalogFunction kRestoredStatisticsCalls[] = {
-    {"pg_clear_attribute_stats", clear_column_statistics},
-    {"pg_clear_relation_stats", clear_relation_statistics},
-    {"pg_restore_attribute_stats", restore_column_statistics},
-    {"pg_restore_relation_stats", restore_relation_statistics},
+constexpr FunctionSpec kRestoredStatisticsCalls[] = {
+    on_null(
+        in_turn(function(6362, "pg_restore_relation_stats(variadic \"any\") -> boolean",
+                         session_kernel<restore_relation_statistics>,
+                         "Sets the row count and size of a table from pairs of a name and a value, "
+                         "as written by pg_dump 18."))),
+    on_null(in_turn(
+        function(6363, "pg_restore_attribute_stats(variadic \"any\") -> boolean",
+                 session_kernel<restore_column_statistics>,
+                 "Sets the planner statistics of a column from pairs of a name and a value, "
+                 "as written by pg_dump 18."))),
+    in_turn(function(6397, "pg_clear_relation_stats(text, text) -> void",
+                     strict_session_kernel<clear_relation_statistics>,
+                     "Removes the planner statistics of a table, given its schema and name.")),
+    in_turn(
+        function(6398, "pg_clear_attribute_stats(text, text, text, boolean) -> void",
+                 strict_session_kernel<clear_column_statistics>,
+                 "Removes the planner statistics of a column, given its schema, table, name and "
+                 "whether they include child tables.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> restored_statistics_calls() {
+std::span<const FunctionSpec> restored_statistics_calls() {
     return kRestoredStatisticsCalls;
 }
 

@@ -1,5 +1,6 @@
+#include "extensions/support/definitions.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
+#include "session/session_function.h"
 #include "types/datetime/epoch.h"
 #include "types/record/record.h"
 
@@ -159,62 +160,160 @@ Result<Value> statements_info(Backend& session, const std::vector<Value>&) {
     return Value::of({type_oid::kRecord}, row.bytes());
 }
 
-constexpr CatalogFunction kStatisticsCalls[] = {
-    {"pg_stat_statements_info", statements_info},
-    {"pg_stat_get_numscans", counted<of_relation, Count::kScans>},
-    {"pg_stat_get_tuples_returned", counted<of_relation, Count::kReturned>},
-    {"pg_stat_get_tuples_fetched", counted<of_relation, Count::kFetched>},
-    {"pg_stat_get_tuples_inserted", counted<of_relation, Count::kInserted>},
-    {"pg_stat_get_tuples_updated", counted<of_relation, Count::kUpdated>},
-    {"pg_stat_get_tuples_deleted", counted<of_relation, Count::kDeleted>},
-    {"pg_stat_get_mod_since_analyze", counted<of_relation, Count::kChanged>},
-    {"pg_stat_get_vacuum_count", counted<of_relation, Count::kVacuums>},
-    {"pg_stat_get_analyze_count", counted<of_relation, Count::kAnalyses>},
-    {"pg_stat_get_autoanalyze_count", counted<of_relation, Count::kAutoAnalyses>},
-    {"pg_stat_get_live_tuples", live_rows},
-    {"pg_stat_get_dead_tuples", dead_rows},
-    {"pg_stat_get_lastscan", last_time<of_relation, Count::kLastScan>},
-    {"aerolith.last_index_scan", last_time<of_indexes, Count::kLastScan>},
-    {"pg_stat_get_last_vacuum_time", last_time<of_relation, Count::kLastVacuum>},
-    {"pg_stat_get_last_analyze_time", last_time<of_relation, Count::kLastAnalysis>},
-    {"pg_stat_get_last_autoanalyze_time", last_time<of_relation, Count::kLastAutoAnalysis>},
-    {"pg_stat_get_xact_tuples_inserted", written_in_transaction<Count::kInserted>},
-    {"pg_stat_get_xact_tuples_updated", written_in_transaction<Count::kUpdated>},
-    {"pg_stat_get_xact_tuples_deleted", written_in_transaction<Count::kDeleted>},
-    {"pg_stat_get_db_numbackends", sessions_in},
-    {"pg_stat_get_db_xact_commit", counted<of_database, Count::kCommits>},
-    {"pg_stat_get_db_xact_rollback", counted<of_database, Count::kRollbacks>},
-    {"pg_stat_get_db_sessions", counted<of_database, Count::kSessions>},
-    {"pg_stat_get_db_tuples_returned", counted<of_database, Count::kReturned>},
-    {"pg_stat_get_db_tuples_fetched", counted<of_database, Count::kFetched>},
-    {"pg_stat_get_db_tuples_inserted", counted<of_database, Count::kInserted>},
-    {"pg_stat_get_db_tuples_updated", counted<of_database, Count::kUpdated>},
-    {"pg_stat_get_db_tuples_deleted", counted<of_database, Count::kDeleted>},
-    {"pg_stat_get_db_temp_files", counted<of_database, Count::kTempFiles>},
-    {"pg_stat_get_db_temp_bytes", counted<of_database, Count::kTempBytes>},
-    {"pg_stat_get_db_deadlocks", counted<of_database, Count::kDeadlocks>},
-    {"pg_stat_get_db_active_time", active_time},
-    {"pg_stat_get_db_stat_reset_time", last_time<of_database, Count::kLastReset>},
-    {"pg_stat_get_function_calls", function_counter<Count::kCalls>},
-    {"pg_stat_get_function_total_time", function_counter<Count::kTotalNanos>},
-    {"pg_stat_get_function_self_time", function_counter<Count::kSelfNanos>},
-    {"pg_stat_get_xact_function_calls", function_counter_in_transaction<Count::kCalls>},
-    {"pg_stat_get_xact_function_total_time", function_counter_in_transaction<Count::kTotalNanos>},
-    {"pg_stat_get_xact_function_self_time", function_counter_in_transaction<Count::kSelfNanos>},
-    {"pg_stat_reset_single_function_counters", reset_function},
-    {"pg_stat_have_stats", has_statistics},
-    {"pg_stat_get_snapshot_timestamp", statistics_snapshot_time},
-    {"pg_stat_clear_snapshot", clear_snapshot},
-    {"pg_stat_force_next_flush", nothing_to_do},
-    {"pg_stat_reset", reset_database},
-    {"pg_stat_reset_single_table_counters", reset_relation},
-    {"aerolith.reset_statements", reset_statements},
+constexpr FunctionSpec statistic(Oid oid, std::string_view signature, ScalarKernel kernel) {
+    return stable(internal(oid, signature, kernel));
+}
+
+constexpr FunctionSpec kStatisticsCalls[] = {
+    volatile_(on_null(
+        internal(2230, "pg_stat_clear_snapshot() -> void", session_kernel<clear_snapshot>))),
+    volatile_(on_null(internal(2274, "pg_stat_reset() -> void", session_kernel<reset_database>))),
+    statistic(1941, "pg_stat_get_db_numbackends(oid) -> integer",
+              strict_session_kernel<sessions_in>),
+    statistic(1928, "pg_stat_get_numscans(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kScans>>),
+    statistic(1929, "pg_stat_get_tuples_returned(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kReturned>>),
+    statistic(1930, "pg_stat_get_tuples_fetched(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kFetched>>),
+    statistic(1931, "pg_stat_get_tuples_inserted(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kInserted>>),
+    statistic(1932, "pg_stat_get_tuples_updated(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kUpdated>>),
+    statistic(1933, "pg_stat_get_tuples_deleted(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kDeleted>>),
+    statistic(1942, "pg_stat_get_db_xact_commit(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kCommits>>),
+    statistic(1943, "pg_stat_get_db_xact_rollback(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kRollbacks>>),
+    statistic(2758, "pg_stat_get_db_tuples_returned(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kReturned>>),
+    statistic(2759, "pg_stat_get_db_tuples_fetched(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kFetched>>),
+    statistic(2760, "pg_stat_get_db_tuples_inserted(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kInserted>>),
+    statistic(2761, "pg_stat_get_db_tuples_updated(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kUpdated>>),
+    statistic(2762, "pg_stat_get_db_tuples_deleted(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kDeleted>>),
+    statistic(2781, "pg_stat_get_last_vacuum_time(oid) -> timestamp with time zone",
+              strict_session_kernel<last_time<of_relation, Count::kLastVacuum>>),
+    statistic(2783, "pg_stat_get_last_analyze_time(oid) -> timestamp with time zone",
+              strict_session_kernel<last_time<of_relation, Count::kLastAnalysis>>),
+    statistic(2784, "pg_stat_get_last_autoanalyze_time(oid) -> timestamp with time zone",
+              strict_session_kernel<last_time<of_relation, Count::kLastAutoAnalysis>>),
+    statistic(2878, "pg_stat_get_live_tuples(oid) -> bigint", strict_session_kernel<live_rows>),
+    statistic(2879, "pg_stat_get_dead_tuples(oid) -> bigint", strict_session_kernel<dead_rows>),
+    statistic(2978, "pg_stat_get_function_calls(oid) -> bigint",
+              strict_session_kernel<function_counter<Count::kCalls>>),
+    statistic(2979, "pg_stat_get_function_total_time(oid) -> double precision",
+              strict_session_kernel<function_counter<Count::kTotalNanos>>),
+    statistic(2980, "pg_stat_get_function_self_time(oid) -> double precision",
+              strict_session_kernel<function_counter<Count::kSelfNanos>>),
+    statistic(3040, "pg_stat_get_xact_tuples_inserted(oid) -> bigint",
+              strict_session_kernel<written_in_transaction<Count::kInserted>>),
+    statistic(3041, "pg_stat_get_xact_tuples_updated(oid) -> bigint",
+              strict_session_kernel<written_in_transaction<Count::kUpdated>>),
+    statistic(3042, "pg_stat_get_xact_tuples_deleted(oid) -> bigint",
+              strict_session_kernel<written_in_transaction<Count::kDeleted>>),
+    statistic(3046, "pg_stat_get_xact_function_calls(oid) -> bigint",
+              strict_session_kernel<function_counter_in_transaction<Count::kCalls>>),
+    statistic(3047, "pg_stat_get_xact_function_total_time(oid) -> double precision",
+              strict_session_kernel<function_counter_in_transaction<Count::kTotalNanos>>),
+    statistic(3048, "pg_stat_get_xact_function_self_time(oid) -> double precision",
+              strict_session_kernel<function_counter_in_transaction<Count::kSelfNanos>>),
+    statistic(3054, "pg_stat_get_vacuum_count(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kVacuums>>),
+    statistic(3056, "pg_stat_get_analyze_count(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kAnalyses>>),
+    statistic(3057, "pg_stat_get_autoanalyze_count(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kAutoAnalyses>>),
+    statistic(3074, "pg_stat_get_db_stat_reset_time(oid) -> timestamp with time zone",
+              strict_session_kernel<last_time<of_database, Count::kLastReset>>),
+    statistic(3150, "pg_stat_get_db_temp_files(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kTempFiles>>),
+    statistic(3151, "pg_stat_get_db_temp_bytes(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kTempBytes>>),
+    statistic(3152, "pg_stat_get_db_deadlocks(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kDeadlocks>>),
+    statistic(3177, "pg_stat_get_mod_since_analyze(oid) -> bigint",
+              strict_session_kernel<counted<of_relation, Count::kChanged>>),
+    statistic(3788, "pg_stat_get_snapshot_timestamp() -> timestamp with time zone",
+              strict_session_kernel<statistics_snapshot_time>),
+    statistic(6186, "pg_stat_get_db_active_time(oid) -> double precision",
+              strict_session_kernel<active_time>),
+    statistic(6188, "pg_stat_get_db_sessions(oid) -> bigint",
+              strict_session_kernel<counted<of_database, Count::kSessions>>),
+    statistic(6310, "pg_stat_get_lastscan(oid) -> timestamp with time zone",
+              strict_session_kernel<last_time<of_relation, Count::kLastScan>>),
+    stable(internal(15885, "aerolith.last_index_scan(oid) -> timestamp with time zone",
+                    strict_session_kernel<last_time<of_indexes, Count::kLastScan>>,
+                    "Time of the latest scan of any index of a table.")),
+    volatile_(internal(3776, "pg_stat_reset_single_table_counters(oid) -> void",
+                       strict_session_kernel<reset_relation>)),
+    volatile_(internal(3777, "pg_stat_reset_single_function_counters(oid) -> void",
+                       strict_session_kernel<reset_function>)),
+    volatile_(internal(6230, "pg_stat_have_stats(text, oid, oid) -> boolean",
+                       strict_session_kernel<has_statistics>)),
+    volatile_(internal(2137, "pg_stat_force_next_flush() -> void", session_kernel<nothing_to_do>)),
+    volatile_(internal(
+        15960, "aerolith.reset_statements(oid, oid, bigint) -> void",
+        strict_session_kernel<reset_statements>,
+        "Discards the statement statistics for a role, database and query ID; 0 matches any.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> statistics_calls() {
+std::span<const FunctionSpec> statistics_calls() {
     return kStatisticsCalls;
+}
+
+// The pg_stat_statements view, version 1.10 (PostgreSQL 15 manual, F.32), aggregated from the per-node rows of aerolith.statements. The block, WAL and JIT columns are always 0).
+BuiltInExtension pg_stat_statements_extension() {
+    // The arguments are the count column, and the suffixes of the source and the result columns.
+    constexpr std::string_view kPhase = R"(
+sum({0})::bigint AS {0}, sum(total_{1}) AS total_{2},
+coalesce(min(min_{1}) FILTER (WHERE {0} > 0), 0) AS min_{2}, max(max_{1}) AS max_{2},
+sum(total_{1}) / greatest(sum({0}), 1)::float8 AS mean_{2},
+CASE WHEN min(min_{1}) = max(max_{1}) THEN 0 ELSE
+sqrt(greatest(0, sum(squared_{1}) / sum({0})::float8 - (sum(total_{1}) / sum({0})::float8) ^ 2::float8))
+END AS stddev_{2})";
+    const std::string planning = fmt::format(kPhase, "plans", "plan_time", "plan_time");
+    const std::string execution = fmt::format(kPhase, "calls", "time", "exec_time");
+    constexpr std::string_view kAllNodes = R"(
+SELECT userid, dbid, toplevel, min(queryid) AS queryid, CASE WHEN {} THEN min(query) END AS query,
+{}, {}, sum(rows)::bigint AS rows,
+0::bigint AS shared_blks_hit, 0::bigint AS shared_blks_read, 0::bigint AS shared_blks_dirtied,
+0::bigint AS shared_blks_written, 0::bigint AS local_blks_hit, 0::bigint AS local_blks_read,
+0::bigint AS local_blks_dirtied, 0::bigint AS local_blks_written, 0::bigint AS temp_blks_read,
+0::bigint AS temp_blks_written, 0::float8 AS blk_read_time, 0::float8 AS blk_write_time,
+0::float8 AS temp_blk_read_time, 0::float8 AS temp_blk_write_time, 0::bigint AS wal_records,
+0::bigint AS wal_fpi, 0::numeric AS wal_bytes, 0::bigint AS jit_functions,
+0::float8 AS jit_generation_time, 0::bigint AS jit_inlining_count, 0::float8 AS jit_inlining_time,
+0::bigint AS jit_optimization_count, 0::float8 AS jit_optimization_time,
+0::bigint AS jit_emission_count, 0::float8 AS jit_emission_time
+FROM aerolith.statements GROUP BY userid, dbid, statement, toplevel)";
+    BuiltInExtension extension{"pg_stat_statements", "1.10", extension_comment::pg_stat_statements};
+    extension.trusted = false;
+    extension.functions = {
+        {"pg_stat_statements_reset(userid oid = 0, dbid oid = 0, queryid int8 = 0) -> void",
+         strict_session_kernel<reset_statements>,
+         {},
+         NativeFunction::kVolatile},
+        {"pg_stat_statements_info(OUT dealloc int8, OUT stats_reset timestamptz) -> record",
+         strict_session_kernel<statements_info>,
+         {},
+         NativeFunction::kVolatile}};
+    extension.script = fmt::format(R"(
+        CREATE VIEW pg_stat_statements AS {};
+        CREATE FUNCTION pg_stat_statements(showtext boolean) RETURNS SETOF pg_stat_statements STRICT
+            BEGIN ATOMIC {}; END;
+        CREATE VIEW pg_stat_statements_info AS SELECT * FROM pg_stat_statements_info();
+        GRANT SELECT ON pg_stat_statements, pg_stat_statements_info TO PUBLIC;
+        REVOKE ALL ON FUNCTION pg_stat_statements_reset(oid, oid, bigint) FROM PUBLIC;)",
+                                   fmt::format(kAllNodes, "true", planning, execution),
+                                   fmt::format(kAllNodes, "showtext", planning, execution));
+    return extension;
 }
 
 }  // namespace aerolith

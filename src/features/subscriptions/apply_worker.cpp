@@ -2,13 +2,13 @@
 
 #include "backup/cluster_contents.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "features/subscriptions/change_applier.h"
+#include "features/subscriptions/publisher.h"
+#include "features/subscriptions/stream_receiver.h"
 #include "planner/deparse/catalog_names.h"
 #include "replication/stream/lsn.h"
 #include "replication/subscriber/write_stamps.h"
-#include "features/subscriptions/change_applier.h"
-#include "features/subscriptions/publisher.h"
 #include "session/backend/replay_state.h"
-#include "features/subscriptions/stream_receiver.h"
 
 namespace aerolith {
 namespace {
@@ -61,7 +61,7 @@ class ApplyWorker {
     bool is_separate() const { return current_.lsn <= state_.separate_until; }
 
     Status load() {
-        replay_state(session_).is_apply_worker = true;
+        session_.replay().is_apply_worker = true;
         TRY(begin_worker_transaction(session_));
         const auto origin =
             TRY(store().lock<OriginRecord>(RowLockMode::kShare, subscription_.origin));
@@ -270,7 +270,7 @@ class ApplyWorker {
             table.state = SubscribedTable::State::kReady;
             TRY(store().put(table));
         }
-        ChangeOrigin& origin = replay_state(session_).origin;
+        ChangeOrigin& origin = session_.replay().origin;
         origin.lsn = lsn;
         origin.commit_micros = current_.time;
         return store().put(OriginRecord{origin.id, origin.name, lsn});

@@ -1,7 +1,7 @@
 #include "ddl/subscriptions/subscription_store.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
 #include "session/backend/replay_state.h"
+#include "session/session_function.h"
 #include "txn/locks/advisory_tag.h"
 #include "txn/locks/lock_manager.h"
 #include "types/datetime/epoch.h"
@@ -41,7 +41,7 @@ Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Ba
         return error(SqlState::kObjectInUse, "replication origin with ID {} is already active",
                      origin.id);
     };
-    if (replay_state(session).origin.id == origin.id) return in_use();
+    if (session.replay().origin.id == origin.id) return in_use();
     for (const auto& each : TRY(store.list<SubscriptionRecord>()))
         if (each.origin == origin.id && each.enabled) return in_use();
     TransactionManager& transactions = session.storage().transactions();
@@ -57,7 +57,7 @@ Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Ba
 }
 
 Status require_session_origin(Backend& session) {
-    if (replay_state(session).claim) return {};
+    if (session.replay().claim) return {};
     return Error(SqlState::kObjectNotInPrerequisiteState, "no replication origin is configured");
 }
 
@@ -90,7 +90,7 @@ Result<Value> origin_oid(Backend& session, const OriginArguments& arguments) {
 
 Result<Value> origin_session_setup(Backend& session, const OriginArguments& arguments) {
     const OriginRecord origin = TRY(origin_named(arguments[0], session));
-    ReplayState& state = replay_state(session);
+    ReplayState& state = session.replay();
     if (state.origin.id != 0)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot setup replication origin when one is already setup");
@@ -101,23 +101,23 @@ Result<Value> origin_session_setup(Backend& session, const OriginArguments& argu
 
 Result<Value> origin_session_reset(Backend& session, const OriginArguments&) {
     TRY(require_session_origin(session));
-    replay_state(session) = {};
+    session.replay() = {};
     return origin_void();
 }
 
 Result<Value> origin_session_is_setup(Backend& session, const OriginArguments&) {
-    return Value::boolean(replay_state(session).origin.id != 0);
+    return Value::boolean(session.replay().origin.id != 0);
 }
 
 Result<Value> origin_session_progress(Backend& session, const OriginArguments&) {
     TRY(require_session_origin(session));
-    return origin_lsn_value(TRY(SubscriptionStore(session.transaction())
-                                    .find<OriginRecord>(replay_state(session).origin.id)));
+    return origin_lsn_value(TRY(
+        SubscriptionStore(session.transaction()).find<OriginRecord>(session.replay().origin.id)));
 }
 
 Result<Value> origin_xact_setup(Backend& session, const OriginArguments& arguments) {
     TRY(require_session_origin(session));
-    ChangeOrigin& origin = replay_state(session).origin;
+    ChangeOrigin& origin = session.replay().origin;
     origin.lsn = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     origin.commit_micros =
         std::min(arguments[1].as<std::int64_t>(), INT64_MAX - kUnixMicrosAt2000) +
@@ -126,7 +126,7 @@ Result<Value> origin_xact_setup(Backend& session, const OriginArguments& argumen
 }
 
 Result<Value> origin_xact_reset(Backend& session, const OriginArguments&) {
-    ChangeOrigin& origin = replay_state(session).origin;
+    ChangeOrigin& origin = session.replay().origin;
     origin.lsn = 0;
     origin.commit_micros = 0;
     return origin_void();
@@ -160,29 +160,52 @@ Result<Value> reset_subscription_stats(Backend& session, const OriginArguments& 
     return origin_void();
 }
 
-constexpr CatalogFunction kOriginCalls[] = {
-    {"pg_replication_origin_advance", origin_advance},
-    {"pg_replication_origin_create", origin_create},
-    {"pg_replication_origin_drop", origin_drop},
-    {"pg_replication_origin_oid", origin_oid},
-    {"pg_replication_origin_progress", origin_progress},
-    {"pg_replication_origin_session_is_setup", origin_session_is_setup},
-    {"pg_replication_origin_session_progress", origin_session_progress},
-    {"pg_replication_origin_session_reset", origin_session_reset},
-    {"pg_replication_origin_session_setup", origin_session_setup},
-    {"pg_replication_origin_xact_reset", origin_xact_reset},
-    {"pg_replication_origin_xact_setup", origin_xact_setup},
-    {"pg_stat_reset_subscription_stats", reset_subscription_stats},
+constexpr FunctionSpec kOriginCalls[] = {
+    volatile_(internal(6003, "pg_replication_origin_create(text) -> oid",
+                       strict_session_kernel<origin_create>, "Creates a replication origin.")),
+    volatile_(internal(6004, "pg_replication_origin_drop(text) -> void",
+                       strict_session_kernel<origin_drop>, "Drops a replication origin.")),
+    stable(internal(6005, "pg_replication_origin_oid(text) -> oid",
+                    strict_session_kernel<origin_oid>,
+                    "Returns the identifier of a replication origin.")),
+    volatile_(internal(6006, "pg_replication_origin_session_setup(text) -> void",
+                       strict_session_kernel<origin_session_setup>,
+                       "Marks the session as replaying from an origin.")),
+    volatile_(internal(6007, "pg_replication_origin_session_reset() -> void",
+                       strict_session_kernel<origin_session_reset>,
+                       "Detaches the session from its origin.")),
+    volatile_(internal(6008, "pg_replication_origin_session_is_setup() -> boolean",
+                       strict_session_kernel<origin_session_is_setup>,
+                       "Returns whether the session has an origin.")),
+    volatile_(internal(6009, "pg_replication_origin_session_progress(boolean) -> pg_lsn",
+                       strict_session_kernel<origin_session_progress>,
+                       "Returns the position of the session's origin.")),
+    volatile_(internal(6010, "pg_replication_origin_xact_setup(pg_lsn, timestamptz) -> void",
+                       strict_session_kernel<origin_xact_setup>,
+                       "Sets the position and time of the replayed commit.")),
+    volatile_(internal(6011, "pg_replication_origin_xact_reset() -> void",
+                       strict_session_kernel<origin_xact_reset>,
+                       "Clears the position and time of the replayed commit.")),
+    volatile_(internal(6012, "pg_replication_origin_advance(text, pg_lsn) -> void",
+                       strict_session_kernel<origin_advance>,
+                       "Sets the position of a replication origin.")),
+    volatile_(internal(6013, "pg_replication_origin_progress(text, boolean) -> pg_lsn",
+                       strict_session_kernel<origin_progress>,
+                       "Returns the position of a replication origin.")),
+    volatile_(
+        on_null(internal(6232, "pg_stat_reset_subscription_stats(oid) -> void",
+                         session_kernel<reset_subscription_stats>,
+                         "Resets the error counts of one subscription, or with NULL of all."))),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> origin_calls() {
+std::span<const FunctionSpec> origin_calls() {
     return kOriginCalls;
 }
 
 Status record_origin(Backend& session, bool prepares) {
-    const ChangeOrigin& origin = replay_state(session).origin;
+    const ChangeOrigin& origin = session.replay().origin;
     Transaction& transaction = session.transaction();
     if (origin.id == 0 || transaction.read_only()) return {};
     if (!transaction.has_writes() && !transaction.transaction_id_if_assigned()) return {};

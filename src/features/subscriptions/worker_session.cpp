@@ -59,11 +59,11 @@ Result<std::unique_ptr<SubscriptionWorker>> SubscriptionWorker::start(
     auto worker = std::make_unique<SubscriptionWorker>();
     worker->table_ = table;
     worker->session_ = TRY(connect_job(*database->second, *owner, job, node));
-    TRY(worker->session_->audit().start_job());
+    TRY(worker->session_->features().check(&SessionHooks::start, false));
     Backend& session = *worker->session_;
     for (const auto& [name, value] : kSubscriptionWorkerSettings)
         TRY(session.settings().set_initial(name, value, SettingSource::kRoleInDatabase));
-    replay_state(session).origin = {subscription.origin, subscription_origin_name(subscription)};
+    session.replay().origin = {subscription.origin, subscription_origin_name(subscription)};
     session.process().set_activity(
         "active", table ? "logical replication table synchronization" : "logical replication apply",
         0);

@@ -1,12 +1,12 @@
 // table_to_xml(), query_to_xml() and the related functions. They read rows with SQL, as the current role, so that
 // privileges and row security apply.
+#include "features/xml_mapping/xml_schema.h"
 #include "functions/set/value_rows.h"
 #include "functions/text/text_functions.h"
 #include "functions/xml/sql_xml.h"
 #include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
-#include "features/xml_mapping/xml_schema.h"
 #include "session/routines/routine_calls.h"
+#include "session/session_function.h"
 #include "types/xml/xml.h"
 
 namespace aerolith {
@@ -87,8 +87,9 @@ Result<XmlMapped> mapped_table(Backend& session, const Value& table) {
 }
 
 Result<bool> may_use_schema(Backend& session, std::string_view name) {
-    return TRY(call_catalog_function(session, "has_schema_privilege",
-                                     {Value::text(name), Value::text("USAGE")}))
+    constexpr Oid kHasSchemaPrivilege = 2272;
+    return TRY(session.eval().call_built_in(kHasSchemaPrivilege,
+                                            {Value::text(name), Value::text("USAGE")}))
         .as<bool>();
 }
 
@@ -246,26 +247,54 @@ Result<Value> cursor_to_xml(Backend& session, const std::vector<Value>& argument
     return writer.result();
 }
 
-constexpr CatalogFunction kXmlMappingCalls[] = {
-    {"table_to_xml", to_xml<mapped_table, false>},
-    {"table_to_xmlschema", to_xml_schema<mapped_table>},
-    {"table_to_xml_and_xmlschema", to_xml<mapped_table, true>},
-    {"query_to_xml", to_xml<mapped_query, false>},
-    {"query_to_xmlschema", to_xml_schema<mapped_query>},
-    {"query_to_xml_and_xmlschema", to_xml<mapped_query, true>},
-    {"cursor_to_xml", cursor_to_xml},
-    {"cursor_to_xmlschema", to_xml_schema<mapped_cursor>},
-    {"schema_to_xml", to_xml<mapped_schema, false>},
-    {"schema_to_xmlschema", to_xml_schema<mapped_schema>},
-    {"schema_to_xml_and_xmlschema", to_xml<mapped_schema, true>},
-    {"database_to_xml", to_xml<mapped_database, false>},
-    {"database_to_xmlschema", to_xml_schema<mapped_database>},
-    {"database_to_xml_and_xmlschema", to_xml<mapped_database, true>},
+constexpr FunctionSpec kXmlMappingCalls[] = {
+    stable(function(2923, "table_to_xml(regclass, boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml<mapped_table, false>>,
+                    "Maps the rows of a table to XML.")),
+    stable(function(2926, "table_to_xmlschema(regclass, boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml_schema<mapped_table>>,
+                    "XML Schema of the result of table_to_xml.")),
+    stable(function(2929, "table_to_xml_and_xmlschema(regclass, boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml<mapped_table, true>>,
+                    "Maps the rows of a table to XML, with their XML Schema.")),
+    volatile_(function(2924, "query_to_xml(text, boolean, boolean, text) -> xml",
+                       strict_session_kernel<to_xml<mapped_query, false>>,
+                       "Runs a read-only query and maps its rows to XML.")),
+    volatile_(function(2927, "query_to_xmlschema(text, boolean, boolean, text) -> xml",
+                       strict_session_kernel<to_xml_schema<mapped_query>>,
+                       "XML Schema of the result of query_to_xml.")),
+    volatile_(function(2930, "query_to_xml_and_xmlschema(text, boolean, boolean, text) -> xml",
+                       strict_session_kernel<to_xml<mapped_query, true>>,
+                       "Runs a read-only query and maps its rows to XML, with their XML Schema.")),
+    volatile_(function(2925, "cursor_to_xml(refcursor, integer, boolean, boolean, text) -> xml",
+                       strict_session_kernel<cursor_to_xml>,
+                       "Fetches a number of rows from a cursor and maps them to XML.")),
+    volatile_(function(2928, "cursor_to_xmlschema(refcursor, boolean, boolean, text) -> xml",
+                       strict_session_kernel<to_xml_schema<mapped_cursor>>,
+                       "XML Schema of the result of cursor_to_xml.")),
+    stable(function(2933, "schema_to_xml(name, boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml<mapped_schema, false>>,
+                    "Maps the readable tables and views of a schema to XML.")),
+    stable(function(2934, "schema_to_xmlschema(name, boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml_schema<mapped_schema>>,
+                    "XML Schema of the result of schema_to_xml.")),
+    stable(function(2935, "schema_to_xml_and_xmlschema(name, boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml<mapped_schema, true>>,
+                    "Like schema_to_xml, with the XML Schema.")),
+    stable(function(2936, "database_to_xml(boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml<mapped_database, false>>,
+                    "Maps the readable tables and views of the current database to XML.")),
+    stable(function(2937, "database_to_xmlschema(boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml_schema<mapped_database>>,
+                    "XML Schema of the result of database_to_xml.")),
+    stable(function(2938, "database_to_xml_and_xmlschema(boolean, boolean, text) -> xml",
+                    strict_session_kernel<to_xml<mapped_database, true>>,
+                    "Like database_to_xml, with the XML Schema.")),
 };
 
 }  // namespace
 
-std::span<const CatalogFunction> xml_mapping_calls() {
+std::span<const FunctionSpec> xml_mapping_calls() {
     return kXmlMappingCalls;
 }
 

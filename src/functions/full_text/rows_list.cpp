@@ -46,14 +46,10 @@ Value array_value(const ArrayBuilder& array, Oid type) {
     return Value::of<std::string_view>({type}, bytes);
 }
 
-Result<bool> is_user_parser(const std::vector<Value>& oid_or_name, EvalContext& context) {
-    return TRY(context.catalog_function("is_user_parser", oid_or_name)).as<bool>();
-}
-
 Status check_parser(const Value& parser, EvalContext& context) {
     if (parser.type().oid == type_oid::kOid) {
         const auto oid = static_cast<Oid>(parser.as<std::int32_t>());
-        if (oid == kDefaultParser || TRY(is_user_parser({parser}, context))) return {};
+        if (oid == kDefaultParser || TRY(context.has_user_parser({parser}))) return {};
         return error(SqlState::kUndefinedObject, "text search parser {} does not exist", oid);
     }
     const std::vector<std::string> name = TRY(
@@ -61,7 +57,7 @@ Status check_parser(const Value& parser, EvalContext& context) {
     const bool is_builtin = name.size() == 1 || name[0] == "pg_catalog";
     if (is_builtin && name.back() == "default") return {};
     const Value qualifier = Value::text(name.size() == 1 ? "" : name[0]);
-    if (TRY(is_user_parser({qualifier, Value::text(name.back())}, context))) return {};
+    if (TRY(context.has_user_parser({qualifier, Value::text(name.back())}))) return {};
     if (ObjectNames* names = is_builtin ? nullptr : ObjectNames::of(context.format())) {
         std::string schema;
         quote_identifier(name[0], schema, true);

@@ -18,8 +18,7 @@ std::string take_acl_name(std::string_view& item) {
 
 Result<std::int32_t> acl_role(const std::string& name, EvalContext& context) {
     if (name.empty()) return 0;  // PUBLIC
-    const Value found = TRY(context.catalog_function("aerolith_role", {Value::text(name)}));
-    return found.is_null() ? 0 : found.as<std::int32_t>();
+    return static_cast<std::int32_t>(TRY(context.role_oid(name)));
 }
 
 }  // namespace

@@ -1,7 +1,9 @@
 // Miscellaneous functions that drivers and tools call: keywords, WAL positions, extensions and temporary files.
 
+#include "functions/eval_context.h"
 #include "functions/families.h"
-#include "functions/misc/catalog_kernel.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
 #include "types/numeric/numeric.h"
 #include "types/text/text.h"
 #include "types/text/utf8.h"
@@ -49,14 +51,6 @@ constexpr FunctionSpec kClientFunctions[] = {
              "Difference in bytes between two write-ahead log locations."),
     internal(3237, "pg_lsn_mi(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>),
     volatile_(internal(1294, "currtid2(text, tid) -> tid", vectorise<newest_place>)),
-    volatile_(function(3086, "pg_extension_config_dump(regclass, text) -> void",
-                       strict_catalog_kernel<"pg_extension_config_dump">,
-                       "Marks a table of an extension, so that pg_dump dumps its rows.")),
-    stable(internal(3808, "pg_get_function_arg_default(oid, integer) -> text",
-                    strict_catalog_kernel<"pg_get_function_arg_default">)),
-    stable(function(6197, "pg_get_function_sqlbody(oid) -> text",
-                    strict_catalog_kernel<"pg_get_function_sqlbody">,
-                    "Body of a function that was defined with a SQL-standard body.")),
 };
 
 struct SqlWord {

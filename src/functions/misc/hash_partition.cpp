@@ -6,10 +6,11 @@
 #include <bit>
 
 #include "common/bytes.h"
+#include "functions/eval_context.h"
 #include "functions/families.h"
-#include "functions/misc/catalog_kernel.h"
 #include "functions/misc/extended_hash.h"
 #include "functions/spec.h"
+#include "functions/vectorise.h"
 #include "types/range/user_order.h"
 #include "types/range/user_range.h"
 #include "types/text/database_encoding.h"
@@ -135,13 +136,6 @@ constexpr FunctionSpec kHashPartitionFunctions[] = {
         internal(kInHashPartition,
                  "aerolith_in_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
                  in_hash_partition)),
-    stable(on_null(
-        function(kSatisfiesHashPartition,
-                 "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
-                 catalog_kernel<"satisfies_hash_partition">,
-                 "Tests whether key values belong to the hash partition with the given modulus "
-                 "and remainder.",
-                 {}))),
 };
 
 }  // namespace

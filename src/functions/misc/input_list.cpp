@@ -1,5 +1,5 @@
+#include "functions/eval_context.h"
 #include "functions/families.h"
-#include "functions/misc/catalog_kernel.h"
 #include "functions/misc/input_errors.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -12,7 +12,8 @@ namespace {
 Result<Type> type_for_input(std::string_view name, EvalContext& context) {
     std::string unused;
     const Datum oid = TRY(type_info(type_oid::kRegtype).parse(name, -1, context.format(), unused));
-    const Value typmod = TRY(context.catalog_function("to_regtypemod", {Value::text(name)}));
+    constexpr Oid kToRegtypemod = 15801;
+    const Value typmod = TRY(context.call_built_in(kToRegtypemod, {Value::text(name)}));
     if (typmod.is_null())
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", name);
     return Type{static_cast<Oid>(oid.as<std::int32_t>()), typmod.as<std::int32_t>()};
@@ -88,9 +89,6 @@ constexpr FunctionSpec kInputFunctions[] = {
     stable(function(15800, "pg_input_is_valid(text, text) -> boolean", input_is_valid,
                     "Tests whether a string is valid input for the named type.",
                     {"SELECT pg_input_is_valid('42000', 'smallint')", "f"})),
-    stable(function(15801, "to_regtypemod(text) -> integer", strict_catalog_kernel<"to_regtypemod">,
-                    "Type modifier in a type name, or -1 if it has none.",
-                    {"SELECT to_regtypemod('varchar(8)')", "12"})),
     stable(function(15802, "pg_basetype(regtype) -> regtype", vectorise<base_type_of_domain>,
                     "Base type of a domain; any other type is returned unchanged.")),
 };

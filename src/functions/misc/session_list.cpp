@@ -83,8 +83,8 @@ Status set_config(EvalContext& context, std::span<const Vector> arguments, std::
             return Error(SqlState::kNullValueNotAllowed, "SET requires parameter name");
         const bool is_local = !arguments[2].is_null(row) && arguments[2].at(row).as<bool>();
         if (arguments[1].is_null(row)) {
-            const std::vector<Value> values{arguments[0].value(row), Value::boolean(is_local)};
-            out.set_value(row, TRY(context.catalog_function("reset_config", values)));
+            const auto name = arguments[0].at(row).as<std::string_view>();
+            out.set_value(row, Value::text(TRY(context.reset_setting(name, is_local))));
             continue;
         }
         const std::string shown =

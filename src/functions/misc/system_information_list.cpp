@@ -1,9 +1,10 @@
 // System information functions. Those that need the session are implemented in
 // features/catalog_functions/system_information.cpp and privileges.cpp.
+#include "functions/eval_context.h"
 #include "functions/families.h"
-#include "functions/misc/catalog_kernel.h"
-#include "functions/set/session_rows.h"
 #include "functions/set/value_rows.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -38,16 +39,6 @@ std::optional<std::int32_t> max_character_bytes(std::int32_t encoding) {
     constexpr std::string_view kByNumber = "133343441111111111111111111111111112222432";
     if (encoding < 0 || encoding >= std::ssize(kByNumber)) return std::nullopt;
     return kByNumber[static_cast<std::size_t>(encoding)] - '0';
-}
-
-Result<std::unique_ptr<SetSource>> open_listening_channels(EvalContext& context,
-                                                           std::span<const Value>) {
-    const Value channels = TRY(context.catalog_function("pg_listening_channels", {}));
-    const ArrayView names(channels.as<std::string_view>());
-    PendingRows rows;
-    for (ArrayView::Cursor name = names.elements(); name.next();)
-        rows.push_back({Value::text(name.datum().as<std::string_view>())});
-    return listed_rows(std::move(rows));
 }
 
 Result<std::unique_ptr<SetSource>> open_tablespace_databases(EvalContext& context,
@@ -85,13 +76,6 @@ Result<std::unique_ptr<SetSource>> open_catalog_foreign_keys(EvalContext& contex
 }
 
 constexpr FunctionSpec kSystemInformationFunctions[] = {
-    volatile_(function(3376, "pg_safe_snapshot_blocking_pids(integer) -> integer[]",
-                       strict_catalog_kernel<"pg_safe_snapshot_blocking_pids">,
-                       "Sessions that keep a DEFERRABLE transaction from taking its snapshot.")),
-    stable(function(6240, "pg_settings_get_flags(text) -> text[]",
-                    strict_catalog_kernel<"pg_settings_get_flags">,
-                    "Flags of a setting, or NULL if the setting does not exist.",
-                    {"SELECT pg_settings_get_flags('work_mem')", "{EXPLAIN}"})),
     volatile_(function(274, "timeofday() -> text", vectorise<time_of_day>,
                        "Current date and time, like clock_timestamp(), as text.",
                        {"SELECT timeofday() ~ ':[0-9]{2}[.][0-9]{6} [0-9]{4} '", "t"})),
@@ -99,14 +83,6 @@ constexpr FunctionSpec kSystemInformationFunctions[] = {
                     "Returns 0 for relfrozenxid and datfrozenxid, because rows need no freezing.")),
     stable(function(3939, "mxid_age(xid) -> integer", vectorise<age_of_xid>,
                     "Returns 0 for relminmxid and datminmxid, because rows need no freezing.")),
-    volatile_(internal(3577, "pg_logical_emit_message(boolean, text, text) -> pg_lsn",
-                       strict_catalog_kernel<"pg_logical_emit_message">)),
-    volatile_(internal(3578, "pg_logical_emit_message(boolean, text, bytea) -> pg_lsn",
-                       strict_catalog_kernel<"pg_logical_emit_message">)),
-    volatile_(internal(3330, "pg_current_wal_flush_lsn() -> pg_lsn",
-                       strict_catalog_kernel<"pg_current_wal_lsn">)),
-    volatile_(internal(2852, "pg_current_wal_insert_lsn() -> pg_lsn",
-                       strict_catalog_kernel<"pg_current_wal_lsn">)),
     volatile_(internal(3071, "pg_wal_replay_pause() -> void",
                        vectorise<outside_recovery<std::string_view>>)),
     volatile_(internal(3072, "pg_wal_replay_resume() -> void",
@@ -116,67 +92,7 @@ constexpr FunctionSpec kSystemInformationFunctions[] = {
     function(2319, "pg_encoding_max_length(integer) -> integer", vectorise<max_character_bytes>,
              "Maximum length in bytes of a character in an encoding.",
              {"SELECT pg_encoding_max_length(pg_char_to_encoding('UTF8'))", "4"}),
-    stable(internal(3476, "to_regoperator(text) -> regoperator",
-                    strict_catalog_kernel<"to_regoperator">)),
-    stable(internal(4195, "to_regcollation(text) -> regcollation",
-                    strict_catalog_kernel<"to_regcollation">)),
-    volatile_(function(3448, "pg_collation_actual_version(oid) -> text",
-                       strict_catalog_kernel<"pg_collation_actual_version">,
-                       "This server's version of a collation.")),
-    volatile_(function(6249, "pg_database_collation_actual_version(oid) -> text",
-                       strict_catalog_kernel<"pg_database_collation_actual_version">,
-                       "This server's version of a database's default collation.")),
-    stable(
-        function(1365, "makeaclitem(oid, oid, text, boolean) -> aclitem",
-                 strict_catalog_kernel<"makeaclitem">,
-                 "Creates an access control list item from a grantee, a grantor and a privilege.")),
-    stable(function(3454, "pg_filenode_relation(oid, oid) -> regclass",
-                    strict_catalog_kernel<"pg_filenode_relation">,
-                    "Relation that has the given tablespace and pg_relation_filenode().")),
-    volatile_(internal(3952, "brin_summarize_new_values(regclass) -> integer",
-                       strict_catalog_kernel<"brin_summarize">)),
-    volatile_(internal(4014, "brin_desummarize_range(regclass, bigint) -> void",
-                       strict_catalog_kernel<"brin_desummarize">)),
-    volatile_(internal(3999, "brin_summarize_range(regclass, bigint) -> integer",
-                       strict_catalog_kernel<"brin_summarize">)),
-    stable(internal(3000, "has_foreign_data_wrapper_privilege(name, text, text) -> boolean",
-                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
-    stable(internal(3001, "has_foreign_data_wrapper_privilege(name, oid, text) -> boolean",
-                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
-    stable(internal(3002, "has_foreign_data_wrapper_privilege(oid, text, text) -> boolean",
-                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
-    stable(internal(3003, "has_foreign_data_wrapper_privilege(oid, oid, text) -> boolean",
-                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
-    stable(internal(3004, "has_foreign_data_wrapper_privilege(text, text) -> boolean",
-                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
-    stable(internal(3005, "has_foreign_data_wrapper_privilege(oid, text) -> boolean",
-                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
-    stable(internal(3006, "has_server_privilege(name, text, text) -> boolean",
-                    strict_catalog_kernel<"has_server_privilege">)),
-    stable(internal(3007, "has_server_privilege(name, oid, text) -> boolean",
-                    strict_catalog_kernel<"has_server_privilege">)),
-    stable(internal(3008, "has_server_privilege(oid, text, text) -> boolean",
-                    strict_catalog_kernel<"has_server_privilege">)),
-    stable(internal(3009, "has_server_privilege(oid, oid, text) -> boolean",
-                    strict_catalog_kernel<"has_server_privilege">)),
-    stable(internal(3010, "has_server_privilege(text, text) -> boolean",
-                    strict_catalog_kernel<"has_server_privilege">)),
-    stable(internal(3011, "has_server_privilege(oid, text) -> boolean",
-                    strict_catalog_kernel<"has_server_privilege">)),
-    stable(internal(6205, "has_parameter_privilege(name, text, text) -> boolean",
-                    strict_catalog_kernel<"has_parameter_privilege">)),
-    stable(internal(6206, "has_parameter_privilege(oid, text, text) -> boolean",
-                    strict_catalog_kernel<"has_parameter_privilege">)),
-    stable(internal(6207, "has_parameter_privilege(text, text) -> boolean",
-                    strict_catalog_kernel<"has_parameter_privilege">)),
 };
-
-constexpr std::pair<std::string_view, Oid> kAddressColumns[] = {
-    {"type", type_oid::kText},
-    {"object_names", type_oid::kTextArray},
-    {"object_args", type_oid::kTextArray}};
-constexpr std::pair<std::string_view, Oid> kObjectIdColumns[] = {
-    {"classid", type_oid::kOid}, {"objid", type_oid::kOid}, {"objsubid", type_oid::kInt4}};
 
 constexpr SetFunctionSpec kSystemInformationSets[] = {
     {.oid = 6159,
@@ -185,28 +101,11 @@ constexpr SetFunctionSpec kSystemInformationSets[] = {
      .columns = kCatalogKeyColumns,
      .volatility = Volatility::kStable,
      .open = open_catalog_foreign_keys},
-    {.oid = 3035,
-     .signature = "pg_listening_channels() -> setof text",
-     .summary = "Lists the channels on which the session listens.",
-     .volatility = Volatility::kStable,
-     .open = open_listening_channels},
     {.oid = 2556,
      .signature = "pg_tablespace_databases(oid) -> setof oid",
      .summary = "Lists the databases whose default tablespace is the given one.",
      .volatility = Volatility::kStable,
      .open = open_tablespace_databases},
-    {.oid = 3382,
-     .signature = "pg_identify_object_as_address(oid, oid, integer) -> setof record",
-     .summary = "Type, names and argument types of a user-defined object.",
-     .columns = kAddressColumns,
-     .volatility = Volatility::kStable,
-     .open = SessionRows<"pg_identify_object_as_address">::open},
-    {.oid = 3954,
-     .signature = "pg_get_object_address(text, text[], text[]) -> setof record",
-     .summary = "Reverses pg_identify_object_as_address. The names must be schema-qualified.",
-     .columns = kObjectIdColumns,
-     .volatility = Volatility::kStable,
-     .open = SessionRows<"pg_get_object_address">::open},
 };
 
 }  // namespace

@@ -1,7 +1,6 @@
 // Set-returning catalog functions used by the information_schema views and by clients that run similar queries.
 #include "functions/families.h"
 #include "functions/misc/acl_item.h"
-#include "functions/set/session_rows.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -92,35 +91,12 @@ class ArrayRows final : public SetSource {
     std::int32_t given_ = 0;
 };
 
-constexpr std::pair<std::string_view, Oid> kDroppedColumns[] = {
-    {"classid", type_oid::kOid},
-    {"objid", type_oid::kOid},
-    {"objsubid", type_oid::kInt4},
-    {"original", type_oid::kBool},
-    {"normal", type_oid::kBool},
-    {"is_temporary", type_oid::kBool},
-    {"object_type", type_oid::kText},
-    {"schema_name", type_oid::kText},
-    {"object_name", type_oid::kText},
-    {"object_identity", type_oid::kText},
-    {"address_names", type_oid::kTextArray},
-    {"address_args", type_oid::kTextArray}};
-constexpr std::pair<std::string_view, Oid> kCommandColumns[] = {
-    {"classid", type_oid::kOid},          {"objid", type_oid::kOid},
-    {"objsubid", type_oid::kInt4},        {"command_tag", type_oid::kText},
-    {"object_type", type_oid::kText},     {"schema_name", type_oid::kText},
-    {"object_identity", type_oid::kText}, {"in_extension", type_oid::kBool}};
 constexpr std::pair<std::string_view, Oid> kAclColumns[] = {{"grantor", type_oid::kOid},
                                                             {"grantee", type_oid::kOid},
                                                             {"privilege_type", type_oid::kText},
                                                             {"is_grantable", type_oid::kBool}};
 constexpr std::pair<std::string_view, Oid> kArrayColumns[] = {{"x", type_oid::kAnyElement},
                                                               {"n", type_oid::kInt4}};
-
-constexpr std::pair<std::string_view, Oid> kIdentityColumns[] = {{"type", type_oid::kText},
-                                                                 {"schema", type_oid::kText},
-                                                                 {"name", type_oid::kText},
-                                                                 {"identity", type_oid::kText}};
 
 constexpr SetFunctionSpec kCatalogRowSets[] = {
     {.oid = 1689,
@@ -129,25 +105,6 @@ constexpr SetFunctionSpec kCatalogRowSets[] = {
      .columns = kAclColumns,
      .volatility = Volatility::kStable,
      .open = AclRows::open},
-    {.oid = 3839,
-     .signature = "pg_identify_object(oid, oid, integer) -> setof record",
-     .summary = "Type, schema, name and identity of a user-defined object.",
-     .columns = kIdentityColumns,
-     .volatility = Volatility::kStable,
-     .open = SessionRows<"pg_identify_object">::open},
-    {.oid = 3566,
-     .signature = "pg_event_trigger_dropped_objects() -> setof record",
-     .summary = "Lists the objects dropped by the current command, in a sql_drop event trigger.",
-     .columns = kDroppedColumns,
-     .volatility = Volatility::kStable,
-     .open = SessionRows<"pg_event_trigger_dropped_objects">::open},
-    {.oid = 4568,
-     .signature = "pg_event_trigger_ddl_commands() -> setof record",
-     .summary = "Lists the objects created or changed by the current command, in a ddl_command_end "
-                "event trigger.",
-     .columns = kCommandColumns,
-     .volatility = Volatility::kStable,
-     .open = SessionRows<"pg_event_trigger_ddl_commands">::open},
     {.oid = 15901,
      .signature = "information_schema._pg_expandarray(anyarray) -> setof record",
      .summary = "Expands an array into one row per element, with its position.",

@@ -1,8 +1,11 @@
 // Functions that query a system table or view as the current role. In PostgreSQL most of these views are defined by
 // the functions, and tools call either.
+#include "functions/eval_context.h"
 #include "functions/families.h"
-#include "functions/misc/catalog_kernel.h"
+#include "functions/function_name.h"
 #include "functions/set/value_rows.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
 #include "types/type_info.h"
 
 namespace aerolith {

@@ -11,10 +11,7 @@ inline constexpr double kRemoteCallCost = 180;
 
 /// Returns the estimated fraction of the rows or entries in `storage` that only other nodes store.
 inline double remote_row_fraction(IndexId storage, EvalContext& eval) {
-    if (eval.other_nodes() == 0) return 0;
-    const Result<Value> fraction =
-        eval.catalog_function("remote_row_fraction", {Value::int8(storage)});
-    return fraction.ok() ? fraction->as<double>() : 0;
+    return eval.other_nodes() == 0 ? 0 : eval.remote_row_fraction(storage);
 }
 
 inline double remote_row_fraction(const PhysicalScan& scan, EvalContext& eval) {

@@ -7,16 +7,12 @@
 #include "ddl/objects/access_method.h"
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
-#include "features/audit/audit_access.h"
-#include "features/audit/audit_notices.h"
-#include "features/audit/audit_utility.h"
 #include "session/backend/dependency_guard.h"
+#include "session/backend/stream_access.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
-#include "features/catalog_functions/signals.h"
-#include "features/audit/ledger_drop.h"
+#include "session/monitor/stop_privilege.h"
 #include "session/names.h"
-#include "session/backend/stream_access.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/measured_plan.h"
 #include "session/run/script.h"
@@ -60,10 +56,6 @@ Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oi
     settings_.may_set = [this](std::string_view name) { return may_set(name); };
 }
 
-ReplayState& replay_state(Backend& session) {
-    return session.routines().remote_links().replay;
-}
-
 bool Backend::may_set(std::string_view setting) {
     return roles_.is_superuser() ||
            (catalog_.current() && has_parameter_privilege(current_role(), setting, privilege::kSet,
@@ -94,12 +86,7 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         (spec.name == "role" || spec.name == "session_authorization"))
         return error(SqlState::kInsufficientPrivilege, "cannot set parameter \"{}\" within {}",
                      spec.name, role_pinned_by_);
-    if (transaction_.is_open() && !settings_.is_restoring())
-        warn_of_audit_setting(spec.name, value, *this);
-    if (is_audit_setting(spec.name))
-        audit_.invalidate_settings();
-    else if (audit_.is_on() && transaction_.is_open() && !settings_.is_restoring())
-        TRY(audit_setting(spec, value, *this));
+    TRY(features_.check(&SessionHooks::before_setting, spec, value));
     if (spec.name == "role") return roles_.set_role(value);
     if (spec.name == "session_authorization") return roles_.set_session_authorization(value);
     // A rollback, RESET ALL or a stored setting must not make random() predictable.
@@ -151,16 +138,14 @@ void Backend::undo_settings(std::size_t kept) {
     settings_.rollback_to(kept);
 }
 
-Status Backend::audit_access(std::span<const RelationAccess> accesses, Status allowed) {
-    if (!audit_.is_on()) return allowed;
-    if (allowed.ok())
-        return audit_relations(accesses, *this, routines_->is_running() ? frame_.utility_text : "");
-    audit_denied_access(allowed.error(), accesses, *this);
+Status Backend::report_access(std::span<const RelationAccess> accesses, Status allowed) {
+    TRY(features_.check(&SessionHooks::before_access, accesses,
+                        allowed.ok() ? nullptr : &allowed.error()));
     return allowed;
 }
 
-Status Backend::record_dropped_ledger(const DatabaseDescriptor& database) {
-    return record_ledger_drop(database, *this);
+Status Backend::before_drop_database(const DatabaseDescriptor& database) {
+    return features_.check(&SessionHooks::before_drop_database, database);
 }
 
 Status Backend::next_transaction() {

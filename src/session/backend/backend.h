@@ -4,11 +4,12 @@
 
 #include "ddl/statement_context.h"
 #include "portal/statement_frame.h"
-#include "features/audit/session_audit.h"
 #include "session/backend/constraint_queries.h"
 #include "session/backend/oid_allocation.h"
 #include "session/backend/portals.h"
+#include "session/backend/replay_state.h"
 #include "session/backend/session_catalog.h"
+#include "session/backend/session_hooks.h"
 #include "session/backend/session_log.h"
 #include "session/backend/session_notifications.h"
 #include "session/backend/session_roles.h"
@@ -42,7 +43,8 @@ class Backend final : public StatementContext {
     SessionNotifications& notifications() { return notifications_; }
     SessionStatistics& statistics() { return statistics_; }
     SessionLog& log() { return log_; }
-    SessionAudit& audit() { return audit_; }
+    SessionFeatures& features() { return features_; }
+    ReplayState& replay() { return replay_; }
     ConstraintQueries& constraints() { return constraints_; }
     PreparedStatements& prepared_statements() { return statements_; }
     QueryCache& query_cache() { return query_cache_; }
@@ -120,8 +122,8 @@ class Backend final : public StatementContext {
     Status check_routine(const FunctionDescriptor& function) override;
     Status run_script(std::string_view sql) override;
     bool claim_table_for_ddl(Oid table) override { return tables_in_use_.take(table); }
-    Status audit_access(std::span<const RelationAccess> accesses, Status allowed) override;
-    Status record_dropped_ledger(const DatabaseDescriptor& database) override;
+    Status report_access(std::span<const RelationAccess> accesses, Status allowed) override;
+    Status before_drop_database(const DatabaseDescriptor& database) override;
 
   private:
     Status setting_changed(const SettingSpec& spec, const std::string& value);
@@ -147,7 +149,8 @@ class Backend final : public StatementContext {
     QueryCache query_cache_{*this};
     Portals portals_;
     ConstraintQueries constraints_{*this, temp_};
-    SessionAudit audit_{*this};
+    ReplayState replay_;
+    SessionFeatures features_{*this};
 };
 
 }  // namespace aerolith

@@ -32,8 +32,13 @@ struct BackendProcess {
     StatementUse use{slot->cancel()};
     StatementMeter meter{use};
     const std::shared_ptr<Activity> activity = std::make_shared<Activity>();
-    Span* span = nullptr;  ///< trace span of the running request, or nullptr
+    Span* span = nullptr;      ///< trace span of the running request, or nullptr
     Client* client = nullptr;  ///< receives notices and ParameterStatus; may be nullptr
+
+    /// The start time of the last transaction that had effects on another server, which a retry would repeat.
+    std::int64_t external_effects_at = -1;
+    /// Set while a statement only checks that a read that was reported to the hooks is still allowed.
+    bool is_rechecking_read = false;
 };
 
 }  // namespace aerolith

@@ -9,10 +9,10 @@
 #include "executor/triggers/row_triggers.h"
 #include "replication/subscriber/write_stamps.h"
 #include "session/backend/backend.h"
+#include "session/backend/replay_state.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
-#include "session/backend/replay_state.h"
 
 namespace aerolith {
 
@@ -298,7 +298,7 @@ Status ConstraintQueries::run_past(const HistoricalQuery& query, const ExecConte
 bool ConstraintQueries::is_deferred(const ConstraintDescriptor& constraint) {
     if (!constraint.deferrable) return false;
     // The rows of one statement of the publisher arrive separately.
-    if (replay_state(backend_).is_apply_worker) return true;
+    if (backend_.replay().is_apply_worker) return true;
     return deferred_.is_deferred(constraint.oid, constraint.deferred);
 }
 
@@ -308,13 +308,13 @@ bool ConstraintQueries::is_deferred(const TriggerDescriptor& trigger) {
 }
 
 Status ConstraintQueries::stamp_writes(const RelationDescriptor& table, const Chunk& rows) {
-    if (replay_state(backend_).origin.id != 0 || !table.primary_key() || table.temporary) return {};
+    if (backend_.replay().origin.id != 0 || !table.primary_key() || table.temporary) return {};
     return WriteStamps(backend_.transaction(), backend_.database(), table).stamp(rows);
 }
 
 Result<TriggerOutcome> ConstraintQueries::fire(const TriggerCall& call) {
     // A subscription replicates rows, not statements.
-    if (!call.trigger->each_row && replay_state(backend_).is_apply_worker &&
+    if (!call.trigger->each_row && backend_.replay().is_apply_worker &&
         !backend_.routines().is_running() && call.operation != "TRUNCATE")
         return TriggerOutcome();
     RoutineCalls& routines = backend_.routines();
@@ -346,7 +346,7 @@ Status ConstraintQueries::defer(DeferredEvent event) {
     // In an apply worker, inspect() checks a deferred key as the owner of its table.
     const auto* check = std::get_if<ConstraintEvent>(&event);
     if (!check || check->kind != ConstraintEvent::Kind::kUnique ||
-        !replay_state(backend_).is_apply_worker)
+        !backend_.replay().is_apply_worker)
         TRY(check_unrestricted("fire deferred trigger", backend_));
     backend_.routines().concealment().note_deferred();
     return deferred_.add(std::move(event));

@@ -7,7 +7,6 @@
 
 namespace aerolith {
 
-class Backend;
 class SessionSlot;
 
 /// The state of a session that replays the changes of another server.
@@ -17,11 +16,5 @@ struct ReplayState {
         claim;  ///< holds the lock that keeps other sessions from using the origin
     bool is_apply_worker = false;
 };
-
-/// Returns the replay state of `session`.
-ReplayState& replay_state(Backend& session);
-/// If the session has an origin, tags its transaction with it and advances the origin atomically with the commit. With
-/// `prepares`, fails with 0A000 if the origin would advance.
-Status record_origin(Backend& session, bool prepares);
 
 }  // namespace aerolith

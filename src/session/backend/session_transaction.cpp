@@ -98,7 +98,7 @@ void SessionTransaction::finish(bool committed) noexcept {
     backend_.settings().transaction_timer.set_in_transaction(false);
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
-    backend_.audit().end_transaction();
+    backend_.features().notify(&SessionHooks::end_transaction);
     history_readers_.clear();
     if (std::exchange(has_exported_, false)) {
         const std::lock_guard lock(process.activity->mutex);
@@ -106,7 +106,6 @@ void SessionTransaction::finish(bool committed) noexcept {
     }
     large_objects_.clear();
     forgotten_sequences_.clear();
-    backend_.routines().remote_links().of_transaction.clear();
     backend_.constraints().end_transaction();
     backend_.notifications().end_transaction(committed, backend_.cancel_token());
     backend_.catalog_state().end_transaction();
@@ -145,10 +144,9 @@ Status SessionTransaction::ready_to_commit() {
     TRY(hold_cursors(backend_));
     backend_.portals().close_unholdable();
     TRY(backend_.constraints().settle_deferred(true));
-    TRY(record_origin(backend_, false));
     TRY(end_temporary_tables(backend_));
     TRY(backend_.notifications().before_commit(backend_.cancel_token()));
-    return backend_.audit().before_commit();
+    return backend_.features().check(&SessionHooks::before_commit, false);
 }
 
 Status SessionTransaction::commit() {
@@ -263,7 +261,7 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
     const NamedSavepoint& savepoint = savepoints_[position];
     backend_.portals().close_after(savepoint.last_portal);
     backend_.counts().roll_back_to(position);
-    backend_.audit().end_savepoint(position, false);
+    backend_.features().notify(&SessionHooks::end_savepoint, position, false);
     large_objects_.roll_back(position, *transaction_);
     transaction_->rollback_to(savepoint.id);
     SessionCatalog& catalog = backend_.catalog_state();
@@ -282,7 +280,7 @@ void SessionTransaction::release(std::size_t position) {
     backend_.settings().show_transaction(transaction_->options());
     large_objects_.release(position);
     backend_.counts().release(position);
-    backend_.audit().end_savepoint(position, true);
+    backend_.features().notify(&SessionHooks::end_savepoint, position, true);
     savepoints_.resize(position);
 }
 

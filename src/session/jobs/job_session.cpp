@@ -32,7 +32,7 @@ Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Pa
     auto session = TRY(connect_job(*database->second, *role, job.record.number, node));
     for (const auto& [name, value] : origin.settings)
         TRY(session->settings().set_initial(name, value));
-    TRY(session->audit().start_job());
+    TRY(session->features().check(&SessionHooks::start, false));
     return session;
 }
 

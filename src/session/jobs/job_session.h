@@ -7,6 +7,7 @@
 namespace aerolith {
 
 class Backend;
+struct JobKind;
 
 /// Opens a session without a client for the job with the number `job`. Privileges and connection limits are not checked:
 /// the statement that began the job did that.
@@ -14,7 +15,9 @@ Result<std::unique_ptr<Backend>> connect_job(const DatabaseDescriptor& database,
                                              const RoleDescriptor& role, std::uint64_t job,
                                              Instance::Parts& node);
 
-/// Resumes a durable job of any kind (the kinds are in list.cpp).
+/// Returns a kind of list.cpp or of a feature, or nullptr.
+const JobKind* find_job_kind(std::string_view name);
+/// Calls JobKind::resume.
 /// REQUIRES: `session` has the database, role and settings of the session that started the job, and a transaction is
 /// open.
 Status resume_job(DurableJob& job, Backend& session);

@@ -1,16 +1,11 @@
-#include "catalog/incremental_view.h"
 #include "ddl/alter_table/online_alter_table.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/analyze.h"
 #include "ddl/maintenance/sampled_expressions.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
-#include "features/changefeeds/feed_job.h"
-#include "features/row_expiry/row_expiry.h"
-#include "features/incremental_views/view_job.h"
+#include "session/feature.h"
 #include "session/jobs/job_session.h"
-#include "features/backups/repository_jobs.h"
-#include "features/subscriptions/subscription_job.h"
 
 namespace aerolith {
 namespace {
@@ -40,30 +35,28 @@ Status resume_analysis(DurableJob& job, Backend& session) {
     return done;
 }
 
-struct JobKind {
-    std::string_view name;
-    Status (*resume)(DurableJob& job, Backend& session);
-};
-
 constexpr JobKind kJobKinds[] = {
     {kIndexBuildJob,
      [](DurableJob& job, Backend& session) { return resume_index_build(job, session); }},
     {OnlineAlterTable::kJob, resume_alteration},
     {AutoAnalyzer::kJob, resume_analysis},
-    {kSubscriptionJob, resume_subscription},
-    {kChangefeedJob, resume_changefeed},
-    {kIncrementalViewJob, maintain_incremental_view},
-    {BackupTask::kJob, resume_backup},
-    {RestoreTask::kJob, resume_restore},
-    {kExpiryJob, resume_expiry},
 };
 
 }  // namespace
 
+const JobKind* find_job_kind(std::string_view name) {
+    for (const JobKind& kind : kJobKinds)
+        if (kind.name == name) return &kind;
+    for (const Feature& feature : installed_features())
+        for (const JobKind& kind : feature.jobs)
+            if (kind.name == name) return &kind;
+    return nullptr;
+}
+
 Status resume_job(DurableJob& job, Backend& session) {
     const std::string& name = job.stored().record.kind;
-    const auto* kind = std::ranges::find(kJobKinds, name, &JobKind::name);
-    if (kind == std::end(kJobKinds))
+    const JobKind* kind = find_job_kind(name);
+    if (!kind)
         return error(SqlState::kFeatureNotSupported,
                      "job kind \"{}\" is not supported by this server version", name);
     return kind->resume(job, session);

@@ -1,11 +1,9 @@
 #include "session/jobs/start_scheduler.h"
 
-#include "features/cron/cron_scheduler.h"
-#include "features/row_expiry/expiry_scheduler.h"
+#include "session/feature.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
-#include "features/incremental_views/view_scheduler.h"
-#include "features/subscriptions/subscription_job.h"
+#include "session/jobs/unused_slots.h"
 
 namespace aerolith {
 
@@ -14,19 +12,17 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
     std::function<void(Severity, const std::string&)> report) {
     Instance::Parts& parts = instance.parts();
     const auto run = [&instance, &parts](DurableJob& job) {
-        if (job.stored().record.kind == CronTask::kJob) return run_cron_job(job, instance);
-        run_in_session(job, parts);
+        const JobKind* kind = find_job_kind(job.stored().record.kind);
+        kind && kind->run ? kind->run(job, instance) : run_in_session(job, parts);
     };
-    const auto due_jobs = [&parts, expiry = std::make_shared<ExpiryScheduler>(parts),
-                           streams = std::make_shared<StreamJobScheduler>(parts),
-                           cron = std::make_shared<CronScheduler>(instance)](
+    const auto due_jobs = [&parts, slots = std::make_shared<UnusedSlots>(parts)](
                               std::span<const StoredJob> stored, CancelToken& cancel) {
-        auto due = expiry->due_jobs(stored, cancel);
-        if (due.ok()) (void)add_subscription_jobs(stored, parts, *due);  // the next step retries
-        if (due.ok()) (void)streams->add_due_jobs(stored, *due, cancel);
-        if (due.ok()) cron->add_due_jobs(*due, cancel);
-        if (due.ok()) parts.analyzer->add_due_jobs(stored, *due);
-        return due;
+        std::vector<std::unique_ptr<DurableJob>> due;
+        // The next step retries after an error.
+        for (const auto& feature : parts.features) (void)feature->add_due_jobs(stored, due, cancel);
+        (void)slots->sweep(cancel);
+        parts.analyzer->add_due_jobs(stored, due);
+        return Result<decltype(due)>(std::move(due));
     };
     return std::make_shared<JobScheduler>(JobScheduler::Host{
         *parts.storage, [&parts] { return parts.has_joined.load() && !parts.terminating.load(); },

@@ -66,4 +66,12 @@ Status rest_job(std::chrono::milliseconds duration, Backend& session) {
     return session.cancel_token().check();
 }
 
+Status cancel_obsolete_job(const StoredJob& job, NodeStorage& storage, CancelToken& cancel) {
+    const auto end = [](std::optional<StoredJob>& found) {
+        if (found && !found->record.has_ended()) found->record.state = JobState::kCancelling;
+        return Status();
+    };
+    return JobTable(storage.transactions()).change(job.record.number, end, &cancel);
+}
+
 }  // namespace aerolith

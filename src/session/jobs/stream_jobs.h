@@ -15,7 +15,7 @@ inline constexpr std::size_t kMaxStreamJobs = 100;
 
 /// Returns the definition of the slot of the job with this number.
 SlotDefinition job_slot(std::uint64_t job, Oid database);
-/// Drops a job's slot even if the session has been cancelled. After a failure, StreamJobScheduler drops it.
+/// Drops a job's slot even if the session has been cancelled. After a failure, UnusedSlots drops it.
 /// REQUIRES: the session has released the slot.
 void drop_job_slot(std::uint64_t job, Backend& session);
 /// Returns a reader of the transactions after `position`, even if this node has not applied that timestamp yet.
@@ -28,6 +28,9 @@ Status update_running_job(DurableJob& job, Backend& session, CancelToken* cancel
 Status save_stream_progress(DurableJob& job, Backend& session, std::string progress);
 /// Fails with 57014 if the job was paused, cancelled or taken over. Keeps no lock. REQUIRES: a transaction is open.
 Status check_job_runs(const DurableJob& job, Backend& session);
+
+/// Cancels a paused job whose object has been dropped. A running job notices that itself.
+Status cancel_obsolete_job(const StoredJob& job, NodeStorage& storage, CancelToken& cancel);
 
 /// Returns whether a later attempt may succeed without any change of definitions or data.
 bool is_transient_stream_error(const Error& failure);

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "parser/hide_secrets.h"
+#include "session/feature.h"
 #include "session/instance_parts.h"
-#include "features/ledger/ledger_signing.h"
 
 namespace aerolith {
 
@@ -127,7 +127,8 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
         answer(own());
         return answer.take();
     }
-    if (kind == SessionRequest::kSignLedger) return sign_ledger_checkpoint(reader.rest(), parts_);
+    if (const auto sign = find_feature_part(&Feature::sign); sign && kind == SessionRequest::kSign)
+        return sign(reader.rest(), parts_);
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
         return serve_report_request(kind, reader.rest());
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),

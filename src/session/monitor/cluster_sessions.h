@@ -47,7 +47,7 @@ enum class SessionRequest : std::uint8_t {
     kProgress = 17,
     kEndPrepared = 18,
     kSenders = 19,
-    kSignLedger = 24
+    kSign = 24
 };
 
 struct TransactionRecord : TransactionInfo {

@@ -12,10 +12,7 @@
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
 #include "runtime/wall_clock.h"
-#include "features/audit/node_audit.h"
 #include "session/instance_parts.h"
-#include "features/ledger/checkpoint_scheduler.h"
-#include "features/subscriptions/subscription_job.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/commit_groups.h"
@@ -25,26 +22,6 @@
 namespace aerolith {
 
 namespace {
-
-class MetricList {
-  public:
-    void add(std::string_view name, std::uint64_t value, std::string_view unit,
-             std::string_view help, std::string label = {}) {
-        metrics_.push_back({std::string(name), std::move(label), static_cast<std::int64_t>(value),
-                            std::string(unit), std::string(help)});
-    }
-    /// Adds a metric that only increases.
-    void count(std::string_view name, std::uint64_t value, std::string_view unit,
-               std::string_view help, std::string label = {},
-               NodeMetric::Kind kind = NodeMetric::Kind::kCounter) {
-        add(name, value, unit, help, std::move(label));
-        metrics_.back().kind = kind;
-    }
-    std::vector<NodeMetric> take() { return std::move(metrics_); }
-
-  private:
-    std::vector<NodeMetric> metrics_;
-};
 
 std::size_t open_sessions(Instance::Parts& parts) {
     std::lock_guard lock(parts.sessions_mutex);
@@ -90,14 +67,6 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     list.count("sessions_opened", counters.sessions, "", "Number of client connections accepted.");
     list.count("sessions_rejected", counters.sessions_refused, "",
                "Number of client connections rejected after successful authentication.");
-    list.count("failed_logins", parts.audit->failed_logins, "",
-               "Number of logins rejected for their credentials or privileges.");
-    list.count("login_alerts", parts.audit->login_alerts, "",
-               "Number of times that a user or an address reached its limit of failed logins.");
-    list.count("unwritten_audit_records", parts.audit->unwritten_records, "",
-               "Number of audit records that could only be written to the server log.");
-    list.count("ledger_checkpoint_failures", parts.ledger_checkpoints->failures(), "",
-               "Number of scheduled ledger checkpoints that could not be signed or published.");
     list.count("statements", counters.statements, "",
                "Number of statements received from clients.");
     list.count("reused_queries", counters.reused_queries, "",
@@ -185,19 +154,11 @@ void add_replication_slots(ChangeStream& stream, MetricList& list) {
         list.add("slot_retained_bytes", static_cast<std::uint64_t>(slot.retained_bytes), "B",
                  "Size of the changes that a replication slot retains on this node.", label);
         list.add("slot_lag", static_cast<std::uint64_t>(slot.lag_micros), "us",
-                 "Age of the oldest transaction that a replication slot retains on this node.", label);
+                 "Age of the oldest transaction that a replication slot retains on this node.",
+                 label);
         list.add("slot_invalidated", slot.state.invalidated, "",
                  "1 if a replication slot has exceeded max_slot_wal_keep_size.", label);
     }
-}
-
-void add_subscriptions(Instance::Parts& parts, MetricList& list) {
-    const auto lags = subscription_lags(parts.storage->transactions());
-    if (!lags.ok()) return;
-    for (const auto& [oid, micros] : *lags)
-        list.add("subscription_lag", static_cast<std::uint64_t>(micros / 1'000'000), "s",
-                 "Time by which an enabled subscription is behind its publisher.",
-                 fmt::format("subscription {}", oid));
 }
 
 void add_health(const ClusterHealth& health, RaftNode leader, MetricList& list) {
@@ -339,7 +300,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_storage(parts, list);
     add_io(list);
     add_api_activity(list);
-    add_subscriptions(parts, list);
+    for (const auto& feature : parts.features) feature->add_metrics(list);
     add_fast_paths(list);
     list.count("spans_lost", spans().lost(), "",
                "Number of trace spans that were not delivered to the collector.");

@@ -21,6 +21,27 @@ struct NodeMetric {
     }
 };
 
+/// Collects metrics.
+class MetricList {
+  public:
+    void add(std::string_view name, std::uint64_t value, std::string_view unit,
+             std::string_view help, std::string label = {}) {
+        metrics_.push_back({std::string(name), std::move(label), static_cast<std::int64_t>(value),
+                            std::string(unit), std::string(help)});
+    }
+    /// Adds a metric that only increases.
+    void count(std::string_view name, std::uint64_t value, std::string_view unit,
+               std::string_view help, std::string label = {},
+               NodeMetric::Kind kind = NodeMetric::Kind::kCounter) {
+        add(name, value, unit, help, std::move(label));
+        metrics_.back().kind = kind;
+    }
+    std::vector<NodeMetric> take() { return std::move(metrics_); }
+
+  private:
+    std::vector<NodeMetric> metrics_;
+};
+
 /// Returns the current values of all metrics of this node.
 std::vector<NodeMetric> node_metrics(Instance::Parts& parts);
 

@@ -9,9 +9,7 @@
 #include "plpgsql/call_frame.h"
 #include "plpgsql/compile.h"
 #include "runtime/stack_depth.h"
-#include "features/audit/audit_access.h"
 #include "session/backend/backend.h"
-#include "features/event_triggers/event_triggers.h"
 #include "session/routines/caller.h"
 #include "session/statements/session_statements.h"
 #include "types/record/record.h"
@@ -174,7 +172,7 @@ Status RoutineCalls::assign_arguments(Activation& function, std::span<Value> arg
 Status RoutineCalls::run(Program& program, const Routine& routine, Activation& function) {
     TRY(check_stack_depth());
     TRY(sql_.check_not_speculative());
-    if (session_.audit().is_on()) TRY(audit_call(routine.descriptor.oid, session_));
+    TRY(session_.features().check(&SessionHooks::before_call, routine.descriptor.oid));
     Caller caller(session_, routine.descriptor);
     TRY(caller.enter());
     function.reads_as_caller = routine.descriptor.volatility != 'v';

@@ -11,14 +11,19 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
-#include "features/foreign_data/remote_links.h"
 #include "session/routines/concealment.h"
 #include "session/routines/session_sql.h"
 
 namespace aerolith {
 
-struct DdlEvent;
 struct LaterRuns;
+
+/// The event for which an event trigger function is called.
+struct DdlEvent {
+    std::string_view name;  // the event name, such as "sql_drop"
+    std::string_view tag;
+    const std::vector<std::vector<Value>>& rows;
+};
 
 /// Executes the SQL and PL/pgSQL routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
@@ -68,7 +73,6 @@ class RoutineCalls {
         return later_calls_.depth == depth_ && later_calls_.program ? later_calls_.runs : nullptr;
     }
     FunctionSql& sql() { return sql_; }
-    RemoteLinks& remote_links() { return remote_links_; }
     Concealment& concealment() { return concealment_; }
 
   private:
@@ -135,7 +139,6 @@ class RoutineCalls {
     const DdlEvent* event_ = nullptr;
     int depth_ = 0;
     bool may_end_transaction_ = false;
-    RemoteLinks remote_links_;
     Concealment concealment_{session_};
 };
 

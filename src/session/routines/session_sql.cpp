@@ -31,7 +31,7 @@ void SessionSql::restore_snapshot(const std::optional<Snapshot>& before) {
 }
 
 void SessionSql::audit_error(const Error& failure) {
-    if (session_.audit().is_on()) session_.audit().write_denial(failure);
+    session_.features().notify(&SessionHooks::on_error, failure);
 }
 
 Result<Value> SessionSql::call(const Routine& routine, std::span<Value> arguments, Type result) {

@@ -7,7 +7,6 @@
 #include "executor/operators/key_range.h"
 #include "planner/custom_plans.h"
 #include "runtime/fiber.h"
-#include "features/audit/audit_access.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/local_reads.h"
@@ -66,17 +65,17 @@ bool writes_only_temporary_tables(const Prepared& prepared) {
 }  // namespace
 
 Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend, Start start) {
-    if (!backend.audit().is_on()) return begin_unaudited(prepared, backend, start);
-    Result<StatementRun> run = begin_unaudited(prepared, backend, start);
-    if (run.ok() || run.error().state() == SqlState::kReadOnlySqlTransaction)
-        TRY(audit_query(prepared, backend));
-    else if (run.error().state() == SqlState::kInsufficientPrivilege)
-        audit_denied_access(run.error(), prepared.accesses, backend);
+    Result<StatementRun> run = begin_without_hooks(prepared, backend, start);
+    const Error* denial = !run.ok() && run.error().state() == SqlState::kInsufficientPrivilege
+                              ? &run.error()
+                              : nullptr;
+    if (run.ok() || denial || run.error().state() == SqlState::kReadOnlySqlTransaction)
+        TRY(backend.features().check(&SessionHooks::before_query, prepared, denial));
     return run;
 }
 
-Result<StatementRun> StatementRun::begin_unaudited(Prepared& prepared, Backend& backend,
-                                                   Start start) {
+Result<StatementRun> StatementRun::begin_without_hooks(Prepared& prepared, Backend& backend,
+                                                       Start start) {
     StatementRun run(nullptr, backend);
     run.prepared_ = &prepared;
     run.start_ = start;

@@ -33,8 +33,8 @@ class StatementRun {
     static Result<StatementRun> begin(Prepared& prepared, Backend& backend,
                                       Start start = Start::kLater);
     /// Like begin(), but writes no audit records. For a plan that is only explained.
-    static Result<StatementRun> begin_unaudited(Prepared& prepared, Backend& backend,
-                                                Start start = Start::kLater);
+    static Result<StatementRun> begin_without_hooks(Prepared& prepared, Backend& backend,
+                                                    Start start = Start::kLater);
     /// Creates a run that can be opened only with open_at().
     /// REQUIRES: the plan's tables are locked and its privileges are checked.
     StatementRun(PhysicalPlanPtr plan, Backend& backend)

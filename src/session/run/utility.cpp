@@ -11,10 +11,7 @@
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
-#include "features/audit/audit_utility.h"
 #include "session/backend/dependency_guard.h"
-#include "features/event_triggers/event_triggers.h"
-#include "features/ledger/ledger_access.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/full_disk.h"
 #include "session/run/local_reads.h"
@@ -92,14 +89,13 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
         if (!transactions.is_open()) return tag;
         if (transactions.count() != first) {
             if (tag.ok())
-                TRY(record_ledger_definitions({finished.kind, finished.text},
-                                              ledger_version_probe(backend), backend));
+                TRY(backend.features().check(&SessionHooks::after_definition,
+                                             {finished.kind, finished.text}));
             if (tag.ok()) TRY(hold_all_dependencies(backend));
             return tag;
         }
         if (tag.ok()) {
-            Status recorded =
-                record_ledger_definitions(finished, ledger_version_probe(backend), backend);
+            Status recorded = backend.features().check(&SessionHooks::after_definition, finished);
             if (!recorded.ok()) tag = recorded.take_error();
         }
         std::optional<Timestamp> conflict = backend.store().take_conflict();
@@ -110,9 +106,7 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
         if (tag.ok()) backend.transaction().keep_statement(before);
         if (tag.ok() || !conflict) return tag;
         // A retry would repeat remote statements, which the undo does not reach.
-        if (backend.routines().remote_links().dblink_transaction ==
-            backend.eval().transaction_time())
-            return tag;
+        if (backend.process().external_effects_at == backend.eval().transaction_time()) return tag;
         backend.transaction().undo_statement(before);
         backend.catalog_state().own_changes_undone(had_changes);
         while (backend.storage().transactions().visible() < *conflict) {
@@ -198,7 +192,7 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
     }
     backend.transaction_state().has_queried = true;
     backend.transaction_state().committed_steps.clear();
-    return with_event_triggers(statement, backend, [&] {
+    return backend.features().wrap(&SessionHooks::around_ddl, statement, text, [&] {
         const auto* create = statement.try_as<ast::CreateTableAsStatement>();
         if (create && !create->materialized_view && create->query->is<ast::ExecuteStatement>())
             return define_from_prepared(*create, handler, backend);
@@ -226,18 +220,14 @@ Status record_utility_step(Backend& backend) {
         (raw->kind != kCreateIndex && raw->kind != kDrop && raw->kind != kReindex &&
          raw->kind != kCluster))
         return {};
-    return record_ledger_definitions({raw->kind, own_utility_text(backend)},
-                                     ledger_version_probe(backend), backend);
+    return backend.features().check(&SessionHooks::after_definition,
+                                    {raw->kind, own_utility_text(backend)});
 }
 
 Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
                                 Backend& backend) {
     const auto run = [&] { return dispatch_utility(raw, text, client, backend); };
-    const bool is_audited = backend.audit().is_on() || configures_audit(*raw.statement, backend);
-    Result<std::string> tag = is_audited ? with_audit(*raw.statement, text, backend, run) : run();
-    // Records a change of the audit settings, even if no statement follows.
-    if (tag.ok() && raw.kind == ast::StatementKind::kSet) TRY(backend.audit().settings());
-    return tag;
+    return backend.features().wrap(&SessionHooks::around_utility, *raw.statement, text, run);
 }
 
 }  // namespace aerolith

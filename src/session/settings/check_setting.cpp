@@ -3,7 +3,7 @@
 #include "common/name_list.h"
 #include "planner/rules/rule.h"
 #include "plpgsql/extra_checks.h"
-#include "features/audit/audit_classes.h"
+#include "session/feature.h"
 #include "session/settings/preload_libraries.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
@@ -67,7 +67,8 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.ledger_checkpoint_to" && !value.empty()) return check_place(value);
-    if (spec.name == "pgaudit.log") TRY(AuditClasses::parse(value));
+    for (const Feature& feature : installed_features())
+        if (feature.check_setting) TRY(feature.check_setting(spec.name, value));
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_fast_paths") TRY(parse_fast_paths(value));
     if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));

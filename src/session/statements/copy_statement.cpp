@@ -189,7 +189,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(check_access(bound, session));
     if (replica) {
         const RelationAccess unchecked{.relation = replica->oid, .needed = privilege::kInsert};
-        TRY(session.audit_access({&unchecked, 1}, {}));
+        TRY(session.report_access({&unchecked, 1}, {}));
     }
     TRY(check_readable(bound.tables));
     PhysicalPlanPtr plan = plan_query(std::move(bound.plan), bound.tables, session.eval());

@@ -190,7 +190,7 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
     using enum StatementRun::Start;
     StatementRun run = TRY(request.analyze ? StatementRun::begin(*prepared, session,
                                                                  from.values ? kInRoutine : kAtOnce)
-                                           : StatementRun::begin_unaudited(*prepared, session));
+                                           : StatementRun::begin_without_hooks(*prepared, session));
     if (request.memory)
         request.output.planning_bytes = static_cast<std::uint64_t>(
             std::max<std::int64_t>(0, statement_bytes(session) - bytes_before));

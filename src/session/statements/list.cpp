@@ -1,4 +1,3 @@
-#include "features/changefeeds/create_changefeed.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -36,13 +35,6 @@ constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kDiscard, execute_discard},
     {ast::StatementKind::kCopy, execute_copy},
     {ast::StatementKind::kExplain, execute_explain},
-    {ast::StatementKind::kBackup, execute_backup},
-    {ast::StatementKind::kCreateChangefeed, execute_create_changefeed},
-    {ast::StatementKind::kCreateDatabase, execute_create_database},
-    {ast::StatementKind::kCreateSubscription, execute_subscription},
-    {ast::StatementKind::kAlterSubscription, execute_subscription},
-    {ast::StatementKind::kDropSubscription, execute_subscription},
-    {ast::StatementKind::kUndrop, execute_undrop},
     {ast::StatementKind::kJob, execute_job},
     {ast::StatementKind::kLock, execute_lock},
     {ast::StatementKind::kNotify, execute_notify},
@@ -61,8 +53,9 @@ const SessionStatementEntry* find_entry(ast::StatementKind kind) {
 }  // namespace
 
 SessionStatementHandler find_session_statement(ast::StatementKind kind) {
-    const SessionStatementEntry* entry = find_entry(kind);
-    return entry ? entry->handler : nullptr;
+    if (const SessionStatementEntry* entry = find_entry(kind)) return entry->handler;
+    const FeatureStatement* added = find_feature_statement(kind);
+    return added ? added->handler : nullptr;
 }
 
 bool needs_newest_catalog(const ast::Statement& statement, Backend& session) {

@@ -3,21 +3,16 @@
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
 #include "session/backend/backend.h"
+#include "session/feature.h"
 
 namespace aerolith {
-
-/// Executes a utility statement that needs the session or the client. Returns the command tag, or an empty string if
-/// the handler has already sent it.
-using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& statement,
-                                                        std::string_view text, Backend& session,
-                                                        Client& client);
 
 /// Returns the handler for `kind`, or nullptr if statements of this kind have no SessionStatementHandler.
 SessionStatementHandler find_session_statement(ast::StatementKind kind);
 /// Returns whether the node must catch up with catalog changes committed on other nodes before running the statement.
 /// Returns false for statements that depend only on session state.
 bool needs_newest_catalog(const ast::Statement& statement, Backend& session);
-/// Sets the result columns of SHOW, EXPLAIN, EXECUTE, FETCH and the backup statements, for Describe. Leaves
+/// Sets the result columns of SHOW, EXPLAIN, EXECUTE, FETCH and the statements of features, for Describe. Leaves
 /// `description` unchanged for other statements.
 void describe_session_statement(const ast::Statement& statement, Backend& session,
                                 Session::StatementDescription& description);
@@ -58,17 +53,6 @@ Status copy_into_replica(const RelationPtr& table, ast::List<ast::Identifier> co
 Oid explained_type(const ast::Statement& statement);
 Result<std::string> execute_explain(const ast::Statement& statement, std::string_view text,
                                     Backend& session, Client& client);
-/// Returns the result columns of BACKUP, RESTORE, VERIFY BACKUP and SHOW BACKUPS.
-std::vector<ResultField> backup_fields();
-Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
-                                   Backend& session, Client& client);
-Result<std::string> execute_create_database(const ast::Statement& statement, std::string_view text,
-                                            Backend& session, Client& client);
-/// Executes CREATE, ALTER and DROP SUBSCRIPTION.
-Result<std::string> execute_subscription(const ast::Statement& statement, std::string_view text,
-                                         Backend& session, Client& client);
-Result<std::string> execute_undrop(const ast::Statement& statement, std::string_view text,
-                                   Backend& session, Client& client);
 Result<std::string> execute_job(const ast::Statement& statement, std::string_view text,
                                 Backend& session, Client& client);
 Result<std::string> execute_lock(const ast::Statement& statement, std::string_view text,

@@ -5,8 +5,6 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
-#include "features/audit/audit_notices.h"
-#include "features/changefeeds/create_changefeed.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "session/statements/transaction_statements.h"
@@ -155,7 +153,8 @@ Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) 
     SettingChange change;
     change.value = TRY(value_to_keep(statement, settings_));
     change.name = TRY(try_setting(statement.name, change.value, may_set(statement.name)));
-    if (change.value) warn_of_audit_setting(change.name, *change.value, *this);
+    if (change.value)
+        features_.notify(&SessionHooks::on_stored_setting, change.name, *change.value);
     if (change.name == "role" && change.value && *change.value != "none" &&
         !catalog().find_role(*change.value))
         notice(Severity::kNotice, fmt::format("role \"{}\" does not exist", *change.value));
@@ -186,7 +185,7 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
         const std::optional<std::string> value = TRY(value_to_keep(statement, session.settings()));
         const std::string name = TRY(try_file_setting(statement.name, value));
         TRY(files.alter(name, value));
-        if (value) warn_of_audit_setting(name, *value, session);
+        if (value) session.features().notify(&SessionHooks::on_stored_setting, name, *value);
     }
     return std::string("ALTER SYSTEM");
 }
@@ -243,11 +242,8 @@ void describe_session_statement(const ast::Statement& statement, Backend& sessio
     } else if (const auto* fetch = statement.try_as<ast::FetchStatement>()) {
         const auto found = session.portals().find(fetch->cursor);
         if (found.ok() && !fetch->is_move) use(*(*found)->statement);
-    } else if (statement.kind == ast::StatementKind::kBackup) {
-        description.returns_rows = true;
-        description.fields = backup_fields();
-    } else if (statement.kind == ast::StatementKind::kCreateChangefeed) {
-        description.fields = changefeed_fields(statement);
+    } else if (const auto* added = find_feature_statement(statement.kind); added && added->fields) {
+        description.fields = added->fields(statement);
         description.returns_rows = !description.fields.empty();
     } else if (statement.kind == ast::StatementKind::kExplain) {
         description.returns_rows = true;

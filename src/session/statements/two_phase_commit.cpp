@@ -1,8 +1,8 @@
 #include "catalog/authority.h"
 #include "session/backend/backend.h"
+#include "session/backend/replay_state.h"
 #include "session/backend/temporary_tables.h"
 #include "session/statements/transaction_statements.h"
-#include "session/backend/replay_state.h"
 #include "txn/commit/xid_registry.h"
 #include "txn/node/find_xid_source.h"
 
@@ -18,7 +18,6 @@ Error cannot_prepare(std::string_view transaction) {
 }
 
 Status ready_to_prepare(std::string_view id, Backend& backend) {
-    TRY(record_origin(backend, true));
     TRY(backend.constraints().settle_deferred(true));
     for (const auto& [name, portal] : backend.portals().all()) {
         if (portal->holdable && !portal->held) return cannot_prepare("created a cursor WITH HOLD");
@@ -35,7 +34,7 @@ Status ready_to_prepare(std::string_view id, Backend& backend) {
         return Error(SqlState::kFeatureNotSupported,
                      "cannot PREPARE while holding both session-level and transaction-level locks "
                      "on the same object");
-    return backend.audit().before_commit();
+    return backend.features().check(&SessionHooks::before_commit, true);
 }
 
 }  // namespace

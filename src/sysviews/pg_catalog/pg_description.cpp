@@ -1,6 +1,6 @@
+#include "ddl/catalog/comments.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/subscriptions/subscription_store.h"
-#include "features/catalog_functions/comments.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -1,11 +1,10 @@
 #include "features/logical_decoding/sender/replication_commands.h"
 
 #include "backup/cluster_contents.h"
-#include "features/audit/audit_access.h"
-#include "session/backend/backend.h"
 #include "features/logical_decoding/sender/client_slots.h"
 #include "features/logical_decoding/sender/create_slot_command.h"
 #include "features/logical_decoding/sender/stream_slot.h"
+#include "session/backend/backend.h"
 #include "session/backend/stream_access.h"
 
 namespace aerolith {
@@ -54,7 +53,7 @@ class WalSender final : public ReplicationCommands {
                     .severity(Severity::kLog)
                     .diagnostic(),
                 {});
-        session_.audit().begin_statement(text);
+        session_.features().notify(&SessionHooks::begin_statement, text);
         Status ran = execute(*command, reader, client);
         if (!ran.ok()) transaction_.abort_statement();
         const bool is_open = transaction_.is_open();
@@ -77,7 +76,8 @@ class WalSender final : public ReplicationCommands {
                 "current transaction is aborted, commands ignored until end of transaction block");
         if (!command.execute) return no_physical_replication(command.keyword);
         TRY(transaction_.ensure());
-        TRY(audit_bulk_access(AuditClass::kMisc, command.keyword, session_));
+        TRY(session_.features().check(&SessionHooks::before_bulk_access, BulkAccess::kOther,
+                                      command.keyword));
         TRY((this->*command.execute)(reader, client));
         if (transaction_.state() == TransactionState::kImplicit && !exports_snapshot_)
             TRY(transaction_.commit());

@@ -1,6 +1,5 @@
 #include "features/logical_decoding/sender/slot_decoder.h"
 
-#include "features/audit/audit_access.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
@@ -58,8 +57,8 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
             catalog_ = reader_->catalog();
             types_ = type_versions_of(*catalog_);
         }
-        if (change->table && session_.audit().is_on())
-            TRY(audit_decoding(*change->table, session_));
+        if (change->table)
+            TRY(session_.features().check(&SessionHooks::before_decoding, *change->table));
         TRY(guard_->refresh());
         const auto historic = session_.catalog_state().replaced_by(catalog_);
         const ScopedPastTypes labels(session_.process().use, types_);

@@ -2,10 +2,13 @@
 
 #include "catalog/publications.h"
 #include "catalog/tree_owners.h"
-#include "functions/set/value_rows.h"
-#include "session/backend/backend.h"
-#include "features/catalog_functions/list.h"
 #include "features/logical_decoding/sender/client_slots.h"
+#include "functions/set/single_row.h"
+#include "functions/set/value_rows.h"
+#include "functions/spec.h"
+#include "replication/watches/changed_rows.h"
+#include "session/backend/backend.h"
+#include "session/session_function.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -54,7 +57,8 @@ Result<Value> call_drop_slot(Backend& session, const std::vector<Value>& argumen
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-SlotRows call_publication_tables(std::string_view name, CatalogView& session) {
+SlotRows call_publication_tables(std::span<const Value> arguments, CatalogView& session) {
+    const auto name = arguments[0].as<std::string_view>();
     const Catalog& catalog = session.catalog();
     const PublicationDescriptor& publication = *TRY(get_publication(name, catalog));
     PendingRows rows;
@@ -84,27 +88,126 @@ SlotRows call_publication_tables(std::string_view name, CatalogView& session) {
     return listed_rows(std::move(rows));
 }
 
-constexpr CatalogFunction kSlotCalls[] = {{"pg_drop_replication_slot", call_drop_slot}};
+SlotRows call_create_physical_slot(std::span<const Value>, Backend&) {
+    return no_physical_replication("pg_create_physical_replication_slot");
+}
+
+template <bool consumes, bool binary>
+SlotRows call_slot_changes(std::span<const Value> arguments, Backend& session) {
+    return decode_slot_changes(arguments, consumes, binary, session);
+}
+
+SlotRows call_changed_rows(std::span<const Value> arguments, Backend& session) {
+    return open_changed_rows(arguments, session.catalog());
+}
+
+using SlotColumn = std::pair<std::string_view, Oid>;
+constexpr Oid kSlotPositionType = 3220;  // pg_lsn
+
+constexpr SlotColumn kNewSlotColumns[] = {{"slot_name", type_oid::kName},
+                                          {"lsn", kSlotPositionType}};
+constexpr SlotColumn kAdvancedSlotColumns[] = {{"slot_name", type_oid::kName},
+                                               {"end_lsn", kSlotPositionType}};
+constexpr SlotColumn kTextChangeColumns[] = {
+    {"lsn", kSlotPositionType}, {"xid", type_oid::kXid}, {"data", type_oid::kText}};
+constexpr SlotColumn kBinaryChangeColumns[] = {
+    {"lsn", kSlotPositionType}, {"xid", type_oid::kXid}, {"data", type_oid::kBytea}};
+constexpr SlotColumn kPublishedTableColumns[] = {
+    {"relid", type_oid::kOid}, {"attrs", type_oid::kInt2Vector}, {"qual", type_oid::kPgNodeTree}};
+
+template <auto call>
+constexpr SetFunctionSpec slot_set(Oid oid, std::string_view signature, std::string_view summary,
+                                   std::span<const SlotColumn> columns,
+                                   Nulls nulls = Nulls::kReturnNull,
+                                   Volatility volatility = Volatility::kVolatile) {
+    return {.oid = oid,
+            .signature = signature,
+            .summary = summary,
+            .columns = columns,
+            .volatility = volatility,
+            .nulls = nulls,
+            .open = open_in_session<call>};
+}
+
+constexpr SetFunctionSpec kSlotSets[] = {
+    slot_set<call_create_slot>(3786,
+                               "pg_create_logical_replication_slot(name, name, boolean = false, "
+                               "boolean = false) -> record",
+                               "Creates a logical replication slot.", kNewSlotColumns),
+    slot_set<call_create_physical_slot>(
+        3779,
+        "pg_create_physical_replication_slot(name, boolean = false, boolean = false) -> record",
+        "Fails, because physical replication is not supported.", kNewSlotColumns),
+    slot_set<call_copy_slot>(
+        4222, "pg_copy_logical_replication_slot(name, name, boolean, name) -> record",
+        "Copies a slot with another output plugin.", kNewSlotColumns),
+    slot_set<call_copy_slot>(4223,
+                             "pg_copy_logical_replication_slot(name, name, boolean) -> record",
+                             "Copies a slot to a temporary or permanent one.", kNewSlotColumns),
+    slot_set<call_copy_slot>(4224, "pg_copy_logical_replication_slot(name, name) -> record",
+                             "Copies a slot.", kNewSlotColumns),
+    slot_set<call_advance_slot>(3878, "pg_replication_slot_advance(name, pg_lsn) -> record",
+                                "Skips the changes of a slot up to a position.",
+                                kAdvancedSlotColumns),
+    slot_set<call_slot_changes<true, false>>(
+        3782,
+        "pg_logical_slot_get_changes(name, pg_lsn, integer, variadic text[] = {}) -> setof record",
+        "Returns and consumes the changes of a slot.", kTextChangeColumns, Nulls::kCalled),
+    slot_set<call_slot_changes<true, true>>(
+        3783,
+        "pg_logical_slot_get_binary_changes(name, pg_lsn, integer, "
+        "variadic text[] = {}) -> setof record",
+        "Returns the changes of a slot as bytea, and consumes them.", kBinaryChangeColumns,
+        Nulls::kCalled),
+    slot_set<call_slot_changes<false, false>>(
+        3784,
+        "pg_logical_slot_peek_changes(name, pg_lsn, integer, variadic text[] = {}) -> setof record",
+        "Returns the changes of a slot without consuming them.", kTextChangeColumns,
+        Nulls::kCalled),
+    slot_set<call_slot_changes<false, true>>(
+        3785,
+        "pg_logical_slot_peek_binary_changes(name, pg_lsn, integer, variadic text[] = {}) -> setof "
+        "record",
+        "Returns the changes of a slot as bytea without consuming them.", kBinaryChangeColumns,
+        Nulls::kCalled),
+    slot_set<call_publication_tables>(
+        6119, "pg_get_publication_tables(text) -> setof record",
+        "Lists the tables of a publication with their column lists and row filters.",
+        kPublishedTableColumns, Nulls::kReturnNull, Volatility::kStable),
+    {.oid = 15590,
+     .signature = "aerolith_changed_rows(oid, text) -> setof record",
+     .summary = "Returns the changed rows that a watch is examining.",
+     .volatility = Volatility::kVolatile,
+     .takes_definitions = true,
+     .open = open_in_session<call_changed_rows>},
+};
+
+/// Returns the scalar form of the single-row function with this OID in kSlotSets.
+template <Oid oid>
+constexpr FunctionSpec slot_row_function() {
+    const SetFunctionSpec& set = *std::ranges::find(kSlotSets, oid, &SetFunctionSpec::oid);
+    return volatile_(internal(oid, set.signature, row_kernel<oid>, set.summary));
+}
+
+constexpr FunctionSpec kSlotCalls[] = {
+    slot_row_function<3786>(),
+    slot_row_function<3779>(),
+    slot_row_function<4222>(),
+    slot_row_function<4223>(),
+    slot_row_function<4224>(),
+    slot_row_function<3878>(),
+    volatile_(internal(3780, "pg_drop_replication_slot(name) -> void",
+                       strict_session_kernel<call_drop_slot>, "Drops a replication slot.")),
+};
 
 }  // namespace
 
-SlotRows open_slot_function(std::string_view name, std::span<const Value> arguments,
-                            Backend& session) {
-    if (name == "create_slot") return call_create_slot(arguments, session);
-    if (name == "create_physical_slot")
-        return no_physical_replication("pg_create_physical_replication_slot");
-    if (name == "copy_slot") return call_copy_slot(arguments, session);
-    if (name == "advance_slot") return call_advance_slot(arguments, session);
-    if (name == "get_changes") return decode_slot_changes(arguments, true, false, session);
-    if (name == "get_binary_changes") return decode_slot_changes(arguments, true, true, session);
-    if (name == "peek_changes") return decode_slot_changes(arguments, false, false, session);
-    if (name == "peek_binary_changes") return decode_slot_changes(arguments, false, true, session);
-    ASSERT(name == "publication_tables");
-    return call_publication_tables(arguments[0].as<std::string_view>(), session);
+std::span<const FunctionSpec> replication_slot_calls() {
+    return kSlotCalls;
 }
 
-std::span<const CatalogFunction> replication_slot_calls() {
-    return kSlotCalls;
+std::span<const SetFunctionSpec> replication_slot_sets() {
+    return kSlotSets;
 }
 
 }  // namespace aerolith

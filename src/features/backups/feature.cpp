@@ -1,0 +1,15 @@
+#include "session/feature.h"
+#include "features/backups/repository_jobs.h"
+
+namespace aerolith {
+
+Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
+                                   Backend& session, Client& client);
+std::vector<ResultField> backup_fields(const ast::Statement& statement);
+
+Feature backups_feature() {
+    return {.statements = {{ast::StatementKind::kBackup, execute_backup, backup_fields}},
+            .jobs = {{BackupTask::kJob, resume_backup}, {RestoreTask::kJob, resume_restore}}};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,8 @@
+#pragma once
+
+namespace aerolith {
+
+/// Calls install_feature() for each feature of list.def. A program must call it once, before it starts a thread.
+void install_all_features();
+
+}  // namespace aerolith

@@ -1,0 +1,31 @@
+#include "session/feature.h"
+
+#include "extensions/extensions.h"
+#include "functions/families.h"
+
+namespace aerolith {
+
+static std::vector<Feature>& feature_list() {
+    static auto* const list = new std::vector<Feature>;
+    return *list;
+}
+
+void install_feature(Feature feature) {
+    std::ranges::copy(feature.functions, std::back_inserter(added_families().scalars));
+    std::ranges::copy(feature.set_functions, std::back_inserter(added_families().sets));
+    std::ranges::copy(feature.extensions, std::back_inserter(added_extensions()));
+    feature_list().push_back(std::move(feature));
+}
+
+std::span<const Feature> installed_features() {
+    return feature_list();
+}
+
+const FeatureStatement* find_feature_statement(ast::StatementKind kind) {
+    for (const Feature& feature : installed_features())
+        for (const FeatureStatement& statement : feature.statements)
+            if (statement.kind == kind) return &statement;
+    return nullptr;
+}
+
+}  // namespace aerolith

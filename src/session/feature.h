@@ -1,0 +1,85 @@
+#pragma once
+
+#include "functions/function.h"
+#include "session/backend/session_hooks.h"
+#include "session/instance.h"
+#include "session/node_hooks.h"
+
+namespace aerolith {
+
+struct BuiltInExtension;
+
+/// Executes a utility statement that needs the session or the client. Returns the command tag, or an empty string if
+/// the handler has already sent it.
+using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& statement,
+                                                        std::string_view text, Backend& session,
+                                                        Client& client);
+
+struct FeatureStatement {
+    ast::StatementKind kind;
+    SessionStatementHandler handler;
+    /// Returns the result columns, if the statement can have any.
+    std::vector<ResultField> (*fields)(const ast::Statement& statement) = nullptr;
+};
+
+/// A kind of durable job. Exactly one of the functions is set.
+struct JobKind {
+    std::string_view name;
+    /// Runs in a session with the database, role and settings of the job's origin, and with an open transaction.
+    Status (*resume)(DurableJob& job, Backend& session) = nullptr;
+    /// Runs without a session, and blocks the calling thread.
+    void (*run)(DurableJob& job, Instance& instance) = nullptr;
+};
+
+/// Everything that a folder of src/features adds to the server. See src/features/README.md.
+struct Feature {
+    std::vector<std::span<const FunctionSpec>> functions = {};
+    std::vector<std::span<const SetFunctionSpec>> set_functions = {};
+    std::vector<BuiltInExtension (*)()> extensions = {};
+    std::vector<FeatureStatement> statements = {};
+    std::vector<JobKind> jobs = {};
+    std::unique_ptr<NodeHooks> (*node_hooks)(Instance& instance) = nullptr;
+    std::unique_ptr<SessionHooks> (*session_hooks)(Backend& session) = nullptr;
+    /// Validates a value of any setting, also in the configuration files.
+    Status (*check_setting)(std::string_view name, std::string_view value) = nullptr;
+
+    // At most one feature provides each of the following.
+    /// Implements Session::open_replication().
+    Result<std::unique_ptr<ReplicationCommands>> (*open_replication)(std::unique_ptr<CopyBoth> link,
+                                                                     Backend& session) = nullptr;
+    /// Calls foreign_scan_routine(), or a set-returning function of an extension that has no code of its own.
+    Result<std::unique_ptr<SetSource>> (*open_external_rows)(const Routine& routine,
+                                                             std::span<const Value> arguments,
+                                                             Backend& session) = nullptr;
+    /// Serves SessionRequest::kSign, also while the node starts or stops.
+    Result<std::string> (*sign)(std::string_view request, Instance::Parts& node) = nullptr;
+};
+
+/// Adds a feature to this process. REQUIRES: no other thread is running, and no SQL function has been looked up.
+void install_feature(Feature feature);
+std::span<const Feature> installed_features();
+
+/// Returns a member of the first feature that sets it, or nullptr.
+template <class Pointer>
+Pointer find_feature_part(Pointer Feature::*member) {
+    for (const Feature& feature : installed_features())
+        if (feature.*member) return feature.*member;
+    return nullptr;
+}
+/// Returns the entry for a kind of statement, or nullptr.
+const FeatureStatement* find_feature_statement(ast::StatementKind kind);
+
+/// Implements Feature::node_hooks or Feature::session_hooks with the constructor of `Hooks`.
+template <class Hooks>
+std::unique_ptr<NodeHooks> make_node_hooks(Instance& instance) {
+    if constexpr (std::is_constructible_v<Hooks, Instance&>)
+        return std::make_unique<Hooks>(instance);
+    else
+        return std::make_unique<Hooks>(instance.parts());
+}
+template <class Hooks>
+std::unique_ptr<SessionHooks> make_session_hooks(Backend& session) {
+    return std::make_unique<Hooks>(session);
+}
+
+}  // namespace aerolith

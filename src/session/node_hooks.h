@@ -1,0 +1,33 @@
+#pragma once
+
+#include "jobs/durable_job.h"
+
+namespace aerolith {
+
+class MetricList;
+struct SessionOptions;
+
+/// A feature's state on a node, and the points at which the node calls it.
+class NodeHooks {
+  public:
+    virtual ~NodeHooks() = default;
+
+    /// Appends the jobs to start to `due`. `stored` lists all stored jobs. Called periodically on the leader, by one
+    /// thread. After an error, the next call must do the remaining work.
+    virtual Status add_due_jobs(std::span<const StoredJob> /*stored*/,
+                                std::vector<std::unique_ptr<DurableJob>>& /*due*/, CancelToken&) {
+        return {};
+    }
+    /// Must be thread-safe, like the two hooks for logins.
+    virtual void add_metrics(MetricList&) {}
+    /// Returns the outcome that a check of a credential has for the client.
+    virtual Status admit_login(const SessionOptions&, Status authenticated) {
+        return authenticated;
+    }
+    /// Called if an authenticated client gets no session.
+    virtual void on_rejected_login(const SessionOptions&, const Error&) {}
+    /// Ends background work. Called at shutdown, after the sessions have been terminated.
+    virtual void stop() {}
+};
+
+}  // namespace aerolith
