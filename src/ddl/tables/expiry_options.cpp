@@ -63,8 +63,8 @@ Result<ExpiryOptions> ExpiryOptions::of(const RelationDescriptor& table) {
     constexpr std::string_view kCron = "ttl_job_cron";
     const bool has_cron = std::ranges::any_of(
         table.options, [&](const std::string& each) { return each.starts_with(kCron); });
-    const std::optional<CronSchedule> schedule =
-        CronSchedule::parse(has_cron ? table.option(kCron) : "@hourly");
+    const std::optional<CronSchedule> schedule = CronSchedule::parse(
+        has_cron ? table.option(kCron) : "@hourly", CronSchedule::Dialect::kRowExpiry);
     if (!schedule)
         return error(SqlState::kInvalidParameterValue, "invalid value for option \"{}\": {}", kCron,
                      table.option(kCron))

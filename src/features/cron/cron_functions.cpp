@@ -2,13 +2,13 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "executor/operators/operator.h"
-#include "jobs/crontab_schedule.h"
-#include "session/backend/backend.h"
-#include "session/session_function.h"
+#include "extensions/support/definitions.h"
 #include "features/cron/cron_tables.h"
+#include "jobs/cron_schedule.h"
+#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/embedded_statements.h"
-#include "extensions/support/definitions.h"
+#include "session/session_function.h"
 
 namespace aerolith {
 namespace {
@@ -42,7 +42,7 @@ Value caller_name(Backend& session) {
 }
 
 Status check_cron_schedule(const Value& schedule) {
-    if (schedule.is_null() || CrontabSchedule::parse(schedule.as<std::string_view>())) return {};
+    if (schedule.is_null() || CronSchedule::parse(schedule.as<std::string_view>())) return {};
     return error(SqlState::kInvalidParameterValue, "invalid schedule: {}",
                  schedule.as<std::string_view>())
         .hint("Use cron format (e.g. 5 4 * * *), or interval format '[1-59] seconds'");
@@ -157,9 +157,7 @@ Result<Value> may_schedule_as(Backend& session, const std::vector<Value>& argume
                           arguments[0].as<std::string_view>() == session.eval().current_user());
 }
 
-
 }  // namespace
-
 
 // The SQL interface of pg_cron 1.6. features/cron implements the functions and runs the jobs).
 BuiltInExtension pg_cron_extension() {

@@ -2,9 +2,9 @@
 
 #include <set>
 
-#include "jobs/crontab_schedule.h"
 #include "features/cron/cron_session.h"
 #include "features/cron/cron_tables.h"
+#include "jobs/cron_schedule.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {
@@ -22,8 +22,9 @@ struct CronScheduler::Round {
     std::multimap<std::int64_t, std::pair<Oid, CronTask>> overdue = {};
 };
 
-Status CronScheduler::add_due_jobs(std::span<const StoredJob>, std::vector<std::unique_ptr<DurableJob>>& due,
-                                 CancelToken& cancel) {
+Status CronScheduler::add_due_jobs(std::span<const StoredJob>,
+                                   std::vector<std::unique_ptr<DurableJob>>& due,
+                                   CancelToken& cancel) {
     const std::int64_t now = system_clock().wall_micros() / 1'000'000;
     const std::int64_t before = std::exchange(now_, now);
     if (now == before) return {};
@@ -121,7 +122,7 @@ Status CronScheduler::read_jobs(Oid database, Round& round) {
 std::optional<std::int64_t> CronScheduler::due_time(const JobKey& key, std::string_view schedule,
                                                     std::int64_t started_until,
                                                     Round& round) const {
-    const std::optional<CrontabSchedule> parsed = CrontabSchedule::parse(schedule);
+    const std::optional<CronSchedule> parsed = CronSchedule::parse(schedule);
     if (!parsed) return std::nullopt;
     if (parsed->is_at_start())
         return started_until < instance_.parts().start_time / 1'000'000 ? std::optional(now_)

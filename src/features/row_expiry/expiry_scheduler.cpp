@@ -30,7 +30,9 @@ Status ExpiryScheduler::refresh_tables() {
     return {};
 }
 
-Status ExpiryScheduler::add_due_jobs(std::span<const StoredJob> stored, std::vector<std::unique_ptr<DurableJob>>& due, CancelToken& cancel) {
+Status ExpiryScheduler::add_due_jobs(std::span<const StoredJob> stored,
+                                     std::vector<std::unique_ptr<DurableJob>>& due,
+                                     CancelToken& cancel) {
     constexpr std::size_t kMaxRunning = 4, kMaxRunningPerOwner = 2;
     if (!next_round_.passed()) return {};
     next_round_ = Deadline::after(std::chrono::seconds(1));
@@ -61,7 +63,7 @@ Status ExpiryScheduler::add_due_jobs(std::span<const StoredJob> stored, std::vec
             if (const auto last = last_finished.find(oid); last != last_finished.end())
                 table.last_start = std::max(table.last_start, last->second->started);
             if (table.last_start == 0) table.last_start = now;
-            const std::int64_t next = table.schedule.next_after(table.last_start);
+            const std::int64_t next = table.schedule.next_after(table.last_start).value();
             if (next <= now && !unfinished.contains(oid))
                 overdue.insert({next, {database, &table}});
         }
