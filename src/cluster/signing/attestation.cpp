@@ -72,18 +72,21 @@ Digest attestation_hash(const Digest& context, const Attestation& statement) {
 std::vector<std::vector<SignedAttestation>> sign_attestations(
     std::span<const GroupAttestations> groups, const Signatures& signatures) {
     std::vector<std::vector<SignedAttestation>> all(groups.size());
-    std::vector<Digest> leaves;
-    for (const auto& [context, statements] : groups)
+    MerkleTree tree;
+    std::uint32_t count = 0;
+    for (const auto& [context, statements] : groups) {
         for (const Attestation& statement : statements)
-            leaves.push_back(attestation_hash(context, statement));
-    if (leaves.empty()) return all;
-    const MerkleTree tree(leaves);
-    const auto count = static_cast<std::uint32_t>(leaves.size());
+            tree.append(bytes_of(attestation_hash(context, statement)));
+        count += static_cast<std::uint32_t>(statements.size());
+    }
+    if (count == 0) return all;
     const Ed25519Signature signature = signatures.sign(signed_bytes(tree.root(), count));
     std::uint32_t leaf = 0;
     for (std::size_t group = 0; group < groups.size(); ++group)
-        for (const Attestation& statement : groups[group].statements)
-            all[group].push_back({statement, tree.path(leaf++), signature});
+        for (const Attestation& statement : groups[group].statements) {
+            all[group].push_back({statement, {leaf, count, tree.proof(leaf)}, signature});
+            ++leaf;
+        }
     return all;
 }
 
@@ -96,11 +99,11 @@ std::vector<SignedAttestation> sign_attestations(const Digest& context,
 
 bool has_valid_signature(const Digest& context, const Signatures& signatures,
                          const SignedAttestation& statement) {
-    Digest root;
-    return compute_merkle_root(statement.path, attestation_hash(context, statement.statement),
-                               root) &&
-           signatures.is_of(statement.statement.signer, signed_bytes(root, statement.path.leaves),
-                            statement.signature);
+    const MerklePath& path = statement.path;
+    const Digest leaf = merkle_leaf_hash(bytes_of(attestation_hash(context, statement.statement)));
+    const std::optional<Digest> root = implied_root(path.leaf, path.leaves, leaf, path.siblings);
+    return root && signatures.is_of(statement.statement.signer, signed_bytes(*root, path.leaves),
+                                    statement.signature);
 }
 
 void encode_attestation(std::string& bytes, const SignedAttestation& statement) {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/signing/merkle.h"
 #include "cluster/signing/signatures.h"
+#include "security/merkle_log.h"
 
 namespace aerolith {
 
@@ -48,6 +48,14 @@ Digest attestation_hash(const Digest& context, const Attestation& statement);
 
 /// Returns the hash that binds signatures to one cluster, group and replication mode.
 Digest signing_context(std::string_view cluster, std::uint64_t group, std::string_view mode);
+
+/// The position of an attestation among those that one signature covers, and its inclusion proof.
+struct MerklePath {
+    std::uint32_t leaf = 0;
+    std::uint32_t leaves = 1;
+    std::vector<Digest> siblings;
+    bool operator==(const MerklePath&) const = default;
+};
 
 /// An attestation with its Merkle path, and the signature of the batch that it belongs to.
 struct SignedAttestation {

@@ -96,23 +96,17 @@ TEST_SUITE("signing") {
 
     TEST_CASE("each leaf of a tree leads to its root, and no other does") {
         for (std::uint32_t count = 1; count <= 17; ++count) {
-            std::vector<Digest> leaves;
-            for (std::uint32_t i = 0; i < count; ++i)
-                leaves.push_back(digest_of(std::to_string(i)));
-            const MerkleTree tree(leaves);
+            MerkleTree tree;
+            for (std::uint32_t i = 0; i < count; ++i) tree.append(std::to_string(i));
             for (std::uint32_t i = 0; i < count; ++i) {
-                Digest root;
-                REQUIRE(compute_merkle_root(tree.path(i), leaves[i], root));
-                CHECK(root == tree.root());
-                REQUIRE(compute_merkle_root(tree.path(i), digest_of("other"), root));
-                CHECK(root != tree.root());
-                MerklePath elsewhere = tree.path(i);
-                elsewhere.leaf = (i + 1) % count;
-                CHECK((count == 1 || !compute_merkle_root(elsewhere, leaves[i], root) ||
-                       root != tree.root()));
-                MerklePath longer = tree.path(i);
-                longer.siblings.push_back(leaves[i]);
-                CHECK(!compute_merkle_root(longer, leaves[i], root));
+                const Digest leaf = merkle_leaf_hash(std::to_string(i));
+                std::vector<Digest> proof = tree.proof(i);
+                CHECK(implied_root(i, count, leaf, proof) == tree.root());
+                CHECK(implied_root(i, count, digest_of("other"), proof).value() != tree.root());
+                CHECK((count == 1 ||
+                       implied_root((i + 1) % count, count, leaf, proof) != tree.root()));
+                proof.push_back(leaf);
+                CHECK(!implied_root(i, count, leaf, proof));
             }
         }
     }

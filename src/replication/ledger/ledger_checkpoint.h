@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replication/ledger/merkle_log.h"
+#include "security/merkle_log.h"
 
 // Checkpoints in their text form (docs/internals/ledger-format.md). Parsing is safe for untrusted input, and fails with
 // XX001.

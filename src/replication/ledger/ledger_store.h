@@ -1,7 +1,7 @@
 #pragma once
 
 #include "replication/ledger/ledger_layout.h"
-#include "replication/ledger/merkle_log.h"
+#include "security/merkle_log.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {

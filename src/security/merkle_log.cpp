@@ -1,4 +1,4 @@
-#include "replication/ledger/merkle_log.h"
+#include "security/merkle_log.h"
 
 #include <algorithm>
 #include <bit>
@@ -84,15 +84,20 @@ Result<std::vector<Digest>> prove_inclusion(std::uint64_t position, std::uint64_
     return subtree_roots(std::span(path).subspan(1), subtree);
 }
 
-bool verify_inclusion(std::uint64_t position, Digest leaf, std::span<const Digest> proof,
-                      const TreeHead& tree) {
-    if (position >= tree.size) return false;
-    const std::vector<LeafRange> path = merkle_descent(position, tree.size, true);
-    if (proof.size() + 1 != path.size()) return false;
+std::optional<Digest> implied_root(std::uint64_t position, std::uint64_t size, Digest leaf,
+                                   std::span<const Digest> proof) {
+    if (position >= size) return std::nullopt;
+    const std::vector<LeafRange> path = merkle_descent(position, size, true);
+    if (proof.size() + 1 != path.size()) return std::nullopt;
     for (std::size_t i = 0; i < proof.size(); ++i)
         leaf = path[i + 1].begin < position ? merkle_parent(proof[i], leaf)
                                             : merkle_parent(leaf, proof[i]);
-    return leaf == tree.root;
+    return leaf;
+}
+
+bool verify_inclusion(std::uint64_t position, Digest leaf, std::span<const Digest> proof,
+                      const TreeHead& tree) {
+    return implied_root(position, tree.size, leaf, proof) == tree.root;
 }
 
 Result<std::vector<Digest>> prove_consistency(std::uint64_t old, std::uint64_t size,
@@ -116,6 +121,20 @@ bool verify_consistency(const TreeHead& old, std::span<const Digest> proof, cons
         root = is_left ? merkle_parent(sibling, root) : merkle_parent(root, sibling);
     }
     return old_root == old.root && root == tree.root;
+}
+
+void MerkleTree::append(std::string_view leaf) {
+    const std::vector<Digest> completed = frontier_.append(merkle_leaf_hash(leaf));
+    subtrees_.resize(std::max(subtrees_.size(), completed.size()));
+    for (std::size_t level = 0; level < completed.size(); ++level)
+        subtrees_[level].push_back(completed[level]);
+}
+
+std::vector<Digest> MerkleTree::proof(std::uint64_t position) const {
+    const auto subtree = [this](std::uint8_t level, std::uint64_t index) {
+        return Result<Digest>(subtrees_[level][index]);
+    };
+    return prove_inclusion(position, frontier_.size(), subtree).value();
 }
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -41,11 +42,27 @@ struct TreeHead {
 /// Returns the inclusion proof of a leaf (section 2.1.3). REQUIRES: position < size.
 Result<std::vector<Digest>> prove_inclusion(std::uint64_t position, std::uint64_t size,
                                             const SubtreeReader& subtree);
+/// Returns the root that a leaf hash and its inclusion proof imply, or nullopt if the proof does not fit the position.
+std::optional<Digest> implied_root(std::uint64_t position, std::uint64_t size, Digest leaf,
+                                   std::span<const Digest> proof);
 bool verify_inclusion(std::uint64_t position, Digest leaf, std::span<const Digest> proof,
                       const TreeHead& tree);
 /// Returns the proof that the log of size `old` is a prefix (section 2.1.4). REQUIRES: 0 < old <= size.
 Result<std::vector<Digest>> prove_consistency(std::uint64_t old, std::uint64_t size,
                                               const SubtreeReader& subtree);
 bool verify_consistency(const TreeHead& old, std::span<const Digest> proof, const TreeHead& tree);
+
+/// A log in memory, which lets one signature of the root cover a batch.
+class MerkleTree {
+  public:
+    void append(std::string_view leaf);
+    Digest root() const { return frontier_.root(); }
+    /// Returns the inclusion proof of a leaf.
+    std::vector<Digest> proof(std::uint64_t position) const;
+
+  private:
+    MerkleFrontier frontier_;
+    std::vector<std::vector<Digest>> subtrees_;  // by level
+};
 
 }  // namespace aerolith
