@@ -1,5 +1,5 @@
 aerolith_package(jwt HEADER jwt/algorithm.hpp)
-aerolith_library(api DEPENDS aerolith_wire aerolith_session pkg_curl pkg_jwt
+aerolith_library(api DEPENDS aerolith_wire aerolith_session pkg_jwt
   PCH session
   SPLIT_AT graphql/ rest/
   COLD rest/openapi/ schema/lineage schema/model_builder)

@@ -1,8 +1,7 @@
 // Amazon S3's REST API: PutObject, GetObject, DeleteObject, ListObjectsV2. libcurl signs (Signature Version 4).
-#include <curl/curl.h>
-
 #include "backup/object_store.h"
 #include "backup/s3_response.h"
+#include "runtime/http_client.h"
 #include "security/digest.h"
 #include "security/hash.h"
 
@@ -109,57 +108,22 @@ class S3Store final : public ObjectStore {
     }
 
     Answer ask_once(std::string_view method, const std::string& url, std::string_view body) const {
-        const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owned(curl_easy_init(),
-                                                                        curl_easy_cleanup);
-        CURL* curl = owned.get();
-        if (!curl) return {0, "out of memory"};
-        std::vector<std::string> lines{"x-amz-content-sha256: " +
-                                       to_hex(bytes_of(digest_of(body)))};
-        if (!token_.empty()) lines.push_back("x-amz-security-token: " + token_);
-        if (method == "PUT") lines.emplace_back("Content-Type: application/octet-stream");
-        std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers(nullptr,
-                                                                            curl_slist_free_all);
-        for (const std::string& line : lines)
-            headers.reset(curl_slist_append(headers.release(), line.c_str()));
-        Answer answer;
-        curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-        curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-        curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, std::string(method).c_str());
-        curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
-        curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, fmt::format("aws:amz:{}:s3", region_).c_str());
-        curl_easy_setopt(curl, CURLOPT_USERNAME, key_id_.c_str());
-        curl_easy_setopt(curl, CURLOPT_PASSWORD, secret_.c_str());
+        HttpRequest request{
+            .url = url,
+            .method = std::string(method),
+            .headers = {"x-amz-content-sha256: " + to_hex(bytes_of(digest_of(body)))},
+            .max_silent_seconds = 60,
+            .cancel = &cancel_,
+            .user_and_password = {{key_id_, secret_}},
+            .aws_signature = fmt::format("aws:amz:{}:s3", region_)};
+        if (!token_.empty()) request.headers.push_back("x-amz-security-token: " + token_);
         if (method == "PUT") {
-            curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
-                             static_cast<curl_off_t>(body.size()));
-            curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body.data());
+            request.headers.emplace_back("Content-Type: application/octet-stream");
+            request.body = body;
         }
-        curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-        curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
-        curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-        curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, 60L);
-        curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, receive);
-        curl_easy_setopt(curl, CURLOPT_WRITEDATA, &answer.body);
-        curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-        curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, is_cancelled);
-        curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &cancel_);
-        if (const CURLcode done = curl_easy_perform(curl); done != CURLE_OK)
-            return {0, curl_easy_strerror(done)};
-        curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &answer.status);
-        return answer;
-    }
-
-    /// Exceptions must not propagate through libcurl.
-    static std::size_t receive(char* bytes, std::size_t, std::size_t size, void* body) noexcept {
-        try {
-            static_cast<std::string*>(body)->append(bytes, size);
-            return size;
-        } catch (...) {
-            return 0;
-        }
-    }
-    static int is_cancelled(void* cancel, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-        return static_cast<const CancelToken*>(cancel)->is_cancelled();
+        HttpReply reply = std::move(HttpClient().send(request).value());
+        return reply.failure.empty() ? Answer{reply.status, std::move(reply.body)}
+                                     : Answer{0, reply.failure};
     }
 
     const std::string key_id_ = environment("AWS_ACCESS_KEY_ID");
@@ -174,8 +138,6 @@ class S3Store final : public ObjectStore {
 }  // namespace
 
 Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, CancelToken& cancel) {
-    static const CURLcode started = curl_global_init(CURL_GLOBAL_DEFAULT);
-    if (started != CURLE_OK) return Error(SqlState::kSystemError, curl_easy_strerror(started));
     const std::string_view bucket = place.substr(0, place.find('/'));
     std::string prefix(place.substr(std::min(bucket.size() + 1, place.size())));
     if (!prefix.empty() && !prefix.ends_with('/')) prefix += '/';

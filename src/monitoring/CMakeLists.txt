@@ -1,1 +1,1 @@
-aerolith_library(monitoring DEPENDS aerolith_parser aerolith_types aerolith_runtime pkg_curl)
+aerolith_library(monitoring DEPENDS aerolith_parser aerolith_types aerolith_runtime)

@@ -1,7 +1,6 @@
 #include "monitoring/trace_exporter.h"
 
-#include <curl/curl.h>
-
+#include "runtime/http_client.h"
 #include "types/json/json_writer.h"
 
 namespace aerolith {
@@ -44,30 +43,20 @@ std::string export_request(const std::vector<SpanRecord>& records, std::uint64_t
 }
 
 Status post_json(const std::string& url, const std::string& body) {
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(),
-                                                                   curl_easy_cleanup);
-    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers(
-        curl_slist_append(curl_slist_append(nullptr, "Content-Type: application/json"), "Expect:"),
-        curl_slist_free_all);
-    if (!curl) return Error(SqlState::kOutOfMemory, "out of memory");
-    char reason[CURL_ERROR_SIZE] = "";
-    curl_easy_setopt(curl.get(), CURLOPT_URL, url.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(curl.get(), CURLOPT_HTTPHEADER, headers.get());
-    curl_easy_setopt(curl.get(), CURLOPT_POSTFIELDS, body.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, 10L);
-    curl_easy_setopt(curl.get(), CURLOPT_ERRORBUFFER, reason);
-    curl_easy_setopt(
-        curl.get(), CURLOPT_WRITEFUNCTION,
-        +[](char*, std::size_t, std::size_t bytes, void*) { return bytes; });
-    if (curl_easy_perform(curl.get()) != CURLE_OK) {
-        return Error(SqlState::kConnectionFailure, "could not reach the OTLP collector").detail(reason);
-    }
-    long status = 0;
-    curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
-    if (status / 100 == 2) return {};
-    return error(SqlState::kConnectionFailure, "the OTLP collector responded with HTTP status {}", status);
+    const HttpReply reply =
+        TRY(HttpClient().send({.url = url,
+                               .method = "POST",
+                               .headers = {"Content-Type: application/json", "Expect:"},
+                               .body = body,
+                               .receive = [](std::string_view) { return true; },
+                               .max_response_bytes = 1 << 20,
+                               .max_seconds = 10}));
+    if (reply.ok()) return {};
+    if (reply.status == 0)
+        return Error(SqlState::kConnectionFailure, "could not reach the OTLP collector")
+            .detail(reply.failure);
+    return error(SqlState::kConnectionFailure, "the OTLP collector responded with HTTP status {}",
+                 reply.status);
 }
 
 }  // namespace

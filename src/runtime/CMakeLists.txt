@@ -1,4 +1,4 @@
-aerolith_library(runtime DEPENDS aerolith_common Boost::headers Boost::context Threads::Threads
+aerolith_library(runtime DEPENDS aerolith_common Boost::headers Boost::context Threads::Threads pkg_curl
   SEPARATE fiber.cpp)
 aerolith_vital(runtime)
 if(AEROLITH_SANITIZE MATCHES "thread")

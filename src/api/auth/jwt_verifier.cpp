@@ -1,11 +1,10 @@
 #include "api/auth/jwt_verifier.h"
 
-#include <curl/curl.h>
-
 #include <algorithm>
 
 #include "runtime/blocking.h"
 #include "runtime/disk.h"
+#include "runtime/http_client.h"
 
 namespace aerolith::api {
 namespace {
@@ -24,24 +23,16 @@ Status check_key_url(std::string_view url) {
         .hint("Use https://, or http:// with a loopback address and a port.");
 }
 
-std::size_t append_downloaded(char* data, std::size_t, std::size_t size, void* body) {
-    return static_cast<std::string*>(body)->append(data, size).size() <= kMaxKeySetBytes ? size : 0;
-}
-
 Result<Json> download_json(const std::string& url) {
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(),
-                                                                   curl_easy_cleanup);
-    std::string body;
-    curl_easy_setopt(curl.get(), CURLOPT_URL, url.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, 4L);
-    curl_easy_setopt(curl.get(), CURLOPT_FAILONERROR, 1L);
-    curl_easy_setopt(curl.get(), CURLOPT_WRITEFUNCTION, append_downloaded);
-    curl_easy_setopt(curl.get(), CURLOPT_WRITEDATA, &body);
-    if (url.starts_with("http://")) curl_easy_setopt(curl.get(), CURLOPT_PROXY, "");
-    if (const CURLcode code = curl_easy_perform(curl.get()); code != CURLE_OK)
-        return error(SqlState::kConnectionFailure, "{}: {}", url, curl_easy_strerror(code));
-    return parse_request_json(body);
+    const HttpReply reply = TRY(HttpClient().send({.url = url,
+                                                   .max_response_bytes = kMaxKeySetBytes,
+                                                   .max_seconds = 4,
+                                                   .allows_files = true,
+                                                   .uses_proxy = !url.starts_with("http://")}));
+    if (reply.failure.empty() && reply.status < 400) return parse_request_json(reply.body);
+    return error(
+        SqlState::kConnectionFailure, "{}: {}", url,
+        reply.failure.empty() ? fmt::format("HTTP status {}", reply.status) : reply.failure);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <functional>
 #include <memory>
 #include "api/core/json.h"
+#include "runtime/http_client.h"
 #include "server/doc/options.h"
 
 namespace aerolith::doc {
@@ -26,7 +27,7 @@ struct ApiRequest {
 /// An HTTP client that keeps its connection open. It reads its credentials from AEROLITH_TOKEN or AEROLITH_PASSWORD.
 class ApiClient {
   public:
-    explicit ApiClient(const DocOptions& options);
+    explicit ApiClient(const DocOptions& options) : options_(options) {}
 
     /// Sends the request to the first server that accepts a connection, and returns the response, or null if that is
     /// empty or went to `each_line`. Fails with the server's error, or with 08006 if the connection fails.
@@ -37,10 +38,8 @@ class ApiClient {
     void next_server() { server_ = (server_ + 1) % options_.urls.size(); }
 
   private:
-    void configure(const ApiRequest& request);
-
     const DocOptions& options_;
-    std::unique_ptr<void, void (*)(void*)> curl_;
+    HttpClient client_;
     std::size_t server_ = 0;
 };
 
