@@ -339,8 +339,6 @@ class Transaction {
     /// Like lock_relations(), for a caller that needs a current catalog but no snapshot. Usually sends no message if the
     /// cluster has commit groups.
     Status hold_relations(std::span<const RelationToLock> relations);
-    /// Locks a relation as LockManager::acquire_without_snapshot() does.
-    Status lock_relation_without_snapshot(Oid relation, RelationLockMode mode);
     /// Locks an object other than a row or relation, identified by two numbers of the caller's choice.
     /// REQUIRES: `lock_class` is LockClass::kObject.
     Result<LockOutcome> lock_object(LockClass lock_class, std::uint32_t high, std::uint64_t low,

@@ -220,15 +220,6 @@ Result<std::optional<Timestamp>> Transaction::lock_relations(
     return newest;
 }
 
-Status Transaction::lock_relation_without_snapshot(Oid relation, RelationLockMode mode) {
-    ASSERT(active_);
-    const LockManager::Wanted lock{{LockClass::kRelation, 0, relation},
-                                   static_cast<std::uint8_t>(mode)};
-    TRY(manager_.locks_.acquire_without_snapshot(session_.locks_, lock, session_.cancel_));
-    if (basis_) basis_->note_table(relation, mode, visible());
-    return {};
-}
-
 Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t high,
                                              std::uint64_t low, RelationLockMode mode,
                                              WaitPolicy policy) {

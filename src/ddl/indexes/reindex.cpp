@@ -76,7 +76,7 @@ class Reindexing {
         if (tablespace_)
             return error(SqlState::kFeatureNotSupported, "cannot move system relation \"{}\"",
                          index);
-        TRY(reindex_toast(toast, concurrently_, context_));
+        TRY(reindex_toast(toast, context_));
         report_reindexed(index);
         return {};
     }

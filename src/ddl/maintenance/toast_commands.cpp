@@ -15,9 +15,8 @@ Status require_toast_owner(const ToastRelation& toast, StatementContext& context
 }
 
 /// Like lock_toast(), but fails if the relation was dropped, renamed or given away during the wait.
-Result<ToastRelation> lock_same_toast(const ToastRelation& toast, RelationLockMode mode,
-                                      StatementContext& context) {
-    ToastRelation now = TRY(lock_toast(toast.main->oid, mode, WaitPolicy::kBlock, context));
+Result<ToastRelation> lock_same_toast(const ToastRelation& toast, StatementContext& context) {
+    ToastRelation now = TRY(lock_toast(toast.main->oid, WaitPolicy::kBlock, context));
     now.is_index = toast.is_index;
     if (!now || now.name() != toast.name())
         return error(SqlState::kUndefinedTable, "relation \"pg_toast.{}\" does not exist",
@@ -44,29 +43,18 @@ Result<ToastRelation> find_named_toast(const ast::RelationName& name, StatementC
     return ToastRelation();
 }
 
-Result<ToastRelation> lock_toast(Oid main, RelationLockMode mode, WaitPolicy policy,
-                                 StatementContext& context) {
-    const auto lock = [&](Oid relation, RelationLockMode wanted) -> Result<ToastRelation> {
-        const LockOutcome outcome =
-            TRY(context.transaction().lock_relation(relation, wanted, policy));
-        if (outcome == LockOutcome::kNotAvailable) return ToastRelation();
-        TRY(context.refresh_catalog());
-        const RelationPtr table = context.catalog().relation(main);
-        return ToastRelation{table && table->overflow != 0 ? table : nullptr};
-    };
-    const ToastRelation toast = TRY(lock(main, RelationLockMode::kAccessShare));
-    if (!toast) return toast;
-    return lock(toast.oid(), mode);
+Result<ToastRelation> lock_toast(Oid main, WaitPolicy policy, StatementContext& context) {
+    constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
+    if (TRY(context.transaction().lock_relation(main, kMode, policy)) == LockOutcome::kNotAvailable)
+        return ToastRelation();
+    TRY(context.refresh_catalog());
+    const RelationPtr table = context.catalog().relation(main);
+    return ToastRelation{table && table->overflow != 0 ? table : nullptr};
 }
 
-Status reindex_toast(const ToastRelation& toast, bool concurrently, StatementContext& context) {
-    using enum RelationLockMode;
+Status reindex_toast(const ToastRelation& toast, StatementContext& context) {
     if (!may_maintain(*toast.main, context)) TRY(require_toast_owner(toast, context));
-    const ToastRelation locked =
-        TRY(lock_same_toast(toast, concurrently ? kShareUpdateExclusive : kShare, context));
-    const IndexId storage = locked.main->overflow;
-    if (concurrently)
-        TRY(context.transaction().lock_relation(storage, kShare, WaitPolicy::kOutwait));
+    const IndexId storage = TRY(lock_same_toast(toast, context)).main->overflow;
     // A forced compaction would also rewrite the other tables in the same files.
     return vacuum_prefixes(std::array{index_prefix(storage)}, false, context);
 }
@@ -77,12 +65,11 @@ Status rename_toast(const ToastRelation& toast, std::string_view new_name,
     if (TRY(context.eval().setting("allow_system_table_mods", false)) != "on")
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied: \"{}\" is a system catalog", toast.name());
+    const ToastRelation locked = TRY(lock_same_toast(toast, context));
     // The name is stored with the main table. Its entry in the name index only serializes concurrent renames.
-    constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
-    TRY(context.transaction().lock_relation(toast.main->oid, kMode));
     TRY(claim_relation_name(kToastSchema, new_name, toast.oid(), context));
     TRY(context.store().release_name(ObjectClass::kRelation, kToastSchema, new_name));
-    const ToastRelation locked = TRY(lock_same_toast(toast, kMode, context));
+    TRY(context.refresh_catalog());
     if (find_toast(new_name, context.catalog()))
         return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", new_name);
     if (is_default_toast_name(new_name) && new_name != locked.default_name())

@@ -8,14 +8,12 @@ namespace aerolith {
 /// Returns the TOAST table or index that `name` denotes, if any. Fails with 42501 without USAGE on pg_toast.
 Result<ToastRelation> find_named_toast(const ast::RelationName& name, StatementContext& context);
 
-/// Locks the TOAST table of `main` in `mode`, and keeps `main` from being dropped or rewritten. Returns the latest
-/// TOAST table, which is false if it was dropped or `policy` has skipped a lock.
-Result<ToastRelation> lock_toast(Oid main, RelationLockMode mode, WaitPolicy policy,
-                                 StatementContext& context);
+/// Locks the table `main` for maintenance. Returns its latest TOAST table, which is false if it was dropped or `policy` has
+/// skipped the lock.
+Result<ToastRelation> lock_toast(Oid main, WaitPolicy policy, StatementContext& context);
 
-/// Executes REINDEX: waits for the transactions that have changed out-of-line values, and then vacuums the storage.
-/// Blocks further changes unless `concurrently` is true.
-Status reindex_toast(const ToastRelation& toast, bool concurrently, StatementContext& context);
+/// Executes REINDEX, which only vacuums the storage.
+Status reindex_toast(const ToastRelation& toast, StatementContext& context);
 
 /// Executes ALTER ... RENAME TO. Fails with 42501 unless allow_system_table_mods is on.
 Status rename_toast(const ToastRelation& toast, std::string_view new_name,

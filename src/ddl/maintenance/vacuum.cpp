@@ -320,7 +320,7 @@ Status vacuum_toast(const ToastRelation& toast, const ast::VacuumStatement& stat
     }
     const WaitPolicy policy = options.skip_locked ? WaitPolicy::kSkipLocked : WaitPolicy::kBlock;
     if (const ToastRelation locked = TRY(lock_toast(
-            toast.main->oid, RelationLockMode::kShareUpdateExclusive, policy, context))) {
+            toast.main->oid, policy, context))) {
         report_vacuuming(*locked.table(), options, context);
         TRY(collect_garbage({locked.table()}, options, context));
     } else {

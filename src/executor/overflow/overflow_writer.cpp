@@ -124,7 +124,6 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
     const ColumnDescriptor& described = format_.table().column(column.number);
     if (!belongs_out_of_line(described, value, inline_bytes))
         return std::optional<ValueReference>();
-    TRY(lock_storage());
     const std::optional<DocumentPieces> pieces = pieces_to_store(described.type, value);
     ValueReference reference{pieces ? Form::kDocument : Form::kChunks,
                              TRY(compression_of(described))};
@@ -141,11 +140,6 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
         TRY(write_chunks(value, reference));
     }
     return std::optional(std::move(reference));
-}
-
-Status OverflowWriter::lock_storage() {
-    return context_.transaction.lock_relation_without_snapshot(format_.table().overflow,
-                                                               RelationLockMode::kRowExclusive);
 }
 
 Result<Compression> OverflowWriter::compression_of(const ColumnDescriptor& column) {
@@ -177,7 +171,6 @@ Status OverflowWriter::erase(const IndexedRow& row) {
 }
 
 Status OverflowWriter::erase_all(const OldValues& old) {
-    if (!old.references.empty()) TRY(lock_storage());
     for (const auto& [number, reference] : old.references) {
         if (reference.form == ValueReference::Form::kDocument) {
             TRY(replace_pieces(reference, old.snapshot, {}));

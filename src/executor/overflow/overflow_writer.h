@@ -41,8 +41,6 @@ class OverflowWriter {
     Result<std::optional<ValueReference>> place(const TableFormat::LargeColumn& column,
                                                 std::string_view value, const IndexedRow* before,
                                                 OldValues& old, std::size_t inline_bytes);
-    /// Locks the TOAST table (catalog/toast_tables.h), so that its maintenance waits for this transaction.
-    Status lock_storage();
     Result<Compression> compression_of(const ColumnDescriptor& column);
     Status write_chunks(std::string_view value, ValueReference& reference);
     /// Replaces the stored pieces of the jsonb document `old` with `pieces`. `old` has no pieces if its `top` is empty.

@@ -36,8 +36,6 @@ class GatewayLocks final : public LockManager {
     Status check_not_lost(LockOwner& owner, CancelToken& cancel) override;
     Result<std::optional<Timestamp>> acquire_all(LockOwner& owner, std::span<const Wanted> wanted,
                                                  CancelToken& cancel) override;
-    Status acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
-                                    CancelToken& cancel) override;
     std::size_t lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
                            CancelToken& cancel) override;
     bool claim_rows(LockOwner& owner, std::span<const LockTag> rows) override;

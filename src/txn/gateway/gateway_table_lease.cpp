@@ -49,25 +49,6 @@ Result<std::optional<TableLeaseId>> GatewayLocks::usable_table_lease(
     return lease;
 }
 
-// No reply confirms the lease here. If the leader has revoked it, it rejects the report of the lock.
-Status GatewayLocks::acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
-                                              CancelToken& cancel) {
-    GatewaySession& session = session_of(owner);
-    const LockName table(relation.tag, relation.mode);
-    const Leadership leader = client_.current();
-    {
-        const std::lock_guard lock(session.mutex);
-        if (!session.lost && session.covers(relation.tag, relation.mode)) return {};
-        if (const auto lease = TRY(usable_table_lease(session, leader, {&table, 1}))) {
-            session.record_leased_table(table, lease->number);
-            count_hit(FastPath::kLockLease);
-            return {};
-        }
-    }
-    TRY(acquire_all(owner, {&relation, 1}, cancel));
-    return {};
-}
-
 // The lease covers the tables both before and after the snapshot is taken. So no strong lock was granted in between,
 // and the snapshot is as good as one taken under the locks.
 Result<std::optional<Timestamp>> GatewayLocks::lock_tables_under_lease(

@@ -95,13 +95,6 @@ class LockManager {
     /// Returns the ids of the processes that block the given process; empty if that process is not waiting.
     virtual std::vector<std::int32_t> blockers(std::int32_t process_id) = 0;
 
-    /// Acquires a relation lock for a caller that does not need to see the commits of earlier holders. Blocks. A weak
-    /// lock then usually needs no message to another node, but its loss may be reported only by the commit.
-    virtual Status acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
-                                            CancelToken& cancel) {
-        TRY(acquire(owner, relation.tag, relation.mode, WaitPolicy::kBlock, cancel));
-        return {};
-    }
     /// Fails with 40001 if the owner had lost its locks by the time of this node's newest snapshot. Blocks only after
     /// the node was cut off.
     virtual Status check_not_lost(LockOwner&, CancelToken&) { return {}; }

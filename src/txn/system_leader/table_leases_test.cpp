@@ -14,11 +14,6 @@ Status lock_weakly(Client& client, Oid table = kLeasedTable) {
     return {};
 }
 
-Status lock_without_snapshot(Client& client, Oid table) {
-    return client.transaction->lock_relation_without_snapshot(table,
-                                                              RelationLockMode::kRowExclusive);
-}
-
 /// Begins a transaction whose lock on kLeasedTable was granted by its own node.
 void begin_under_lease(Client& client, Status (*lock)(Client&, Oid) = lock_weakly) {
     testing::wait_until(
@@ -54,13 +49,6 @@ TEST_CASE("table lease: a strong lock waits for a leased lock, and later weak lo
         const SavepointId savepoint = writer.transaction->savepoint();
         REQUIRE(lock_weakly(writer, kLeasedTable + 1).ok());
         writer.transaction->rollback_to(savepoint);
-    }
-    SUBCASE("if it was granted without a snapshot") {
-        begin_under_lease(writer, lock_without_snapshot);
-        SUBCASE("in the same term") {}
-        SUBCASE("before a failover") {
-            world.elect(3);
-        }
     }
     SUBCASE("after a failover") {
         world.elect(3);
