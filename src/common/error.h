@@ -43,6 +43,19 @@ struct RaisedState {
     SourceLocation source;
 };
 
+/// Distinguishes the errors that a caller treats differently from others with their SQLSTATE. It stays on its node.
+enum class ErrorReason : std::uint8_t {
+    kNone,
+    kReadRestart,          ///< see read_restart()
+    kBinaryLength,         ///< a binary value has too many or too few bytes
+    kSubqueryColumnCount,  ///< a subquery for a row has too many or too few columns
+    kWrongCredential,      ///< a directory service has rejected the user or the password
+    // Drivers prepare a statement again after these.
+    kResultTypeChanged,
+    kUnknownStatement,
+    kAssignmentType,
+};
+
 /// Everything a PostgreSQL ErrorResponse or NoticeResponse can carry
 /// (PostgreSQL manual, "Error and Notice Message Fields").
 struct Diagnostic {
@@ -66,6 +79,7 @@ struct Diagnostic {
     std::string data_type_name;
     std::string constraint_name;
     SourceLocation source{};
+    ErrorReason reason = ErrorReason::kNone;
 };
 
 /// Returns the five-character SQLSTATE to send to the client.
@@ -91,6 +105,7 @@ class [[nodiscard]] Error {
     Diagnostic& diagnostic() { return *diagnostic_; }
     SqlState state() const { return diagnostic_->state; }
     const std::string& message() const { return diagnostic_->message; }
+    ErrorReason reason() const { return diagnostic_->reason; }
 
     /// Sets the DETAIL field. Like the other setters, returns the error itself, so that calls can be chained.
     Error&& detail(std::string text) &&;
@@ -101,6 +116,10 @@ class [[nodiscard]] Error {
     Error&& column(std::string name) &&;
     Error&& constraint(std::string name) &&;
     Error&& data_type(std::string name) &&;
+    Error&& because(ErrorReason reason) && {
+        diagnostic_->reason = reason;
+        return std::move(*this);
+    }
     /// Sets the error position (a byte offset into the statement text), unless a callee has already set a more exact
     /// one.
     Error&& at(int position) && {

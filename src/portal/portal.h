@@ -134,7 +134,8 @@ struct Portal {
 /// Fails with 0A000 if Bind has fixed one format per column, and the result now has more columns than formats.
 inline Status check_formats_fit(const Portal& portal, std::size_t columns) {
     if (portal.formats.size() <= 1 || columns <= portal.formats.size()) return {};
-    return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
+    return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type")
+        .because(ErrorReason::kResultTypeChanged);
 }
 
 using PortalPtr = std::shared_ptr<Portal>;

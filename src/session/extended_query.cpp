@@ -49,7 +49,7 @@ Result<Value> decode_parameter(const Session::ParameterValue& given, Oid type, s
             return error(SqlState::kUndefinedFunction,
                          "no binary input function available for type {}", info.name);
         datum = info.receive(*parameter.bytes, -1, bytes);
-        if (!datum.ok() && datum.error().diagnostic().message == "incorrect binary data format") {
+        if (!datum.ok() && datum.error().reason() == ErrorReason::kBinaryLength) {
             return error(SqlState::kInvalidBinaryRepresentation,
                          "incorrect binary data format in bind parameter {}", number);
         }

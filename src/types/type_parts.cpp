@@ -26,7 +26,8 @@ Error invalid_text(std::string_view type_name, std::string_view text) {
 }
 
 Error invalid_binary() {
-    return error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format");
+    return error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format")
+        .because(ErrorReason::kBinaryLength);
 }
 
 Error truncated_binary() {

@@ -32,6 +32,7 @@ proto::Failure encode_remote_error(const Error& error) {
     failure.set_detail(fitting(from.detail));
     failure.set_hint(fitting(from.hint));
     failure.set_context(fitting(from.context));
+    failure.set_reason(static_cast<std::uint32_t>(from.reason));
     failure.set_fatal(from.severity >= Severity::kFatal);
     failure.set_schema(fitting(from.schema_name));
     failure.set_table(fitting(from.table_name));
@@ -48,6 +49,7 @@ Error decode_remote_error(const proto::Failure& failure) {
     to.detail = fitting(failure.detail());
     to.hint = fitting(failure.hint());
     to.context = fitting(failure.context());
+    to.reason = static_cast<ErrorReason>(failure.reason());  // an unknown one matches nothing
     if (failure.fatal()) to.severity = Severity::kFatal;
     to.schema_name = fitting(failure.schema());
     to.table_name = fitting(failure.table());

@@ -27,6 +27,7 @@ std::optional<Error> without_values(const Error& failure) {
         has_code_prefix(failure, {"21", "22001", "22012", "23", "27", "42501", "44"});
     if (!only_names_objects && !is_operational_failure(failure)) return std::nullopt;
     return Error(full.state, full.message)
+        .because(full.reason)
         .severity(full.severity)
         .table(full.schema_name, full.table_name)
         .column(full.column_name)

@@ -140,7 +140,8 @@ Result<Datum> receive_hstore(std::string_view wire, std::int32_t, std::string& b
         pairs.add(*key, TRY(take_text()));
     }
     if (!wire.empty())
-        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format");
+        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format")
+            .because(ErrorReason::kBinaryLength);
     return pairs.finish(bytes);
 }
 

@@ -2,11 +2,11 @@
 
 #include "catalog/global_settings.h"
 #include "features/audit/audit_notices.h"
+#include "session/monitor/node_metrics.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/transaction_manager.h"
-#include "session/monitor/node_metrics.h"
 
 namespace aerolith {
 namespace {
@@ -42,11 +42,10 @@ bool audits_logins(const RoleDescriptor* role, const DatabaseDescriptor* databas
     });
 }
 
-/// Other rejections involve no guess, and some are routine: libpq tries with and without TLS. An LDAP
-/// rejection with a detail is an outage; see ldap_rejection().
+/// Other rejections involve no guess, and some are routine: libpq tries with and without TLS.
 bool is_wrong_password(const Error& failure) {
     return failure.state() == SqlState::kInvalidPassword ||
-           (failure.message().starts_with("LDAP") && failure.diagnostic().detail.empty());
+           failure.reason() == ErrorReason::kWrongCredential;
 }
 
 }  // namespace

@@ -15,7 +15,8 @@ Result<PreparedPtr> PreparedStatements::find(std::string_view name) const {
         return Error(SqlState::kInvalidSqlStatementName,
                      "unnamed prepared statement does not exist");
     return error(SqlState::kInvalidSqlStatementName, "prepared statement \"{}\" does not exist",
-                 name);
+                 name)
+        .because(ErrorReason::kUnknownStatement);
 }
 
 Status PreparedStatements::check_unused(std::string_view name) const {

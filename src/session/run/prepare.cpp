@@ -253,7 +253,8 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
         TRY(convert_result(bound, prepared.wanted, environment));
     if (prepared.fixed_result && (prepared.plan || !prepared.fields.empty()) &&
         !same_types(prepared.fields, bound.fields))
-        return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
+        return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type")
+            .because(ErrorReason::kResultTypeChanged);
     prepared.parameters = bound.parameters;
     prepared.fields = bound.fields;
     prepared.positioned = bound.positioned;

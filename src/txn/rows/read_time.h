@@ -17,12 +17,12 @@ struct ReadTime {
 
 /// Returns the error after which a statement must run again, with a snapshot from the oracle. Clients never see it.
 inline Error read_restart() {
-    return Error(SqlState::kSerializationFailure, "the provisional snapshot is outdated");
+    return Error(SqlState::kSerializationFailure, "the provisional snapshot is outdated")
+        .because(ErrorReason::kReadRestart);
 }
 
 inline bool is_read_restart(const Error& error) {
-    return error.state() == SqlState::kSerializationFailure &&
-           error.message() == read_restart().message();
+    return error.reason() == ErrorReason::kReadRestart;
 }
 
 }  // namespace aerolith

@@ -64,8 +64,7 @@ Status receive_array(std::string_view wire, Oid element, std::int32_t typmod, st
         value.clear();
         std::string_view element_wire = wire.substr(0, static_cast<std::size_t>(size));
         Result<Datum> datum = info.receive(element_wire, typmod, value);
-        if (!datum.ok() &&
-            datum.error().diagnostic().message == invalid_binary().diagnostic().message) {
+        if (!datum.ok() && datum.error().reason() == ErrorReason::kBinaryLength) {
             return error(SqlState::kInvalidBinaryRepresentation,
                          "improper binary format in array element {}", at + 1);
         }

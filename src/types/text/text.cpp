@@ -133,7 +133,8 @@ void describe_void(TypeInfo& type) {
     type.send = [](Datum, std::string&) {};
     type.receive = [](std::string_view bytes, std::int32_t, std::string&) -> Result<Datum> {
         if (bytes.empty()) return Datum();
-        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format");
+        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format")
+            .because(ErrorReason::kBinaryLength);
     };
 }
 

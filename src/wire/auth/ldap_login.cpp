@@ -146,8 +146,8 @@ Error ldap_rejection(std::string_view user, const Error& cause) {
     Error rejection = error(SqlState::kInvalidAuthorizationSpecification,
                             "LDAP authentication failed for user \"{}\"", user);
     if (cause.state() == SqlState::kConnectionFailure)
-        rejection.diagnostic().detail = "The LDAP server could not check the password.";
-    return rejection;
+        return std::move(rejection).detail("The LDAP server could not check the password.");
+    return std::move(rejection).because(ErrorReason::kWrongCredential);
 }
 
 }  // namespace aerolith

@@ -30,14 +30,9 @@ Result<Diagnostic> encode(Diagnostic diagnostic, const Encoding& encoding) {
 /// Drivers recognize some errors by the name of the PostgreSQL function that raises them, and then prepare the
 /// statement again.
 std::string_view routine_of(const Diagnostic& diagnostic) {
-    const std::string_view message = diagnostic.message;
-    if (message == "cached plan must not change result type") return "RevalidateCachedQuery";
-    if (diagnostic.state == SqlState::kInvalidSqlStatementName &&
-        message.starts_with("prepared statement "))
-        return "FetchPreparedStatement";
-    if (diagnostic.state == SqlState::kDatatypeMismatch && message.starts_with("column ") &&
-        message.find(" but expression is of type ") != message.npos)
-        return "transformAssignedExpr";
+    if (diagnostic.reason == ErrorReason::kResultTypeChanged) return "RevalidateCachedQuery";
+    if (diagnostic.reason == ErrorReason::kUnknownStatement) return "FetchPreparedStatement";
+    if (diagnostic.reason == ErrorReason::kAssignmentType) return "transformAssignedExpr";
     return diagnostic.source.function;
 }
 

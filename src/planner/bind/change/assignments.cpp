@@ -27,7 +27,7 @@ Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& m
     Result<ExprPtr> row =
         bind_row_of_query(context, *link.query, static_cast<std::size_t>(multi.count), scope,
                           ExprPlace::kUpdateSource, link.location, types);
-    if (!row.ok() && row.error().message().starts_with("subquery has too")) {
+    if (!row.ok() && row.error().reason() == ErrorReason::kSubqueryColumnCount) {
         return error(SqlState::kSyntaxError, "number of columns does not match number of values")
             .at(link.location);
     }

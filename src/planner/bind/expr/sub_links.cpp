@@ -198,10 +198,11 @@ Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStateme
                                   int location, std::vector<Type>& types) {
     TRY(check_subquery_place(place, location));
     SelectOutput output = TRY(bind_inner_select(context, query, scope, place));
-    if (output.columns.size() > columns)
-        return error(SqlState::kSyntaxError, "subquery has too many columns").at(location);
-    if (output.columns.size() < columns)
-        return error(SqlState::kSyntaxError, "subquery has too few columns").at(location);
+    if (output.columns.size() != columns)
+        return error(SqlState::kSyntaxError, "subquery has too {} columns",
+                     output.columns.size() > columns ? "many" : "few")
+            .because(ErrorReason::kSubqueryColumnCount)
+            .at(location);
     std::vector<ExprPtr> fields;
     RowCall call;
     for (const OutputColumn& column : output.columns) {

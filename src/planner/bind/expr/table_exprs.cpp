@@ -152,6 +152,7 @@ Result<ExprPtr> assign_to_column(BindContext& context, ExprPtr value,
         return error(SqlState::kDatatypeMismatch,
                      "column \"{}\" is of type {} but expression is of type {}", column.name,
                      format_type({column.type.oid}), format_type({from}))
+            .because(ErrorReason::kAssignmentType)
             .hint("You will need to rewrite or cast the expression.")
             .at(location);
     }
