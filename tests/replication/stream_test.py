@@ -207,6 +207,7 @@ def test_stalled_slot_is_invalidated(node):
     node.wait_for("SELECT safe_wal_size BETWEEN 800000 AND 850000 FROM pg_replication_slots")
     node.sql("DELETE FROM wide WHERE id < 1000")
     node.wait_for("SELECT wal_status, restart_lsn FROM pg_replication_slots", [("lost", None)])
+    equal(node.sql("SELECT invalidation_reason, conflicting, synced FROM pg_replication_slots"), [("wal_removed", False, False)])
     equal(node.value("SELECT value FROM aerolith.node_metrics WHERE name = 'slot_invalidated'"), 1)
     assert "invalidated" in node.fails("55000", CHANGES)
     node.sql(DROP, "ALTER SYSTEM RESET max_slot_wal_keep_size", "SELECT pg_reload_conf()", "DROP TABLE wide")

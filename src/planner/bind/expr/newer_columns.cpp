@@ -34,19 +34,20 @@ constexpr NewerColumn kNewerColumns[] = {
     {"pg_constraint", "conperiod",
      "contype = 'x' AND pg_get_constraintdef(oid) NOT LIKE 'EXCLUDE %' OR "
      "contype = 'f' AND pg_get_constraintdef(oid) LIKE '%, PERIOD %'"},
-    // There are no heap pages, logical replication slots or GSSAPI connections.
+    // There are no heap pages, recovery conflicts or GSSAPI connections.
     {kTableCounterViews, "n_tup_newpage_upd", "0::bigint"},
     {"pg_stat_xact_all_tables,pg_stat_xact_sys_tables,pg_stat_xact_user_tables",
      "n_tup_newpage_upd", "0::bigint"},
     {"pg_class", "relallfrozen", "0"},
     {"pg_stat_database_conflicts", "confl_active_logicalslot", "0::bigint"},
     {"pg_stat_gssapi", "credentials_delegated", "false"},
-    // These views are always empty.
-    {"pg_replication_slots", "conflicting", "NULL::boolean"},
-    {"pg_replication_slots", "failover", "NULL::boolean"},
+    // A slot is valid on every node, so none is a copy on a standby. The time of its release is not recorded.
+    {"pg_replication_slots", "conflicting", "false"},
+    {"pg_replication_slots", "failover", "true"},
     {"pg_replication_slots", "inactive_since", "NULL::timestamptz"},
-    {"pg_replication_slots", "invalidation_reason", "NULL::text"},
-    {"pg_replication_slots", "synced", "NULL::boolean"},
+    {"pg_replication_slots", "invalidation_reason",
+     "CASE wal_status WHEN 'lost' THEN 'wal_removed' END"},
+    {"pg_replication_slots", "synced", "false"},
     {"pg_replication_slots", "two_phase_at", "NULL::pg_lsn"},
     {"pg_stat_subscription", "leader_pid", "NULL::integer"},
     {"pg_stat_subscription", "worker_type",
