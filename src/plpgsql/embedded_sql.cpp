@@ -176,7 +176,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     prepared_ = std::move(*prepared);
     prepared_->variables = nullptr;
     if (std::shared_ptr<const Expr> expr = FunctionSql::simple_expression(*prepared_)) {
-        code_ = ScalarCode::compile(*expr);
+        code_ = ScalarTree::compile(expr, false);
         if (code_ && !code_->calls_routines()) plain_in_ = prepared_->catalog_number;
         constexpr Oid kTextConcatenation = 1258, kArrayAppend = 378;
         if (expr->kind == ExprKind::kFunction &&
@@ -193,7 +193,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
 }
 
 Result<bool> EmbeddedSql::evaluate_into(Activation& function, Type type, Value& into) {
-    if (const ScalarCode* code = code_into(function, type)) {
+    if (ScalarTree* code = code_into(function, type)) {
         TRY(code->evaluate(function.values, function.sql, into));
         return true;
     }
@@ -201,7 +201,7 @@ Result<bool> EmbeddedSql::evaluate_into(Activation& function, Type type, Value& 
     if (!tree || prepared_->fields[0].type != type || !fits(function) ||
         !function.sql.is_current(*prepared_))
         return false;
-    TRY(tree->evaluate(function.values, function.sql.eval(), into));
+    TRY(tree->evaluate(function.values, function.sql, into));
     into.set_type(type);
     return true;
 }
@@ -215,7 +215,7 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
     }
     // Hold references: a recursive call may replan this statement.
     const PreparedPtr prepared = TRY(prepare(function));
-    if (const std::shared_ptr<const ScalarCode> code = code_) {
+    if (const std::shared_ptr<ScalarTree> code = code_) {
         if (code->calls_routines()) TRY(function.sql.check_not_speculative());
         const FunctionSql::OwnSnapshot snapshot(
             function.sql, code->calls_routines() && !function.reads_as_caller);

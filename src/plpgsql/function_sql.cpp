@@ -25,7 +25,7 @@ PreparedExpression::PreparedExpression(std::shared_ptr<const Expr> expr) : expr_
 ScalarTree* PreparedExpression::scalar_tree() {
     // The buffers of a tree pay only for an expression that runs repeatedly.
     constexpr std::size_t kRunsBeforeTree = 3;
-    if (!tree_ && ++runs_ == kRunsBeforeTree) tree_ = ScalarTree::compile(*expr_);
+    if (!tree_ && ++runs_ == kRunsBeforeTree) tree_ = ScalarTree::compile(expr_, true);
     return tree_.get();
 }
 
@@ -33,7 +33,7 @@ Result<Value> PreparedExpression::evaluate(FunctionSql& sql, const std::vector<V
                                            bool reads_as_caller) {
     if (ScalarTree* tree = scalar_tree()) {
         Value value;
-        TRY(tree->evaluate(variables, sql.eval(), value));
+        TRY(tree->evaluate(variables, sql, value));
         return value;
     }
     if (calls_routines_ || is_volatile_) TRY(sql.check_not_speculative());

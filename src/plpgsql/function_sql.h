@@ -44,7 +44,7 @@ class PreparedExpression {
     bool is_volatile_ = false;
     std::vector<Instance> idle_;
     std::size_t runs_ = 0;
-    std::unique_ptr<ScalarTree> tree_;
+    std::shared_ptr<ScalarTree> tree_;
 };
 
 /// The interface through which stored routines run SQL inside the calling statement, like PostgreSQL's SPI. Each

@@ -11,7 +11,7 @@
 
 #include "parser/plpgsql/tree.h"
 #include "plpgsql/function_sql.h"
-#include "plpgsql/scalar_code.h"
+#include "plpgsql/scalar_tree.h"
 #include "types/user_defined/user_defined_type.h"
 
 // The executable form of a PL/pgSQL function: a tree of steps with resolved variables and cached plans. Each session
@@ -96,11 +96,11 @@ class Step {
     virtual std::string_view name() const = 0;
     const int line;
 
-    /// Set by a step that only assigns a ScalarCode result to a variable's slot. Loops then do that inline, without
+    /// Set by a step that only assigns a ScalarTree result to a variable's slot. Loops then do that inline, without
     /// calling run().
     struct Shortcut {
         std::uint64_t catalog = 0;  // valid only while Catalog::number() has this value
-        std::shared_ptr<const ScalarCode> code;
+        std::shared_ptr<ScalarTree> code;
         std::uint32_t slot = 0;
     } shortcut;
 };
@@ -191,12 +191,12 @@ class EmbeddedSql {
     Result<Value> evaluate(Activation& function);
     Result<bool> is_true(Activation& function);
     /// Returns the compiled code if it is valid, calls no routine and yields `type`. Returns nullptr otherwise.
-    const ScalarCode* code_into(Activation& function, Type type) const {
+    ScalarTree* code_into(Activation& function, Type type) const {
         return has_plain_code(function) && code_->type().oid == type.oid ? code_.get() : nullptr;
     }
     /// Returns the compiled code if it reads no record variable, so that it stays valid until the catalog changes.
     /// Returns nullptr otherwise.
-    std::shared_ptr<const ScalarCode> record_independent_code() const {
+    std::shared_ptr<ScalarTree> record_independent_code() const {
         return records_.empty() ? code_ : nullptr;
     }
     /// Evaluates the expression into `into` if it has exactly the type `type` and a compiled form that calls no
@@ -250,7 +250,7 @@ class EmbeddedSql {
     /// The transition tables at planning time. Triggers of several tables may share a function.
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> tables_;
     std::shared_ptr<PreparedExpression> lone_;
-    std::shared_ptr<const ScalarCode> code_;  // preferred over lone_ if set
+    std::shared_ptr<ScalarTree> code_;  // preferred over lone_ if set
     // Catalog::number() for which code_ is valid, if it calls no routine
     std::uint64_t plain_in_ = 0;
     /// For `variable || more`: the variable's slot, and the expression `more`.

@@ -14,7 +14,7 @@ class AssignStep final : public Step {
     std::string_view name() const override { return "assignment"; }
     Result<Flow> run(Activation& function) override {
         const std::optional<Target> target = plain_target(function);
-        const ScalarCode* code = target ? value->code_into(function, target->type) : nullptr;
+        ScalarTree* code = target ? value->code_into(function, target->type) : nullptr;
         if (!code) {
             const bool is_done =
                 whole ? TRY(value->append_to(function, *whole)) ||

@@ -1,7 +1,11 @@
 #include "plpgsql/scalar_tree.h"
 
+#include <boost/container/small_vector.hpp>
+
+#include "common/fast_paths.h"
 #include "functions/eval_context.h"
 #include "planner/logical/operator_order.h"
+#include "plpgsql/function_sql.h"
 #include "types/array/array_in_place.h"
 #include "types/type_info.h"
 
@@ -40,37 +44,78 @@ bool is_scalar_node(const Expr& expr) {
     }
 }
 
-bool is_scalar_tree(const Expr& expr, std::size_t depth) {
+IntegerOp integer_op_in(const Expr& expr) {
+    return expr.kind != ExprKind::kFunction || expr.call().function->routine ||
+                   expr.children.size() != 2
+               ? IntegerOp::kNone
+               : integer_op_of(expr.call().function->signature.name);
+}
+
+/// Returns whether the node's value is in its Cell, and is computed without a buffer.
+bool needs_no_buffer(const Expr& expr) {
+    using enum ExprKind;
+    constexpr Oid kTypes[] = {type_oid::kBool, type_oid::kInt2, type_oid::kInt4, type_oid::kInt8};
+    constexpr ExprKind kKinds[] = {kConstant, kParameter, kAnd,  kOr,      kNot,
+                                   kIsNull,   kIsNotNull, kCase, kCoalesce};
+    return std::ranges::count(kTypes, expr.type.oid) > 0 &&
+           (std::ranges::count(kKinds, expr.kind) > 0 || integer_op_in(expr) != IntegerOp::kNone ||
+            (expr.kind == kFunction && expr.call().function->routine));
+}
+
+bool is_scalar_tree(const Expr& expr, bool (*accepts)(const Expr&), std::size_t depth) {
     constexpr std::size_t kMaxDepth = 32;
-    return depth < kMaxDepth && is_scalar_node(expr) &&
+    return depth < kMaxDepth && accepts(expr) &&
            std::ranges::all_of(expr.children, [&](const ExprPtr& child) {
-               return child && is_scalar_tree(*child, depth + 1);
+               return child && is_scalar_tree(*child, accepts, depth + 1);
            });
+}
+
+[[gnu::always_inline]] inline std::int64_t integer_in(const Datum& datum, Physical physical) {
+    if (physical == Physical::kInt32) return datum.as<std::int32_t>();
+    return physical == Physical::kInt64 ? datum.as<std::int64_t>() : datum.as<std::int16_t>();
 }
 
 }  // namespace
 
-std::unique_ptr<ScalarTree> ScalarTree::compile(const Expr& expr) {
-    return is_scalar_tree(expr, 0) ? std::unique_ptr<ScalarTree>(new ScalarTree(expr)) : nullptr;
+std::shared_ptr<ScalarTree> ScalarTree::compile(std::shared_ptr<const Expr> expr, bool may_buffer) {
+    if (!is_enabled(FastPath::kScalarCode) ||
+        !is_scalar_tree(*expr, may_buffer ? is_scalar_node : needs_no_buffer, 0))
+        return nullptr;
+    count_hit(FastPath::kScalarCode);
+    return std::shared_ptr<ScalarTree>(new ScalarTree(std::move(expr)));
 }
 
 ScalarTree::Node ScalarTree::node_of(const Expr& expr) {
-    Node node{&expr, physical_of_type(expr.type.oid)};
+    Node node{&expr, physical_of_type(expr.type.oid), integer_op_in(expr)};
+    if (expr.kind == ExprKind::kParameter) node.variable = expr.get<ParameterRef>().index;
+    if (expr.is_constant()) node.constant = &expr.value();
+    const bool is_routine = expr.kind == ExprKind::kFunction && expr.call().function->routine;
+    const bool has_buffers =
+        expr.kind == ExprKind::kFunction && !is_routine && node.op == IntegerOp::kNone;
+    calls_routines_ |= is_routine;
     for (const ExprPtr& child : expr.children) {
         node.children.push_back(node_of(*child));
-        if (expr.kind == ExprKind::kFunction)
+        if (has_buffers)
             node.arguments.push_back(child->is_constant() ? Vector::constant(child->value())
                                                           : Vector(child->type, 1));
     }
-    if (expr.kind == ExprKind::kFunction) node.result = Vector(expr.type);
+    if (has_buffers) node.result = Vector(expr.type);
     return node;
 }
 
-Status ScalarTree::evaluate(const std::vector<Value>& variables, EvalContext& eval, Value& into) {
-    variables_ = &variables;
-    eval_ = &eval;
+[[gnu::always_inline]] inline Status ScalarTree::compute(Node& node, const Frame& frame,
+                                                         Cell& out) {
+    if (node.op != IntegerOp::kNone) return compute_integer(node, frame, out);
+    if (!node.constant && node.expr->kind != ExprKind::kParameter)
+        return compute_inner(node, frame, out);
+    const Value& value = node.constant ? *node.constant : frame.variables[node.variable];
+    out = {value.datum(), value.is_null()};
+    return {};
+}
+
+Status ScalarTree::evaluate(const std::vector<Value>& variables, FunctionSql& sql, Value& into) {
     Cell cell;
-    TRY(compute(root_, cell));
+    TRY(compute(root_, {variables, sql}, cell));
     const Type type = root_.expr->type;
     if (cell.is_null) {
         into = Value::null(type);
@@ -85,37 +130,71 @@ Status ScalarTree::evaluate(const std::vector<Value>& variables, EvalContext& ev
     return {};
 }
 
-inline Status ScalarTree::compute(Node& node, Cell& out) {
-    const Expr& expr = *node.expr;
-    switch (expr.kind) {
-        case ExprKind::kConstant:
-        case ExprKind::kParameter: {
-            const Value& value =
-                expr.is_constant() ? expr.value() : (*variables_)[expr.get<ParameterRef>().index];
-            out = {value.datum(), value.is_null()};
-            return {};
-        }
+Status ScalarTree::compute_inner(Node& node, const Frame& frame, Cell& out) {
+    switch (node.expr->kind) {
         case ExprKind::kFunction:
-            return compute_call(node, out);
+            return node.expr->call().function->routine ? call_unbuffered(node, {}, frame, out)
+                                                       : compute_call(node, frame, out);
         case ExprKind::kAnd:
         case ExprKind::kOr:
-            return compute_logic(node, out);
+            return compute_logic(node, frame, out);
         case ExprKind::kCase:
         case ExprKind::kCoalesce:
-            return compute_case(node, out);
+            return compute_case(node, frame, out);
         case ExprKind::kSubscript:
-            return compute_element(node, out);
+            return compute_element(node, frame, out);
         default:
-            return compute_unary(node, out);
+            return compute_unary(node, frame, out);
     }
 }
 
-Status ScalarTree::compute_call(Node& node, Cell& out) {
+Status ScalarTree::compute_integer(Node& node, const Frame& frame, Cell& out) {
+    Cell cells[2];
+    TRY(compute(node.children[0], frame, cells[0]));
+    TRY(compute(node.children[1], frame, cells[1]));
+    out.is_null = cells[0].is_null || cells[1].is_null;
+    if (out.is_null) return {};
+    std::int64_t result = integer_in(cells[0].datum, node.children[0].physical);
+    const bool is_done =
+        apply_integer_op(node.op, result, integer_in(cells[1].datum, node.children[1].physical));
+    if (is_done && node.physical == Physical::kInt64)
+        out.datum = Datum::of(result);
+    else if (is_done && node.physical == Physical::kBool)
+        out.datum = Datum::of(result != 0);
+    else if (is_done && node.physical == Physical::kInt32 && std::in_range<std::int32_t>(result))
+        out.datum = Datum::of(static_cast<std::int32_t>(result));
+    else if (is_done && node.physical == Physical::kInt16 && std::in_range<std::int16_t>(result))
+        out.datum = Datum::of(static_cast<std::int16_t>(result));
+    else
+        return call_unbuffered(node, cells, frame,
+                               out);  // the function handles the rare cases, and raises the errors
+    return {};
+}
+
+[[gnu::noinline]] Status ScalarTree::call_unbuffered(Node& node, std::span<const Cell> cells,
+                                                     const Frame& frame, Cell& out) {
+    boost::container::small_vector<Value, 4> values;
+    for (Node& child : node.children) {
+        if (cells.empty()) TRY(compute(child, frame, out));
+        const Cell& cell = cells.empty() ? out : cells[values.size()];
+        values.push_back(cell.is_null ? Value::null(child.expr->type)
+                                      : Value::from(child.expr->type, child.physical, cell.datum));
+    }
+    const ScalarFunction& function = *node.expr->call().function;
+    const Value value = TRY(
+        function.routine
+            ? frame.sql.call(*function.routine, {values.data(), values.size()}, node.expr->type)
+            : frame.sql.eval().call_built_in(function.spec->oid, {values.begin(), values.end()}));
+    out = {value.datum(), value.is_null()};
+    return {};
+}
+
+Status ScalarTree::compute_call(Node& node, const Frame& frame, Cell& out) {
     node.result.reset();
     for (std::size_t i = 0; i < node.children.size(); ++i) {
         Node& child = node.children[i];
         if (child.expr->is_constant()) continue;
-        TRY(compute(child, out));
+        TRY(compute(child, frame, out));
         Vector& argument = node.arguments[i];
         if (out.is_null) {
             argument.set_null(0);
@@ -125,7 +204,7 @@ Status ScalarTree::compute_call(Node& node, Cell& out) {
         dispatch_physical(child.physical,
                           [&]<class T>() { *argument.data<T>() = out.datum.as<T>(); });
     }
-    TRY(node.expr->call().function->spec->kernel(*eval_, node.arguments, 1, node.result));
+    TRY(node.expr->call().function->spec->kernel(frame.sql.eval(), node.arguments, 1, node.result));
     const VectorView result = node.result.view();
     out.is_null = result.is_null(0);
     if (!out.is_null)
@@ -134,11 +213,11 @@ Status ScalarTree::compute_call(Node& node, Cell& out) {
     return {};
 }
 
-Status ScalarTree::compute_logic(Node& node, Cell& out) {
+Status ScalarTree::compute_logic(Node& node, const Frame& frame, Cell& out) {
     const bool deciding = node.expr->kind == ExprKind::kOr;
     bool has_null = false;
     for (Node& child : node.children) {
-        TRY(compute(child, out));
+        TRY(compute(child, frame, out));
         if (!out.is_null && out.datum.as<bool>() == deciding) return {};
         has_null |= out.is_null;
     }
@@ -146,21 +225,21 @@ Status ScalarTree::compute_logic(Node& node, Cell& out) {
     return {};
 }
 
-Status ScalarTree::compute_case(Node& node, Cell& out) {
+Status ScalarTree::compute_case(Node& node, const Frame& frame, Cell& out) {
     const bool is_case = node.expr->kind == ExprKind::kCase;
     for (std::size_t i = 0; i + 1 < node.children.size(); i += is_case ? 2 : 1) {
-        TRY(compute(node.children[i], out));
+        TRY(compute(node.children[i], frame, out));
         if (out.is_null) continue;
         if (!is_case) return {};
-        if (out.datum.as<bool>()) return compute(node.children[i + 1], out);
+        if (out.datum.as<bool>()) return compute(node.children[i + 1], frame, out);
     }
-    return compute(node.children.back(), out);
+    return compute(node.children.back(), frame, out);
 }
 
-Status ScalarTree::compute_element(Node& node, Cell& out) {
+Status ScalarTree::compute_element(Node& node, const Frame& frame, Cell& out) {
     Cell array, subscript;
-    TRY(compute(node.children[0], array));
-    TRY(compute(node.children[1], subscript));
+    TRY(compute(node.children[0], frame, array));
+    TRY(compute(node.children[1], frame, subscript));
     out = {};
     if (array.is_null || subscript.is_null) return {};
     node.element =
@@ -169,9 +248,9 @@ Status ScalarTree::compute_element(Node& node, Cell& out) {
     return {};
 }
 
-Status ScalarTree::compute_unary(Node& node, Cell& out) {
+Status ScalarTree::compute_unary(Node& node, const Frame& frame, Cell& out) {
     const Expr& expr = *node.expr;
-    TRY(compute(node.children[0], out));
+    TRY(compute(node.children[0], frame, out));
     if (expr.kind == ExprKind::kIsNull || expr.kind == ExprKind::kIsNotNull) {
         out = {Datum::of(out.is_null == (expr.kind == ExprKind::kIsNull)), false};
         return {};
@@ -181,7 +260,8 @@ Status ScalarTree::compute_unary(Node& node, Cell& out) {
     if (expr.kind == ExprKind::kNot)
         out.datum = Datum::of(!out.datum.as<bool>());
     else if (expr.kind == ExprKind::kInOut)
-        type_info(expr.children[0]->type.oid).print(out.datum, eval_->format(), node.bytes);
+        type_info(expr.children[0]->type.oid)
+            .print(out.datum, frame.sql.eval().format(), node.bytes);
     else
         out.datum =
             TRY(type_info(expr.type.oid)
