@@ -44,6 +44,28 @@ rule "A layer includes only layers below it ($here/layers.txt)" "$(awk '
         }
     }' "$here/layers.txt" $(printf '%s\n' "${code[@]}" | grep '^src/'))"
 
+mapfile -t sources < <(printf '%s\n' "${code[@]}" | grep '^src/')
+
+# differences <list> <awk program>: the lines that the program prints and the list lacks, and the other way round
+differences() {
+    diff <(grep -v '^#' "$here/$1" | sort) <(awk -f "$here/$2" "${sources[@]}" | sort) \
+        | sed -nE "s|^> (.*)|new: \1|p; s|^< (.*)|$here/$1: remove or lower: \1|p"
+}
+
+rule "No two subfolders of a layer include each other ($here/cycles.txt)" "$(differences cycles.txt cycles.awk)"
+
+rule "A class has at most 50 methods ($here/large_classes.txt)" "$(differences large_classes.txt methods.awk)"
+
+rule "Every feature is in src/features/list.def, and includes only features above it" "$(awk -F '[()/"]' '
+    FILENAME ~ /list.def$/ { if ($1 == "AEROLITH_FEATURE") place[$2] = FNR; next }
+    FNR == 1 {
+        own = split(FILENAME, path, "/") > 3 && path[2] == "features" ? path[3] : ""
+        if (own && !(own in place)) print FILENAME ": " own " is not in the list"
+    }
+    /^#include "features\/[a-z_]+\// && !(own && place[$3] <= place[own]) {
+        print FILENAME ":" FNR ": may not include features/" $3
+    }' src/features/list.def "${sources[@]}")"
+
 rule "Every folder of src/ has a README.md and a layer" "$(for folder in src/*/; do
     name=$(basename "$folder")
     [[ -f $folder/README.md ]] || echo "$folder: no README.md"

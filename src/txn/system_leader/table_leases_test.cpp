@@ -15,13 +15,13 @@ Status lock_weakly(Client& client, Oid table = kLeasedTable) {
 }
 
 /// Begins a transaction whose lock on kLeasedTable was granted by its own node.
-void begin_under_lease(Client& client, Status (*lock)(Client&, Oid) = lock_weakly) {
+void begin_under_lease(Client& client) {
     testing::wait_until(
         [&] {
             client.transaction.reset();
             client.begin();
             const std::uint64_t before = hits_of(FastPath::kLockLease);
-            REQUIRE(lock(client, kLeasedTable).ok());
+            REQUIRE(lock_weakly(client).ok());
             return hits_of(FastPath::kLockLease) > before;
         },
         "the node gets no table lease");
