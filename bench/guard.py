@@ -80,7 +80,7 @@ class Side(Cluster):
         self.place_leaders()
 
     def place_leaders(self):
-        """Gives each consensus group a leader of its own, and chooses the nodes for the clients. The members of a
+        """Gives each Raft group a leader of its own, and chooses the nodes for the clients. The members of a
         commit group depend on the order in which the nodes joined, so nodes are chosen by role, not by number."""
         if len(self.nodes) == 1:
             return

@@ -180,7 +180,7 @@ def metrics(text):
     labels = dict(re.findall(r"^(\w+)\{(\w+)=", text, re.M))
     yield "# Metrics"
     yield ("Each node serves these metrics in the Prometheus text format at `/metrics` on its HTTP port. Metrics of "
-           "consensus groups and peers exist only in a cluster, and the ages of the backup and the archive only "
+           "Raft groups and peers exist only in a cluster, and the ages of the backup and the archive only "
            "after a backup. See [monitoring](../operations/monitoring.md).")
     yield table(["metric", "type", "label", "description"],
                 [[code(name), types[name], code(labels.get(name)), prose(help_text)]
