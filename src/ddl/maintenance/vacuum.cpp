@@ -21,6 +21,7 @@
 #include "runtime/blocking.h"
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
+#include "txn/node/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/type_parts.h"
 
@@ -319,8 +320,7 @@ Status vacuum_toast(const ToastRelation& toast, const ast::VacuumStatement& stat
         return {};
     }
     const WaitPolicy policy = options.skip_locked ? WaitPolicy::kSkipLocked : WaitPolicy::kBlock;
-    if (const ToastRelation locked = TRY(lock_toast(
-            toast.main->oid, policy, context))) {
+    if (const ToastRelation locked = TRY(lock_toast(toast.main->oid, policy, context))) {
         report_vacuuming(*locked.table(), options, context);
         TRY(collect_garbage({locked.table()}, options, context));
     } else {
@@ -417,6 +417,16 @@ Result<std::string> execute_checkpoint(const ast::Statement&, StatementContext& 
     if (!authority.is_superuser(role) && !authority.acts_as(role, kCheckpointRole))
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+    // A commit can be acknowledged before this node's replica has applied it.
+    TransactionManager& transactions = context.storage().transactions();
+    if (CommitGroups* groups = transactions.rows().groups()) {
+        std::set<GroupId> owners;
+        for (const GroupRoutes::Piece& piece : groups->routes().pieces(data_keys()))
+            owners.insert(piece.group);
+        for (const GroupId group : owners)
+            if (groups->rows().is_member(group))
+                groups->rows().catch_up(group, transactions.visible(), context.cancel_token());
+    }
     Status status;
     run_blocking(nullptr, [&](std::atomic<bool>&) { status = context.storage().checkpoint(); });
     TRY(std::move(status));

@@ -5,10 +5,10 @@
 #include "common/fast_paths.h"
 #include "common/scoped_value.h"
 #include "session/backend/backend.h"
+#include "session/backend/replay_state.h"
 #include "session/backend/temporary_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
-#include "session/backend/replay_state.h"
 #include "txn/commit/xid_registry.h"
 #include "txn/node/commit_groups.h"
 #include "txn/node/find_xid_source.h"
@@ -145,7 +145,9 @@ Status SessionTransaction::ready_to_commit() {
     backend_.portals().close_unholdable();
     TRY(backend_.constraints().settle_deferred(true));
     TRY(end_temporary_tables(backend_));
-    TRY(backend_.notifications().before_commit(backend_.cancel_token()));
+    // With follower reads, LISTEN needs no leader, and can yield notifications from shortly before it.
+    if (!backend_.settings().hot().reads_from_follower)
+        TRY(backend_.notifications().before_commit(backend_.cancel_token()));
     return backend_.features().check(&SessionHooks::before_commit, false);
 }
 

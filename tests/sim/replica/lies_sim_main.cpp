@@ -102,8 +102,8 @@ constexpr Needed kNeeded[] = {
     {SigningGuards::kEvidence, "evidence", Lie::kEquivocate, 180},
     {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 5185,
      ReplicationMode::kByzantine},
-    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 28285, ReplicationMode::kByzantine},
-    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 1135,
+    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 34714, ReplicationMode::kByzantine},
+    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 1269,
      ReplicationMode::kByzantine},
 };
 
