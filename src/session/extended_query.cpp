@@ -4,11 +4,7 @@
 #include "session/backend/traced_request.h"
 #include "session/monitor/measuring_client.h"
 #include "session/run/pipeline.h"
-#include "session/run/prepare.h"
-#include "session/run/queries.h"
-#include "session/run/utility.h"
 #include "session/session_impl.h"
-#include "session/statements/session_statements.h"
 #include "types/text/wire_text.h"
 #include "types/type_info.h"
 
@@ -130,26 +126,25 @@ std::string with_count(std::string_view tag, std::uint64_t rows) {
     return fmt::format("{} {}", tag.substr(0, space), rows);
 }
 
-Session::StatementDescription shape_of(const Prepared& prepared, Backend& backend) {
+Session::StatementDescription shape_of(const Prepared& prepared, UtilityRunner& utilities) {
     Session::StatementDescription shape{{}, prepared.fields, {}, prepared.returns_rows};
-    if (prepared.raw && !prepared.is_query)
-        describe_session_statement(*prepared.raw->statement, backend, shape);
+    if (prepared.raw && !prepared.is_query) utilities.describe(*prepared.raw->statement, shape);
     return shape;
 }
 
 /// Runs a utility statement or continues sending its rows. Returns true if the portal is suspended.
 Result<bool> run_utility_portal(Portal& portal, std::uint64_t max_rows, Client& client,
-                                Backend& backend) {
+                                SessionContext& session, UtilityRunner& utilities) {
     const Prepared& prepared = *portal.statement;
     const bool is_first = !std::exchange(portal.done, true);
     if (is_first) {
-        const Session::StatementDescription shape = shape_of(prepared, backend);
-        if (shape.returns_rows && max_rows > 0) portal.rows = backend.new_cursor_rows();
+        const Session::StatementDescription shape = shape_of(prepared, utilities);
+        if (shape.returns_rows && max_rows > 0) portal.rows = session.new_cursor_rows();
         portal.utility_returns_rows = shape.returns_rows;
         PortalClient shaped(client, portal);
-        const ScopedValue<std::span<const Value>> given(backend.frame().parameters,
+        const ScopedValue<std::span<const Value>> given(session.frame().parameters,
                                                         portal.parameters);
-        Result<std::string> tag = run_utility(*prepared.raw, prepared.text, shaped, backend);
+        Result<std::string> tag = utilities.run(*prepared.raw, prepared.text, shaped);
         if (std::string word = TRY(std::move(tag)); !word.empty()) portal.tag = std::move(word);
         if (portal.rows) TRY(portal.rows->finish());
     } else if (!portal.utility_returns_rows) {
@@ -201,8 +196,8 @@ Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
     PreparedPtr prepared =
         TRY(is_unnamed
                 ? cache.prepare_unnamed(parsed.front(), sql, parameter_types)
-                : make_prepared(parsed.front(), sql,
-                                {parameter_types.begin(), parameter_types.end()}, true, backend_));
+                : backend_.planner().prepare(
+                      parsed.front(), sql, {parameter_types.begin(), parameter_types.end()}, true));
     for (std::size_t i = 0; i < prepared->parameters.size(); ++i) {
         if (prepared->parameters[i] == kInvalidOid)
             return error(SqlState::kIndeterminateDatatype,
@@ -252,14 +247,15 @@ Result<PortalPtr> SessionImpl::make_portal(const PreparedPtr& prepared,
     if (prepared->is_query && prepared->fixed_result && may_differ) {
         TRY(transaction_.ensure());
         TRY(catalog.load());
-        TRY(plan_prepared(*prepared, backend_));
+        TRY(backend_.planner().plan(*prepared));
     }
     auto portal = std::make_shared<Portal>();
     portal->statement = prepared;
     portal->creation_time = backend_.eval().clock_time();
     TRY(decode_parameters(parameters, *portal));
-    const std::size_t columns =
-        prepared->is_query ? prepared->fields.size() : shape_of(*prepared, backend_).fields.size();
+    const std::size_t columns = prepared->is_query
+                                    ? prepared->fields.size()
+                                    : shape_of(*prepared, backend_.utilities()).fields.size();
     if (result_formats.size() > 1 && result_formats.size() != columns) {
         return error(SqlState::kProtocolViolation,
                      "bind message has {} result formats but query has {} columns",
@@ -301,7 +297,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
 Result<Session::StatementDescription> SessionImpl::describe_statement(std::string_view name) {
     Result<PreparedPtr> prepared = backend_.prepared_statements().find(name);
     if (!prepared.ok()) return fail(prepared.take_error());
-    StatementDescription description = shape_of(**prepared, backend_);
+    StatementDescription description = shape_of(**prepared, backend_.utilities());
     description.parameters = (*prepared)->parameters;
     return description;
 }
@@ -309,7 +305,7 @@ Result<Session::StatementDescription> SessionImpl::describe_statement(std::strin
 Result<Session::StatementDescription> SessionImpl::describe_portal(std::string_view name) {
     Result<PortalPtr> portal = backend_.portals().find(name, "portal");
     if (!portal.ok()) return fail(portal.take_error());
-    StatementDescription description = shape_of(*(*portal)->statement, backend_);
+    StatementDescription description = shape_of(*(*portal)->statement, backend_.utilities());
     if (Status fits = check_formats_fit(**portal, description.fields.size()); !fits.ok())
         return fail(fits.take_error());
     description.formats = (*portal)->formats;
@@ -326,15 +322,16 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
     TRY(transaction_.ensure());
     executed_in_ = transaction_.count();
     backend_.eval().set_statement_time(backend_.eval().clock_time());
-    if (!prepared.is_query) return run_utility_portal(portal, max_rows, client, backend_);
+    if (!prepared.is_query)
+        return run_utility_portal(portal, max_rows, client, backend_, backend_.utilities());
     if (portal.done && !prepared.returns_rows) return cannot_run(portal);
     if (portal.done) {
         TRY(client.complete(query_tag(prepared.kind, 0)));
         return false;
     }
     if (portal.run || portal.rows || (max_rows > 0 && prepared.returns_rows))
-        return run_portal(portal, max_rows, client, backend_);
-    TRY(run_query(portal, false, client, backend_));
+        return backend_.portal_runner().run_portal(portal, max_rows, client);
+    TRY(backend_.portal_runner().run_query(portal, false, client));
     return false;
 }
 

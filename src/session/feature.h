@@ -1,7 +1,7 @@
 #pragma once
 
 #include "functions/function.h"
-#include "session/backend/session_hooks.h"
+#include "session/backend/components.h"
 #include "session/instance.h"
 #include "session/node_hooks.h"
 
@@ -11,9 +11,9 @@ struct BuiltInExtension;
 
 /// Executes a utility statement that needs the session or the client. Returns the command tag, or an empty string if
 /// the handler has already sent it.
-using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& statement,
-                                                        std::string_view text, Backend& session,
-                                                        Client& client);
+using SessionStatementHandler = Result<std::string> (*)(Backend& session,
+                                                        const ast::Statement& statement,
+                                                        std::string_view text, Client& client);
 
 struct FeatureStatement {
     ast::StatementKind kind;
@@ -26,12 +26,13 @@ struct FeatureStatement {
 struct JobKind {
     std::string_view name;
     /// Runs in a session with the database, role and settings of the job's origin, and with an open transaction.
-    Status (*resume)(DurableJob& job, Backend& session) = nullptr;
+    Status (*resume)(Backend& session, DurableJob& job) = nullptr;
     /// Runs without a session, and blocks the calling thread.
     void (*run)(DurableJob& job, Instance& instance) = nullptr;
 };
 
-/// Everything that a folder of src/features adds to the server. See src/features/README.md.
+/// Everything that a folder of src/features adds to the server. See src/features/README.md. The callbacks that
+/// receive a Backend are usually made by with_components().
 struct Feature {
     std::vector<std::span<const FunctionSpec>> functions = {};
     std::vector<std::span<const SetFunctionSpec>> set_functions = {};
@@ -48,9 +49,8 @@ struct Feature {
     Result<std::unique_ptr<ReplicationCommands>> (*open_replication)(std::unique_ptr<CopyBoth> link,
                                                                      Backend& session) = nullptr;
     /// Calls foreign_scan_routine(), or a set-returning function of an extension that has no code of its own.
-    Result<std::unique_ptr<SetSource>> (*open_external_rows)(const Routine& routine,
-                                                             std::span<const Value> arguments,
-                                                             Backend& session) = nullptr;
+    Result<std::unique_ptr<SetSource>> (*open_external_rows)(
+        Backend& session, const Routine& routine, std::span<const Value> arguments) = nullptr;
     /// Serves SessionRequest::kSign, also while the node starts or stops.
     Result<std::string> (*sign)(std::string_view request, Instance::Parts& node) = nullptr;
 };
@@ -77,9 +77,10 @@ std::unique_ptr<NodeHooks> make_node_hooks(Instance& instance) {
     else
         return std::make_unique<Hooks>(instance.parts());
 }
-template <class Hooks>
-std::unique_ptr<SessionHooks> make_session_hooks(Backend& session) {
-    return std::make_unique<Hooks>(session);
+/// `Components` are the parameter types of the constructor; see component_of().
+template <class Hooks, class... Components>
+std::unique_ptr<SessionHooks> make_session_hooks([[maybe_unused]] Backend& session) {
+    return std::make_unique<Hooks>(component_of<Components>(session)...);
 }
 
 }  // namespace aerolith

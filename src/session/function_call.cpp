@@ -1,7 +1,6 @@
 #include "common/scoped_value.h"
 #include "functions/registry.h"
 #include "portal/forwarding_client.h"
-#include "session/run/queries.h"
 #include "session/session_impl.h"
 
 namespace aerolith {
@@ -80,8 +79,8 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
         portal.statement->parameters = signature.arguments;
         TRY(decode_parameters(arguments, portal));
         portal.statement =
-            TRY(backend_.constraints().cached_statement(call_text(signature), portal.parameters));
-        TRY(run_query(portal, false, keeper, backend_));
+            TRY(backend_.planner().prepare_generated(call_text(signature), portal.parameters));
+        TRY(backend_.portal_runner().run_query(portal, false, keeper));
         TRY(check_end());
         return transaction_.state() == TransactionState::kImplicit ? transaction_.commit()
                                                                    : Status();

@@ -150,7 +150,7 @@ struct Instance::Parts {
     /// Ignores errors: VACUUM does the remaining work.
     void clean_up_after_crash();
     std::int32_t new_process_id();
-    /// Registers a session. It stays registered until its Backend is destroyed.
+    /// Registers a session. It stays registered until it ends.
     void enter(BackendProcess& process, std::int32_t cancel_key);
     void end_sessions(CancelReason reason);
     /// Responds to memory pressure in stages: operators spill to disk, then cached columnar segments and vector indexes

@@ -65,7 +65,8 @@ Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceI
 }  // namespace
 
 SessionEval::SessionEval(Backend& session) : session_(session), names_(make_object_names(session)) {
-    set_class_calls(session.process().meter, make_class_calls(session));
+    set_class_calls(session.process().meter,
+                    make_class_calls(session, session.transaction_state()));
 }
 
 SessionEval::~SessionEval() {
@@ -197,7 +198,7 @@ Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     }
     SequenceId id{oid, relation->sequence->generation};
     SequenceOptions options = options_of(*relation->sequence);
-    if (TriggerBatch* batch = session_.constraints().trigger_batch;
+    if (TriggerBatch* batch = session_.internal_queries().trigger_batch;
         batch && session_.storage().cluster() && options.cache == 1 && !options.cycle) {
         if (const std::optional<std::int64_t> value = TRY(next_of_batch(
                 *batch, id, options, sequence_calls_, session_.storage().sequences()))) {
@@ -237,7 +238,7 @@ Result<std::int64_t> SessionEval::lastval() {
 }
 
 Result<std::int64_t> SessionEval::setval(Oid oid, std::int64_t value, bool is_called) {
-    if (TriggerBatch* batch = session_.constraints().trigger_batch) batch->blocks.clear();
+    if (TriggerBatch* batch = session_.internal_queries().trigger_batch) batch->blocks.clear();
     TRY(require(*TRY(sequence(oid)), privilege::kUpdate));
     RelationPtr relation = TRY(locked_sequence(oid));
     if (session_.transaction().read_only() && !relation->temporary) {
@@ -338,7 +339,7 @@ Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& rout
     if (&routine == &foreign_scan_routine() || (routine.native && !routine.native->kernel)) {
         const auto open = find_feature_part(&Feature::open_external_rows);
         if (!open) return not_supported("access to foreign data");
-        return open(routine, arguments, session_);
+        return open(session_, routine, arguments);
     }
     return session_.routines().open(routine, arguments);
 }

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "functions/spec.h"
-#include "session/backend/backend.h"
+#include "session/backend/components.h"
 
-// Adapters for the SQL functions that need the session, the catalog or the node. Such a function has the form
-// `Result<Value> call(Context& session, const std::vector<Value>& arguments)`, where Context is the narrowest of
-// CatalogView, StatementContext and Backend that it needs.
+// Adapters for the SQL functions that need the session, the catalog or the node. Such a function returns
+// Result<Value>. Its parameters are the components that it uses (see component_of()) and, if it has SQL arguments,
+// `const std::vector<Value>&`.
 namespace aerolith {
 
 /// Returns argument number `at` as an OID.
@@ -19,11 +19,6 @@ inline Value no_text() {
 
 using SessionCall = Result<Value> (*)(Backend& session, const std::vector<Value>& arguments);
 
-template <auto call>
-Result<Value> call_with_session(Backend& session, const std::vector<Value>& arguments) {
-    return call(session, arguments);
-}
-
 /// Calls `call` for each row. If `is_strict`, a row with a NULL argument yields NULL without a call.
 Status call_for_each_row(SessionCall call, bool is_strict, EvalContext& context,
                          std::span<const Vector> arguments, std::size_t count, Vector& out);
@@ -32,20 +27,20 @@ Status call_for_each_row(SessionCall call, bool is_strict, EvalContext& context,
 template <auto call>
 Status session_kernel(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {
-    return call_for_each_row(call_with_session<call>, false, context, arguments, count, out);
+    return call_for_each_row(with_components<call>, false, context, arguments, count, out);
 }
 /// Like session_kernel(), for a strict function.
 template <auto call>
 Status strict_session_kernel(EvalContext& context, std::span<const Vector> arguments,
                              std::size_t count, Vector& out) {
-    return call_for_each_row(call_with_session<call>, true, context, arguments, count, out);
+    return call_for_each_row(with_components<call>, true, context, arguments, count, out);
 }
 
-/// Implements SetFunctionSpec::open with `open(arguments, session)`.
+/// Implements SetFunctionSpec::open with a function that takes components and `std::span<const Value>`.
 template <auto open>
 Result<std::unique_ptr<SetSource>> open_in_session(EvalContext& context,
                                                    std::span<const Value> arguments) {
-    return open(arguments, *TRY(context.session()));
+    return call_with_components(open, *TRY(context.session()), arguments);
 }
 
 /// Returns the rows of a function that computes one cell at a time. Called with the SQL arguments alone, `call` returns
@@ -55,7 +50,7 @@ std::unique_ptr<SetSource> cell_rows(SessionCall call, std::span<const Value> ar
 /// Implements SetFunctionSpec::open with cell_rows().
 template <auto call>
 Result<std::unique_ptr<SetSource>> open_cell_rows(EvalContext&, std::span<const Value> arguments) {
-    return cell_rows(call_with_session<call>, arguments);
+    return cell_rows(with_components<call>, arguments);
 }
 
 }  // namespace aerolith

@@ -49,7 +49,8 @@ void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t b
     const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
     if (has_succeeded) backend_.log().ended(request, nanos);
     backend_.statistics().end_request(nanos);
-    log_ended_lock_waits(backend_.process());
+    if (process_.slot->locks().wait_timer)
+        log_ended_lock_waits(process_.id, *process_.activity, process_.node);
     show_idle();
 }
 
@@ -139,7 +140,7 @@ void SessionImpl::set_notification_listener(std::function<void()> listener) {
 /// Stack unwinding may have left the statement's state inconsistent, so discard it.
 Error SessionImpl::recover(Error failure) noexcept {
     if (Fiber* fiber = Fiber::current()) fiber->close_reserve();
-    backend_.constraints().clear_statement_cache();
+    backend_.planner().clear_generated();
     parser_ = Parser();
     backend_.catalog_state().discard();
     transaction_.abort_statement();

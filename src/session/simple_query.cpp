@@ -2,9 +2,6 @@
 #include "portal/delaying_client.h"
 #include "session/backend/traced_request.h"
 #include "session/monitor/measuring_client.h"
-#include "session/run/prepare.h"
-#include "session/run/queries.h"
-#include "session/run/utility.h"
 #include "session/session_impl.h"
 
 namespace aerolith {
@@ -82,10 +79,10 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     if (starts_transaction) backend_.eval().set_statement_time(settings_.format().now);
     if (!is_query_kind(raw.kind)) {
         const ScopedValue whole(backend_.frame().query_string, sql);
-        std::string tag = TRY(run_utility(
+        std::string tag = TRY(backend_.utilities().run(
             raw,
             sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)),
-            client, backend_));
+            client));
         return tag.empty() ? Status() : client.complete(tag);
     }
     TRY(backend_.catalog_state().load());
@@ -93,8 +90,8 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     if (part.lookup)
         TRY(backend_.query_cache().fill_portal(*part.lookup, raw, sql, portal));
     else
-        portal.statement = TRY(make_prepared(raw, sql, {}, false, backend_));
-    return run_query(portal, true, client, backend_);
+        portal.statement = TRY(backend_.planner().prepare(raw, sql, {}, false));
+    return backend_.portal_runner().run_query(portal, true, client);
 }
 
 Status SessionImpl::run_counted(QueryStringStatement& part, Client& client) {

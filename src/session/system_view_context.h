@@ -1,17 +1,19 @@
 #pragma once
 
-#include "ddl/catalog/catalog_view.h"
+#include "session/backend/session_context.h"
 
 namespace aerolith {
 
-class Backend;
+class Portals;
+class PreparedStatements;
+class SessionTransaction;
 
 /// The session state that is available to the row source of a system view.
 struct SystemViewContext {
-    CatalogView& session;
-    /// The whole session, for views that need more than the catalog: those that show its own objects or the node's
-    /// state.
-    Backend& backend;
+    SessionContext& session;
+    SessionTransaction& transaction;
+    const PreparedStatements& prepared_statements;
+    const Portals& portals;
 };
 
 }  // namespace aerolith

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "session/backend/backend.h"
-
 namespace aerolith {
 namespace {
 
@@ -17,7 +15,7 @@ Status produce_unfiltered(SystemViewContext& context, const VirtualTable::Emit& 
 
 template <FilteredProducer produce>
 FilteredSource::Reader open_filtered_reader(SystemViewContext& context) {
-    SessionCatalog& state = context.backend.catalog_state();
+    SessionCatalog& state = context.session.catalog_state();
     return [&context, &state, catalog = state.current(), path = state.search_path()](
                const ObjectFilter& filter, const VirtualTable::Emit& emit) {
         const auto current_catalog = state.replaced_by(catalog);

@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "txn/locks/advisory_tag.h"
 #include "txn/locks/lock_manager.h"
@@ -9,7 +8,7 @@ namespace {
 using LockArguments = std::vector<Value>;
 
 /// One 64-bit key and two 32-bit keys are separate key spaces, and each database has its own.
-LockTag tag_of(Backend& session, const LockArguments& arguments) {
+LockTag tag_of(CatalogView& session, const LockArguments& arguments) {
     if (arguments.size() == 1)
         return advisory_tag(session.database(),
                             static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()));
@@ -23,7 +22,7 @@ Value locked_value() {
 }
 
 template <RelationLockMode mode, LockDuration duration, WaitPolicy policy>
-Result<Value> advisory_lock(Backend& session, const LockArguments& arguments) {
+Result<Value> advisory_lock(SessionContext& session, const LockArguments& arguments) {
     LockOutcome outcome = TRY(session.storage().transactions().lock_manager().acquire_advisory(
         session.process().slot->locks(), tag_of(session, arguments),
         static_cast<std::uint8_t>(mode), duration, policy, session.cancel_token()));
@@ -32,7 +31,7 @@ Result<Value> advisory_lock(Backend& session, const LockArguments& arguments) {
 }
 
 template <RelationLockMode mode>
-Result<Value> advisory_unlock(Backend& session, const LockArguments& arguments) {
+Result<Value> advisory_unlock(SessionContext& session, const LockArguments& arguments) {
     bool held = session.storage().transactions().lock_manager().release_advisory(
         session.process().slot->locks(), tag_of(session, arguments),
         static_cast<std::uint8_t>(mode));
@@ -45,7 +44,7 @@ Result<Value> advisory_unlock(Backend& session, const LockArguments& arguments) 
     return Value::boolean(held);
 }
 
-Result<Value> advisory_unlock_all(Backend& session, const LockArguments&) {
+Result<Value> advisory_unlock_all(SessionContext& session) {
     session.storage().transactions().lock_manager().release_all_advisory(
         session.process().slot->locks());
     return locked_value();

@@ -12,7 +12,6 @@
 #include "executor/rows/index_writer.h"
 #include "executor/rows/table_writer.h"
 #include "extensions/support/definitions.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "types/type_parts.h"
 
@@ -62,7 +61,7 @@ Result<std::uint64_t> checksum_of_entries(const RelationPtr& table, const IndexD
 }
 
 Status verify_ordered_index(const RelationPtr& table, const IndexDescriptor& index,
-                            Backend& session) {
+                            StatementContext& session) {
     if (index.method != "btree" || table->partition_key)
         return Error(SqlState::kFeatureNotSupported,
                      "only B-Tree indexes are supported as targets for verification")
@@ -83,7 +82,7 @@ Status verify_ordered_index(const RelationPtr& table, const IndexDescriptor& ind
         .hint("Please REINDEX it.");
 }
 
-Result<Value> bt_index_check(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> bt_index_check(SessionContext& session, const std::vector<Value>& arguments) {
     const Oid oid = oid_at(arguments, 0);
     RelationPtr table = session.catalog().table_of_part(oid);
     if (table) {
@@ -105,7 +104,7 @@ Result<Value> bt_index_check(Backend& session, const std::vector<Value>& argumen
 }
 
 /// Locks the table, and returns its newest descriptor.
-Result<RelationPtr> table_to_check(Oid oid, Backend& session) {
+Result<RelationPtr> table_to_check(Oid oid, SessionContext& session) {
     TRY(session.transaction().lock_relation(oid, RelationLockMode::kAccessShare));
     RelationPtr table = TRY(session.catalog_state().newest_relation(oid));
     if (table && table->storage != 0) return table;
@@ -116,7 +115,7 @@ Result<RelationPtr> table_to_check(Oid oid, Backend& session) {
 /// Finds the rows of a table that lack a large value, or violate a NOT NULL or CHECK constraint.
 class RowVerifier {
   public:
-    RowVerifier(RelationPtr table, Backend& session)
+    RowVerifier(RelationPtr table, SessionContext& session)
         : table_(std::move(table)), format_(table_), session_(session), newest_(session) {}
 
     /// Returns the error of the first such row, with the keys of the first few.
@@ -190,14 +189,14 @@ class RowVerifier {
 
     const RelationPtr table_;
     const TableFormat format_;
-    Backend& session_;
+    SessionContext& session_;
     const LatestRowsSnapshot newest_;
     std::unique_ptr<AlteredRows> rules_;
     std::optional<Error> failure_;
     std::vector<std::string> keys_;
 };
 
-Result<Value> check_relation(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> check_relation(SessionContext& session, const std::vector<Value>& arguments) {
     if (!session.catalog().relation(oid_at(arguments, 0)))
         return bt_index_check(session, arguments);
     const RelationPtr table = TRY(table_to_check(oid_at(arguments, 0), session));
@@ -206,7 +205,7 @@ Result<Value> check_relation(Backend& session, const std::vector<Value>& argumen
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> check_foreign_key(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> check_foreign_key(SessionContext& session, const std::vector<Value>& arguments) {
     const RelationPtr table = TRY(table_to_check(oid_at(arguments, 0), session));
     const auto name = arguments[1].as<std::string_view>();
     for (std::size_t i = 0; i < table->constraints.size(); ++i) {

@@ -4,14 +4,13 @@
 #include "security/digest.h"
 #include "security/hash.h"
 #include "security/secure_random.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {
 namespace {
 
 /// Returns the role if the caller may change its password.
-Result<RoleDescriptor> role_for_token_change(Backend& session, std::string_view name,
+Result<RoleDescriptor> role_for_token_change(StatementContext& session, std::string_view name,
                                              std::string_view function) {
     if (session.transaction().read_only())
         return error(SqlState::kReadOnlySqlTransaction,
@@ -22,15 +21,15 @@ Result<RoleDescriptor> role_for_token_change(Backend& session, std::string_view 
     return *role;
 }
 
-Status store_api_tokens(Backend& session, RoleDescriptor& role, std::span<const ApiToken> tokens) {
+Status store_api_tokens(StatementContext& session, RoleDescriptor& role,
+                        std::span<const ApiToken> tokens) {
     set_api_tokens(role, tokens);
     TRY(session.store().put(role));
     return session.catalog_changed();
 }
 
-Status audit_token_change(Backend& session, const char* command, const RoleDescriptor& role,
+Status audit_token_change(SessionAudit& audit, const char* command, const RoleDescriptor& role,
                           std::string_view token) {
-    SessionAudit& audit = audit_of(session);
     if (!audit.is_on() || !TRY(audit.settings())->classes.has(AuditClass::kRole)) return {};
     const std::uint64_t change = audit.new_change();
     TRY(audit.write({{.kind = AuditClass::kRole,
@@ -51,7 +50,8 @@ Status check_api_token_name(std::string_view name) {
         .hint("Use 1 to 63 printable ASCII characters without spaces.");
 }
 
-Result<Value> create_api_token(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> create_api_token(StatementContext& session, SessionFeatures& features,
+                               const std::vector<Value>& arguments) {
     constexpr std::size_t kMaxTokensPerRole = 100;
     RoleDescriptor role = TRY(
         role_for_token_change(session, arguments[0].as<std::string_view>(), "create_api_token"));
@@ -69,12 +69,13 @@ Result<Value> create_api_token(Backend& session, const std::vector<Value>& argum
     const std::string secret = std::string(kApiTokenPrefix) + to_hex(secure_random_bytes(32));
     tokens.push_back({name, to_hex(sha256(secret)), session.eval().transaction_time()});
     if (arguments.size() > 2) tokens.back().expires_at = arguments[2].as<std::int64_t>();
-    TRY(audit_token_change(session, "CREATE API TOKEN", role, name));
+    TRY(audit_token_change(audit_of(features), "CREATE API TOKEN", role, name));
     TRY(store_api_tokens(session, role, tokens));
     return Value::text(secret);
 }
 
-Result<Value> revoke_api_token(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> revoke_api_token(StatementContext& session, SessionFeatures& features,
+                               const std::vector<Value>& arguments) {
     RoleDescriptor role = TRY(
         role_for_token_change(session, arguments[0].as<std::string_view>(), "revoke_api_token"));
     const auto name = arguments[1].as<std::string_view>();
@@ -82,7 +83,7 @@ Result<Value> revoke_api_token(Backend& session, const std::vector<Value>& argum
     if (std::erase_if(tokens, [&](const ApiToken& token) { return token.name == name; }) == 0)
         return error(SqlState::kUndefinedObject, "API token \"{}\" of role \"{}\" does not exist",
                      name, role.name);
-    TRY(audit_token_change(session, "REVOKE API TOKEN", role, name));
+    TRY(audit_token_change(audit_of(features), "REVOKE API TOKEN", role, name));
     TRY(store_api_tokens(session, role, tokens));
     return Value::boolean(true);
 }

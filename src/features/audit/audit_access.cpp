@@ -7,7 +7,6 @@
 #include "ddl/access/check_access.h"
 #include "ddl/names.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 
 namespace aerolith {
@@ -139,9 +138,9 @@ bool is_audited_relation(const RelationDescriptor& relation, const AuditSettings
         .cover_with_ancestors(relation, {{}, std::numeric_limits<Privileges>::max()});
 }
 
-Status audit_relations(std::span<const RelationAccess> accesses, Backend& session,
-                       std::string_view nested) {
-    const AuditSettings& settings = *TRY(audit_of(session).settings());
+Status audit_relations(std::span<const RelationAccess> accesses, CatalogView& session,
+                       SessionAudit& audit, std::string_view nested) {
+    const AuditSettings& settings = *TRY(audit.settings());
     const Catalog& catalog = session.catalog();
     const AuditGrants grants(settings, catalog);
     std::vector<AuditRecord> records;
@@ -159,66 +158,65 @@ Status audit_relations(std::span<const RelationAccess> accesses, Backend& sessio
         }
     }
     for (AuditRecord& record : records) record.nested_statement = nested;
-    return audit_of(session).write(std::move(records));
+    return audit.write(std::move(records));
 }
 
-Status audit_query(const Prepared& prepared, Backend& session) {
-    const AuditSettings& settings = *TRY(audit_of(session).settings());
-    const bool is_nested =
-        session.routines().is_running() || prepared.from_sql || !prepared.generated.tables.empty();
+Status audit_query(const Prepared& prepared, SessionContext& session, SessionAudit& audit) {
+    const AuditSettings& settings = *TRY(audit.settings());
+    const bool is_nested = session.call_stack().is_running() || prepared.from_sql ||
+                           !prepared.generated.tables.empty();
     const std::string_view nested = is_nested ? prepared.text : std::string_view();
     if (prepared.accesses.empty() && !is_nested && settings.classes.has(AuditClass::kRead) &&
         settings.logs_catalog)
-        TRY(audit_of(session).write({{.kind = AuditClass::kRead, .command = "SELECT"}}));
-    TRY(audit_relations(prepared.accesses, session, nested));
+        TRY(audit.write({{.kind = AuditClass::kRead, .command = "SELECT"}}));
+    TRY(audit_relations(prepared.accesses, session, audit, nested));
     if (prepared.generated.only_inspects)
-        TRY(audit_relations(unchecked_writes(prepared), session, nested));
+        TRY(audit_relations(unchecked_writes(prepared), session, audit, nested));
     // An inlined function is never called.
     for (const ObjectAccess& access : prepared.objects)
-        if (access.kind == AclKind::kFunction) TRY(audit_call(access.object, session));
+        if (access.kind == AclKind::kFunction) TRY(audit_call(access.object, session, audit));
     return {};
 }
 
 void audit_denied_access(const Error& denial, std::span<const RelationAccess> accesses,
-                         Backend& session) {
+                         CatalogView& session, SessionAudit& audit) {
     const auto denied = std::ranges::find_if(accesses, [&](const RelationAccess& access) {
         return !check_privileges({&access, 1}, {}, session).ok();
     });
-    if (denied == accesses.end()) return audit_of(session).write_denial(denial);
+    if (denied == accesses.end()) return audit.write_denial(denial);
     const RelationPtr relation = session.catalog().relation(denied->relation);
-    audit_of(session).write_denial(
+    audit.write_denial(
         denial, audit_record_of(denied->relation, relation.get(),
                                 audited_uses(*denied, relation.get()).front(), session.catalog()));
 }
 
-Status audit_decoding(const RelationDescriptor& table, Backend& session) {
-    const AuditSettings& settings = *TRY(audit_of(session).settings());
-    const CatalogPtr catalog = TRY(audit_of(session).catalog());
+Status audit_decoding(const RelationDescriptor& table, SessionAudit& audit) {
+    const AuditSettings& settings = *TRY(audit.settings());
+    const CatalogPtr catalog = TRY(audit.catalog());
     const RelationPtr current = catalog->relation(table.oid);
     const RelationDescriptor& relation = current ? *current : table;
     const AuditedUse use{"DECODE", privilege::kSelect};
     if (!settings.classes.has(AuditClass::kRead) &&
         !AuditGrants(settings, *catalog).cover_with_ancestors(relation, use))
         return {};
-    return audit_of(session).write({audit_record_of(table.oid, &relation, use, *catalog)});
+    return audit.write({audit_record_of(table.oid, &relation, use, *catalog)});
 }
 
-Status audit_call(Oid oid, Backend& session) {
-    if (!TRY(audit_of(session).settings())->classes.has(AuditClass::kFunction)) return {};
+Status audit_call(Oid oid, CatalogView& session, SessionAudit& audit) {
+    if (!TRY(audit.settings())->classes.has(AuditClass::kFunction)) return {};
     const RoutinePtr routine = session.catalog().routines().find(oid);
     if (!routine) return {};
-    return audit_of(session).write(
-        {{.kind = AuditClass::kFunction,
-          .command = "EXECUTE",
-          .object_type = "function",
-          .object_name =
-              audited_name(routine->descriptor.schema, routine->descriptor.name, session.catalog()),
-          .object = oid}});
+    return audit.write({{.kind = AuditClass::kFunction,
+                         .command = "EXECUTE",
+                         .object_type = "function",
+                         .object_name = audited_name(routine->descriptor.schema,
+                                                     routine->descriptor.name, session.catalog()),
+                         .object = oid}});
 }
 
-Status audit_bulk_access(AuditClass kind, std::string_view command, Backend& session) {
-    if (!TRY(audit_of(session).settings())->is_on()) return {};
-    return audit_of(session).write({{.kind = kind, .command = std::string(command)}});
+Status audit_bulk_access(AuditClass kind, std::string_view command, SessionAudit& audit) {
+    if (!TRY(audit.settings())->is_on()) return {};
+    return audit.write({{.kind = kind, .command = std::string(command)}});
 }
 
 }  // namespace aerolith

@@ -1,6 +1,6 @@
 #include "features/audit/audit_notices.h"
 
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "session/settings/setting_values.h"
 
 namespace aerolith {
@@ -13,12 +13,13 @@ std::optional<std::string> audit_setting_warning(std::string_view name, std::str
                        name == "pgaudit.log_rows" ? "row counts" : "parameter values");
 }
 
-void warn_of_audit_setting(std::string_view name, std::string_view value, Backend& session) {
+void warn_of_audit_setting(std::string_view name, std::string_view value,
+                           StatementContext& session) {
     if (const auto warning = audit_setting_warning(name, value))
         session.notice(Severity::kWarning, *warning);
 }
 
-void send_audit_records(std::span<const AuditRecord> records, Backend& session) {
+void send_audit_records(std::span<const AuditRecord> records, SessionContext& session) {
     if (records.empty() || !session.settings().boolean("pgaudit.log_client")) return;
     const std::string& level = session.settings().value("pgaudit.log_level");
     const Severity severity = level == "warning"  ? Severity::kWarning

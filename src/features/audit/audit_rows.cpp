@@ -45,9 +45,9 @@ class CommittedChanges {
 
 }  // namespace
 
-Status list_audit_records(std::span<const Value> arguments, Backend& session,
-                          LedgerResult& result) {
-    TRY(session.transaction_state().check_not_in_past("read the audit log"));
+Status list_audit_records(std::span<const Value> arguments, SessionContext& session,
+                          SessionTransaction& transaction, LedgerResult& result) {
+    TRY(transaction.check_not_in_past("read the audit log"));
     LedgerStore ledger = statement_ledger(session);
     CommittedChanges committed(ledger, !arguments.empty());
     TRY(committed.load(session.eval()));

@@ -6,6 +6,7 @@ namespace aerolith {
 
 /// Produces the rows of aerolith.audit_records(). Needs 8 bytes of memory for each committed change.
 /// The optional argument restricts them to those with that object_id.
-Status list_audit_records(std::span<const Value> arguments, Backend& session, LedgerResult& result);
+Status list_audit_records(std::span<const Value> arguments, SessionContext& session,
+                          SessionTransaction& transaction, LedgerResult& result);
 
 }  // namespace aerolith

@@ -8,7 +8,7 @@
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
 #include "parser/hide_constants.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/utility.h"
 #include "session/statements/session_statements.h"
@@ -95,9 +95,9 @@ std::string audited_command(const ast::Statement& statement, std::string_view te
 }
 
 AuditRecord utility_audit_record(const ast::Statement& statement, std::string_view text,
-                                 Backend& session) {
+                                 SessionContext& session) {
     AuditRecord record{.command = audited_command(statement, text)};
-    if (session.routines().is_running()) record.nested_statement = text;
+    if (session.call_stack().is_running()) record.nested_statement = text;
     const ast::SetStatement* set = stored_setting_clause(statement);
     if (!set || set->name.empty()) return record;
     const SettingSpec* spec = find_setting(set->name);
@@ -110,16 +110,19 @@ AuditRecord utility_audit_record(const ast::Statement& statement, std::string_vi
 /// Finds the objects that a statement has changed, by comparing the catalog with that at its start.
 class AuditedObjects {
   public:
-    explicit AuditedObjects(Backend& session)
+    explicit AuditedObjects(SessionContext& session, SessionTransaction& transaction,
+                            SessionAudit& audit)
         : session_(session),
+          transaction_(transaction),
+          audit_(audit),
           before_(session.catalog()),
-          transaction_(session.transaction_state().count()),
+          first_transaction_(transaction.count()),
           first_change_(session.store().changes().size()) {}
 
     /// Adds a copy of `record` for each object. With `all`, the statement already has a durable record, so the copies
     /// join its transaction. Otherwise commits a copy for each audited relation.
     Status append(AuditRecord record, bool all, const AuditSettings& settings) {
-        if (all) TRY(audit_of(session_).describe(record));
+        if (all) TRY(audit_.describe(record));
         bool found = false;
         for (const Oid oid : changed()) {
             const RelationPtr relation = before_.relation(oid);
@@ -130,34 +133,35 @@ class AuditedObjects {
             record.object = oid;
             record.object_type = addresses[0].type;
             record.object_name = addresses[0].identity;
-            TRY(all ? append_audit_record(record, session_.transaction())
-                    : audit_of(session_).write({record}));
+            TRY(all ? append_audit_record(record, session_.transaction()) : audit_.write({record}));
             found = true;
         }
-        if (found && !all) audit_of(session_).note_change(record.change);
+        if (found && !all) audit_.note_change(record.change);
         return {};
     }
 
   private:
     std::set<Oid> changed() const {
-        const bool has_committed = transaction_ != session_.transaction_state().count();
+        const bool has_committed = first_transaction_ != transaction_.count();
         std::vector<std::string> keys;
-        if (has_committed) keys = session_.transaction_state().committed_steps;
+        if (has_committed) keys = transaction_.committed_steps;
         std::ranges::copy(session_.store().changes().subspan(has_committed ? 0 : first_change_),
                           std::back_inserter(keys));
         const auto objects = session_.store().objects_at(keys);
         return {objects.begin(), objects.end()};
     }
 
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
+    SessionAudit& audit_;
     const Catalog before_;
-    const std::uint64_t transaction_;
+    const std::uint64_t first_transaction_;
     const std::size_t first_change_;
 };
 
 }  // namespace
 
-bool configures_audit(const ast::Statement& statement, Backend& session) {
+bool configures_audit(const ast::Statement& statement, CatalogView& session) {
     const ast::SetStatement* stored = stored_setting_clause(statement);
     if (stored && stored->set_kind == ast::SetKind::kResetAll)
         return has_stored_audit_settings(session.catalog());
@@ -166,8 +170,9 @@ bool configures_audit(const ast::Statement& statement, Backend& session) {
 }
 
 Result<std::string> with_audit(const ast::Statement& statement, std::string_view text,
-                               Backend& session, const std::function<Result<std::string>()>& run) {
-    SessionAudit& audit = audit_of(session);
+                               SessionContext& session, SessionTransaction& transaction,
+                               SessionAudit& audit,
+                               const std::function<Result<std::string>()>& run) {
     const AuditSettings settings = *TRY(audit.settings());
     if (!audit.is_on()) audit.begin_statement(text);
     const std::optional<AuditClass> kind =
@@ -178,7 +183,7 @@ Result<std::string> with_audit(const ast::Statement& statement, std::string_view
     std::optional<AuditedObjects> objects;
     if (kind == AuditClass::kDdl || kind == AuditClass::kRole || kind == AuditClass::kAudit) {
         record.change = audit.new_change();
-        objects.emplace(session);
+        objects.emplace(session, transaction, audit);
     }
     if (is_audited) TRY(audit.write({record}));
     Result<std::string> tag = run();
@@ -186,20 +191,20 @@ Result<std::string> with_audit(const ast::Statement& statement, std::string_view
         record.change = 0;
         record.detail.clear();
         audit.write_denial(tag.error(), std::move(record));
-    } else if (objects && session.transaction_state().is_open()) {
+    } else if (objects && transaction.is_open()) {
         if (is_audited) audit.note_change(record.change);
         TRY(objects->append(std::move(record), is_audited, settings));
     }
     return tag;
 }
 
-Status audit_setting(const SettingSpec& spec, const std::string& value, Backend& session) {
-    if (!TRY(audit_of(session).settings())->classes.has(AuditClass::kMiscSet)) return {};
-    return audit_of(session).write({{.kind = AuditClass::kMiscSet,
-                                     .command = "SET",
-                                     .object_type = "setting",
-                                     .object_name = std::string(clip_text(spec.name, 256)),
-                                     .detail = has_auditable_value(spec) ? value : ""}});
+Status audit_setting(const SettingSpec& spec, const std::string& value, SessionAudit& audit) {
+    if (!TRY(audit.settings())->classes.has(AuditClass::kMiscSet)) return {};
+    return audit.write({{.kind = AuditClass::kMiscSet,
+                         .command = "SET",
+                         .object_type = "setting",
+                         .object_name = std::string(clip_text(spec.name, 256)),
+                         .detail = has_auditable_value(spec) ? value : ""}});
 }
 
 }  // namespace aerolith

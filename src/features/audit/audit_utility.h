@@ -8,15 +8,19 @@
 
 namespace aerolith {
 
-class Backend;
+class CatalogView;
+class SessionContext;
+class SessionTransaction;
 struct SettingSpec;
 
 /// Returns whether the statement may change audit settings. Such a statement is recorded in every session.
-bool configures_audit(const ast::Statement& statement, Backend& session);
+bool configures_audit(const ast::Statement& statement, CatalogView& session);
 /// Records a utility statement, calls `run`, and records the objects that have changed. Returns the result of `run`.
 Result<std::string> with_audit(const ast::Statement& statement, std::string_view text,
-                               Backend& session, const std::function<Result<std::string>()>& run);
+                               SessionContext& session, SessionTransaction& transaction,
+                               SessionAudit& audit,
+                               const std::function<Result<std::string>()>& run);
 /// Records that a statement or set_config() is about to change a setting of the session.
-Status audit_setting(const SettingSpec& spec, const std::string& value, Backend& session);
+Status audit_setting(const SettingSpec& spec, const std::string& value, SessionAudit& audit);
 
 }  // namespace aerolith

@@ -5,7 +5,6 @@
 #include "features/audit/audit_utility.h"
 #include "features/audit/ledger_drop.h"
 #include "features/audit/node_audit.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 
 namespace aerolith {
@@ -17,7 +16,8 @@ namespace {
 
 class AuditHooks final : public SessionHooks {
   public:
-    explicit AuditHooks(Backend& session) : audit(session), session_(session) {}
+    AuditHooks(SessionContext& session, SessionTransaction& transaction)
+        : audit(session, transaction), session_(session), transaction_(transaction) {}
 
     Status start(bool has_client) override {
         return has_client ? audit.start() : audit.start_job();
@@ -28,48 +28,49 @@ class AuditHooks final : public SessionHooks {
     void on_error(const Error& failure) override { audit.write_denial(failure); }
     Status before_query(const Prepared& prepared, const Error* denial) override {
         if (!audit.is_on()) return {};
-        return denial ? before_access(prepared.accesses, denial) : audit_query(prepared, session_);
+        return denial ? before_access(prepared.accesses, denial)
+                      : audit_query(prepared, session_, audit);
     }
     Status before_access(std::span<const RelationAccess> accesses, const Error* denial) override {
         if (!audit.is_on()) return {};
-        const bool is_nested = session_.routines().is_running();
+        const bool is_nested = session_.call_stack().is_running();
         if (!denial)
-            return audit_relations(accesses, session_,
+            return audit_relations(accesses, session_, audit,
                                    is_nested ? session_.frame().utility_text : "");
-        audit_denied_access(*denial, accesses, session_);
+        audit_denied_access(*denial, accesses, session_, audit);
         return {};
     }
     Status before_bulk_access(BulkAccess kind, std::string_view command) override {
         return audit_bulk_access(kind == BulkAccess::kRead    ? AuditClass::kRead
                                  : kind == BulkAccess::kWrite ? AuditClass::kWrite
                                                               : AuditClass::kMisc,
-                                 command, session_);
+                                 command, audit);
     }
     Status before_decoding(const RelationDescriptor& table) override {
-        return audit.is_on() ? audit_decoding(table, session_) : Status();
+        return audit.is_on() ? audit_decoding(table, audit) : Status();
     }
     Status before_call(Oid routine) override {
-        return audit.is_on() ? audit_call(routine, session_) : Status();
+        return audit.is_on() ? audit_call(routine, session_, audit) : Status();
     }
     Result<std::string> around_utility(const ast::Statement& statement, std::string_view text,
                                        const Next& next) override {
         const bool is_audited = audit.is_on() || configures_audit(statement, session_);
-        Result<std::string> tag = is_audited ? with_audit(statement, text, session_, next) : next();
+        Result<std::string> tag =
+            is_audited ? with_audit(statement, text, session_, transaction_, audit, next) : next();
         // Records a change of the audit settings, even if no statement follows.
         if (tag.ok() && statement.kind == ast::StatementKind::kSet) TRY(audit.settings());
         return tag;
     }
     Status before_drop_database(const DatabaseDescriptor& database) override {
-        return record_ledger_drop(database, session_);
+        return record_ledger_drop(database, session_, audit);
     }
     Status before_setting(const SettingSpec& spec, const std::string& value) override {
-        const bool is_requested =
-            session_.transaction_state().is_open() && !session_.settings().is_restoring();
+        const bool is_requested = transaction_.is_open() && !session_.settings().is_restoring();
         if (is_requested) warn_of_audit_setting(spec.name, value, session_);
         if (is_audit_setting(spec.name))
             audit.invalidate_settings();
         else if (audit.is_on() && is_requested)
-            TRY(audit_setting(spec, value, session_));
+            TRY(audit_setting(spec, value, audit));
         return {};
     }
     void on_stored_setting(std::string_view name, std::string_view value) override {
@@ -84,7 +85,8 @@ class AuditHooks final : public SessionHooks {
     SessionAudit audit;
 
   private:
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
 };
 
 Status check_audit_setting(std::string_view name, std::string_view value) {
@@ -94,15 +96,15 @@ Status check_audit_setting(std::string_view name, std::string_view value) {
 
 }  // namespace
 
-SessionAudit& audit_of(Backend& session) {
-    return session.features().get<AuditHooks>().audit;
+SessionAudit& audit_of(SessionFeatures& features) {
+    return features.get<AuditHooks>().audit;
 }
 
 Feature audit_feature() {
     return {.set_functions = {audit_sets()},
             .extensions = {pgaudit_extension},
             .node_hooks = make_node_hooks<NodeAudit>,
-            .session_hooks = make_session_hooks<AuditHooks>,
+            .session_hooks = make_session_hooks<AuditHooks, SessionContext, SessionTransaction>,
             .check_setting = check_audit_setting};
 }
 

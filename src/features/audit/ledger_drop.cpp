@@ -9,7 +9,7 @@ namespace aerolith {
 namespace {
 
 /// Returns the description of the ledger's final state, or an empty string if it has no entries.
-Result<std::string> take_over_audit_log(Oid database, Backend& session) {
+Result<std::string> take_over_audit_log(Oid database, StatementContext& session) {
     TransactionManager& transactions = session.storage().transactions();
     Transaction& transaction = session.transaction();
     CancelToken& cancel = session.cancel_token();
@@ -30,7 +30,8 @@ Result<std::string> take_over_audit_log(Oid database, Backend& session) {
 
 }  // namespace
 
-Status record_ledger_drop(const DatabaseDescriptor& dropped, Backend& session) {
+Status record_ledger_drop(const DatabaseDescriptor& dropped, SessionContext& session,
+                          SessionAudit& audit) {
     Result<std::string> state = take_over_audit_log(dropped.oid, session);
     // It must remain possible to drop a corrupt database.
     if (!state.ok() && state.error().state() != SqlState::kDataCorrupted) return state.take_error();
@@ -40,8 +41,8 @@ Status record_ledger_drop(const DatabaseDescriptor& dropped, Backend& session) {
                        .object = dropped.oid,
                        .detail = state.ok() ? *state : std::string(state.error().message())};
     if (record.detail.empty()) return {};
-    if (!audit_of(session).is_on()) audit_of(session).begin_statement(session.frame().utility_text);
-    TRY(audit_of(session).describe(record));
+    if (!audit.is_on()) audit.begin_statement(session.frame().utility_text);
+    TRY(audit.describe(record));
     return append_audit_record(record, session.transaction());
 }
 

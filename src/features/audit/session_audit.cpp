@@ -8,7 +8,8 @@
 #include "features/audit/node_audit.h"
 #include "parser/hide_constants.h"
 #include "security/secure_random.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_transaction.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/json/json_tree.h"
 
@@ -37,7 +38,7 @@ bool has_built_in_message(const Error& failure) {
 }
 
 /// The users of JWTs share sessions. SQL can change the setting with their claims, but not its initial value.
-std::string audited_identity(Backend& session) {
+std::string audited_identity(SessionContext& session) {
     const std::string& system_user = session.process().options.system_user;
     if (!system_user.starts_with("jwt:")) return system_user;
     const SessionSettings& settings = session.settings();
@@ -119,7 +120,7 @@ Result<const AuditSettings*> SessionAudit::settings() {
 
 Result<CatalogPtr> SessionAudit::catalog() {
     const CatalogPtr& current = session_.catalog_state().current();
-    if (current && session_.transaction_state().is_open()) return current;
+    if (current && transaction_.is_open()) return current;
     return session_.parts().catalog(session_.database());
 }
 
@@ -190,9 +191,8 @@ Status SessionAudit::commit(std::span<const AuditRecord> records) {
         return room;
     }
     NodeAudit& node = session_.parts().feature<NodeAudit>();
-    const bool only_reads =
-        session_.settings().hot().reads_without_leader &&
-        (!session_.transaction_state().is_open() || session_.transaction().read_only());
+    const bool only_reads = session_.settings().hot().reads_without_leader &&
+                            (!transaction_.is_open() || session_.transaction().read_only());
     // Turning auditing off outlasts the full disk, so that record is worth its space.
     const bool has_room =
         room.ok() || (records[0].kind == AuditClass::kAudit && !disk.store_lacks_space());
@@ -215,7 +215,7 @@ Status SessionAudit::commit_durably(std::span<const AuditRecord> records) {
                                     lends_thread);
     };
     // Like the session's own commits, sync the log on this thread if no other client needs it.
-    if (!session_.transaction_state().is_open() || !process.executor.has_one_client() ||
+    if (!transaction_.is_open() || !process.executor.has_one_client() ||
         !is_enabled(FastPath::kInlineCommit))
         return commit_records(false);
     const SessionEval::Away away = session_.away();
@@ -242,7 +242,7 @@ std::uint64_t SessionAudit::new_change() {
 }
 
 void SessionAudit::note_change(std::uint64_t change) {
-    changes_.push_back({change, session_.transaction_state().savepoint_depth()});
+    changes_.push_back({change, transaction_.savepoint_depth()});
 }
 
 void SessionAudit::end_savepoint(std::size_t position, bool keeps) {

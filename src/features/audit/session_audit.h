@@ -9,7 +9,9 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
+class SessionFeatures;
+class SessionTransaction;
 
 /// The audit settings in effect for a session.
 struct AuditSettings {
@@ -24,7 +26,8 @@ struct AuditSettings {
 /// rollback or crash. audit_access.h and audit_utility.h decide which records a statement needs.
 class SessionAudit {
   public:
-    explicit SessionAudit(Backend& session) : session_(session) {}
+    explicit SessionAudit(SessionContext& session, SessionTransaction& transaction)
+        : session_(session), transaction_(transaction) {}
 
     /// Starts auditing a client's session, once its settings are loaded, and records the login.
     Status start();
@@ -74,7 +77,8 @@ class SessionAudit {
     Status commit_durably(std::span<const AuditRecord> records);
     Status append_changes();
 
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
     bool is_started_ = false, is_on_ = false, is_stale_ = false, is_job_ = false;
     AuditSettings settings_;
     std::map<std::string_view, std::string> values_;  // from which `settings_` was made
@@ -87,6 +91,6 @@ class SessionAudit {
 };
 
 /// Returns the audit state of a session.
-SessionAudit& audit_of(Backend& session);
+SessionAudit& audit_of(SessionFeatures& features);
 
 }  // namespace aerolith

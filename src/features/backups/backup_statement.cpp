@@ -9,6 +9,7 @@
 #include "features/backups/staged_tables.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
+#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "session/system_time.h"
@@ -101,7 +102,7 @@ Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
         return error(SqlState::kInsufficientPrivilege, "must be superuser to do {}", command);
     const bool stands_alone = statement.verb == BackupVerb::kBackup ||
                               (statement.verb == BackupVerb::kRestore && statement.tables.empty());
-    if (stands_alone && (session.in_transaction_block() || session.routines().is_running()))
+    if (stands_alone && (session.in_transaction_block() || session.call_stack().is_running()))
         return error(SqlState::kActiveSqlTransaction,
                      "{} cannot run inside a transaction block or a function", command);
     if (statement.verb == BackupVerb::kRestore && session.transaction().read_only())
@@ -270,8 +271,7 @@ std::vector<ResultField> backup_fields(const ast::Statement&) {
             {"scope", {type_oid::kText}}};
 }
 
-Result<std::string> execute_backup(const ast::Statement& syntax, std::string_view, Backend& session,
-                                   Client& client) {
+Result<std::string> execute_backup(const ast::Statement& syntax, Backend& session, Client& client) {
     const auto& statement = syntax.as<ast::BackupStatement>();
     TRY(check_may_run(statement, session));
     const Summaries summaries = TRY(carry_out(statement, session, client));

@@ -3,13 +3,15 @@
 
 namespace aerolith {
 
-Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
-                                   Backend& session, Client& client);
+Result<std::string> execute_backup(const ast::Statement& statement, Backend& session,
+                                   Client& client);
 std::vector<ResultField> backup_fields(const ast::Statement& statement);
 
 Feature backups_feature() {
-    return {.statements = {{ast::StatementKind::kBackup, execute_backup, backup_fields}},
-            .jobs = {{BackupTask::kJob, resume_backup}, {RestoreTask::kJob, resume_restore}}};
+    return {.statements = {{ast::StatementKind::kBackup, with_components<execute_backup>,
+                            backup_fields}},
+            .jobs = {{BackupTask::kJob, with_components<resume_backup>},
+                     {RestoreTask::kJob, with_components<resume_restore>}}};
 }
 
 }  // namespace aerolith

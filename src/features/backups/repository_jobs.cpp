@@ -4,12 +4,12 @@
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "runtime/blocking.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 
 namespace aerolith {
 namespace {
 
-RestoreHost restore_host(Backend& session) {
+RestoreHost restore_host(SessionContext& session) {
     return {// In single-node mode all rows are local, whatever the table's placement.
             .check_table =
                 [&session](const RelationDescriptor& table) {
@@ -31,7 +31,7 @@ RestoreHost restore_host(Backend& session) {
 
 }  // namespace
 
-RepositoryWork::RepositoryWork(Backend& session, std::string place, RepositoryKeys keys)
+RepositoryWork::RepositoryWork(SessionContext& session, std::string place, RepositoryKeys keys)
     : session_(session),
       place_(std::move(place)),
       keys_(std::move(keys)),
@@ -111,7 +111,7 @@ void RepositoryWork::send_warnings() {
         session_.notice(Severity::kWarning, std::move(warning));
 }
 
-Status resume_backup(DurableJob& job, Backend& session) {
+Status resume_backup(DurableJob& job, SessionContext& session) {
     BackupTask task;
     TRY(job.read_task(task));
     RepositoryWork work(session, task.place, task.keys);
@@ -120,7 +120,7 @@ Status resume_backup(DurableJob& job, Backend& session) {
     return {};
 }
 
-Status resume_restore(DurableJob& job, Backend& session) {
+Status resume_restore(DurableJob& job, SessionContext& session) {
     RestoreTask task;
     TRY(job.read_task(task));
     TRY(RepositoryWork(session, task.place, task.keys).restore(task, job));

@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// Runs a session's operations on a backup repository. The work runs on a blocking thread while the session's fiber
 /// waits.
 class RepositoryWork {
   public:
-    RepositoryWork(Backend& session, std::string place, RepositoryKeys keys);
+    RepositoryWork(SessionContext& session, std::string place, RepositoryKeys keys);
 
     /// Runs the durable job `job` to take a backup, and returns the backup's restore point.
     Result<RestorePoint> back_up(const BackupTask& task, DurableJob& job);
@@ -31,7 +31,7 @@ class RepositoryWork {
     Result<RestorePoint> run_job(DurableJob& job, bool writes,
                                  const std::function<Result<RestorePoint>(BackupRun&)>& work);
 
-    Backend& session_;
+    SessionContext& session_;
     const std::string place_;
     const RepositoryKeys keys_;
     const WorkerGroup worker_group_;
@@ -39,8 +39,8 @@ class RepositoryWork {
 };
 
 /// Resumes an interrupted BACKUP job.
-Status resume_backup(DurableJob& job, Backend& session);
+Status resume_backup(DurableJob& job, SessionContext& session);
 /// Resumes an interrupted RESTORE job.
-Status resume_restore(DurableJob& job, Backend& session);
+Status resume_restore(DurableJob& job, SessionContext& session);
 
 }  // namespace aerolith

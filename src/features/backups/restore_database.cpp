@@ -10,7 +10,7 @@
 #include "features/database_copy/copy_database.h"
 #include "features/database_copy/renumbering.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
@@ -47,7 +47,7 @@ class BackupSource final : public DatabaseSource {
 
     bool is_from_future() const override { return is_from_future_; }
 
-    Result<DatabaseImage> read_image(Backend&) override {
+    Result<DatabaseImage> read_image(SessionContext&) override {
         DatabaseImage image{database_};
         const KeySpan keys = keys_of_database(kDescriptorIndex, database_.oid);
         for (auto row = catalog_.rows().lower_bound(keys.start);
@@ -75,7 +75,7 @@ class BackupSource final : public DatabaseSource {
     }
 
     Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
-                        Backend& session) override {
+                        SessionContext& session) override {
         // Returns the first span that ends after the key.
         const auto span_at = [&](std::string_view key) {
             return std::ranges::partition_point(
@@ -109,7 +109,7 @@ class BackupSource final : public DatabaseSource {
     }
 
     /// Restores ALTER ROLE ... IN DATABASE ... SET, for the roles that exist.
-    Status finish(Backend& session) override {
+    Status finish(SessionContext& session) override {
         for (const auto& [oid, old] : shared_->roles()) {
             const auto kept =
                 std::ranges::find(old->settings, database_.oid, &RoleSettings::database);
@@ -155,7 +155,7 @@ Status skip_row_ids_of(const PointCatalog& catalog, SequenceManager& sequences) 
 }  // namespace
 
 Result<RestorePoint> restore_databases(const RestoreTask& task, const std::string& new_name,
-                                       Backend& session) {
+                                       SessionContext& session) {
     const CatalogPtr present = session.catalog_state().current();
     std::set<std::string> names;
     for (const std::string& old_name : task.databases) {

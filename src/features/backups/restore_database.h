@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// Restores `task.databases` alongside the existing databases, under new OIDs, each in its own transaction. If only one
 /// database is restored, a non-empty `new_name` renames it.
@@ -12,6 +12,6 @@ class Backend;
 /// Roles are matched by name. Fails with 42704 if a role that a database refers to does not exist,
 /// and with 42P04 if a name is taken.
 Result<RestorePoint> restore_databases(const RestoreTask& task, const std::string& new_name,
-                                       Backend& session);
+                                       SessionContext& session);
 
 }  // namespace aerolith

@@ -5,14 +5,14 @@
 namespace aerolith {
 namespace {
 
-Result<Value> end_of_change_stream(Backend& session, const std::vector<Value>&) {
+Result<Value> end_of_change_stream(CatalogView& session, const std::vector<Value>&) {
     constexpr Oid kLsnType = 3220;
     return Value::of<std::int64_t>(
         {kLsnType}, static_cast<std::int64_t>(end_lsn(session.storage().transactions().visible())));
 }
 
 /// Implements pg_logical_emit_message(). A non-transactional message commits at once, and so is always flushed.
-Result<Value> emit_logical_message(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> emit_logical_message(SessionContext& session, const std::vector<Value>& arguments) {
     const auto prefix = arguments[1].as<std::string_view>();
     const auto content = arguments[2].as<std::string_view>();
     if (arguments[0].as<bool>()) {
@@ -32,7 +32,7 @@ Result<Value> emit_logical_message(Backend& session, const std::vector<Value>& a
 }
 
 /// Implements pg_stat_reset_replication_slot(). NULL stands for all slots.
-Result<Value> reset_slot_statistics(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> reset_slot_statistics(SessionContext& session, const std::vector<Value>& arguments) {
     ChangeStream& stream = change_stream(session);
     const Value& wanted = arguments[0];
     bool found = wanted.is_null();

@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {
@@ -18,10 +17,11 @@ bool is_descendant_of(Oid table, Oid ancestor, const Catalog& catalog) {
 
 /// Returns the location of the cursor's current row for WHERE CURRENT OF, or NULL if the row is in another table of
 /// the hierarchy or an outer join found none.
-Result<Value> current_place(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> current_place(CatalogView& session, Portals& portals,
+                            const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const auto table = static_cast<Oid>(arguments[1].as<std::int32_t>());
-    const Portal& portal = *TRY(session.portals().find(name));
+    const Portal& portal = *TRY(portals.find(name));
     const Prepared& query = *portal.statement;
     auto refuse = [&](std::string_view why) {
         return error(SqlState::kInvalidCursorState, "cursor \"{}\" {}", name, why);

@@ -67,7 +67,7 @@ Result<Value> index_property(CatalogView& session, const std::vector<Value>& arg
     return is_known ? Value::boolean(!lacks(*index, property)) : no_answer();
 }
 
-Result<Value> method_property(CatalogView&, const std::vector<Value>& arguments) {
+Result<Value> method_property(const std::vector<Value>& arguments) {
     const bool is_known =
         is_among(arguments[1].as<std::string_view>(),
                  {"can_order", "can_unique", "can_multi_col", "can_exclude", "can_include"});

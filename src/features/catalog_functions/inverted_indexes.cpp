@@ -5,7 +5,6 @@
 #include "ddl/indexes/inverted_build.h"
 #include "ddl/indexes/inverted_check.h"
 #include "executor/inverted/posting_keys.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {
@@ -54,7 +53,7 @@ constexpr FunctionSpec kInvertedIndexCalls[] = {
 
 }  // namespace
 
-Status check_inverted_indexes(Backend& session) {
+Status check_inverted_indexes(SessionContext& session) {
     auto is_inverted = [](const IndexDescriptor& index) {
         return index.valid && kind_of(index) == IndexKind::kInverted;
     };

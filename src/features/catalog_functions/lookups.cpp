@@ -24,17 +24,17 @@ Result<Value> look_up(CatalogView& session, const std::vector<Value>& arguments)
     return Value::null({type});
 }
 
-Result<Value> encoding_name(CatalogView&, const std::vector<Value>& arguments) {
+Result<Value> encoding_name(const std::vector<Value>& arguments) {
     const Encoding* encoding = find_encoding(arguments[0].as<std::int32_t>());
     return Value::of<std::string_view>({type_oid::kName}, encoding ? encoding->name : "");
 }
 
-Result<Value> encoding_number(CatalogView&, const std::vector<Value>& arguments) {
+Result<Value> encoding_number(const std::vector<Value>& arguments) {
     const Encoding* encoding = find_encoding(arguments[0].as<std::string_view>());
     return Value::int4(encoding ? encoding->number : -1);
 }
 
-Result<Value> database_encoding_name(CatalogView& session, const std::vector<Value>&) {
+Result<Value> database_encoding_name(CatalogView& session) {
     return Value::of<std::string_view>({type_oid::kName}, session.catalog().encoding().name);
 }
 

@@ -3,7 +3,6 @@
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "session/statements/transaction_statements.h"
 #include "txn/locks/lock_manager.h"
@@ -96,7 +95,7 @@ Result<const DatabaseDescriptor*> database_named_by(const Value& argument, const
 }
 
 /// Returns the size of the tables and indexes, plus one block for the catalog.
-Result<std::int64_t> database_bytes(Backend& session, Oid database) {
+Result<std::int64_t> database_bytes(SessionContext& session, Oid database) {
     const CatalogPtr catalog = TRY(session.parts().catalog(database));
     std::int64_t bytes = kBlockBytes;
     for (const auto& [oid, table] : catalog->relations()) {
@@ -106,7 +105,7 @@ Result<std::int64_t> database_bytes(Backend& session, Oid database) {
     return bytes;
 }
 
-Result<Value> database_size(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> database_size(SessionContext& session, const std::vector<Value>& arguments) {
     const DatabaseDescriptor* database = TRY(database_named_by(arguments[0], session.catalog()));
     if (!database) return Value::null({type_oid::kInt8});
     const AccessChecker authority = authority_of(session);
@@ -118,7 +117,7 @@ Result<Value> database_size(Backend& session, const std::vector<Value>& argument
 }
 
 /// All rows count for pg_default. pg_global counts as one block, like each database's catalog.
-Result<Value> tablespace_size(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> tablespace_size(SessionContext& session, const std::vector<Value>& arguments) {
     const bool is_named = arguments[0].type().oid != type_oid::kOid;
     const Oid tablespace =
         is_named ? find_tablespace(arguments[0].as<std::string_view>(), session.catalog())
@@ -188,49 +187,48 @@ Result<Value> is_blocked_by(CatalogView& session, const std::vector<Value>& argu
     return Value::boolean(blocked);
 }
 
-Result<Value> start_time(Backend& session, const std::vector<Value>&) {
+Result<Value> start_time(Instance::Parts& node) {
+    return Value::of<std::int64_t>({type_oid::kTimestamptz}, node.start_time - kUnixMicrosAt2000);
+}
+
+Result<Value> load_time(Instance::Parts& node) {
     return Value::of<std::int64_t>({type_oid::kTimestamptz},
-                                   session.parts().start_time - kUnixMicrosAt2000);
+                                   node.setting_files->loaded_at() - kUnixMicrosAt2000);
 }
 
-Result<Value> load_time(Backend& session, const std::vector<Value>&) {
-    return Value::of<std::int64_t>({type_oid::kTimestamptz},
-                                   session.parts().setting_files->loaded_at() - kUnixMicrosAt2000);
+Result<Value> running_query(BackendProcess& process) {
+    std::lock_guard lock(process.activity->mutex);
+    return Value::text(process.activity->query);
 }
 
-Result<Value> running_query(Backend& session, const std::vector<Value>&) {
-    std::lock_guard lock(session.process().activity->mutex);
-    return Value::text(session.process().activity->query);
-}
-
-Result<Value> notification_usage(CatalogView&, const std::vector<Value>&) {
+Result<Value> notification_usage() {
     return Value::of<double>({type_oid::kFloat8}, Mailbox::usage());
 }
 
 /// A NULL argument is treated as an empty string.
-Result<Value> notify(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> notify(SessionNotifications& notifications, const std::vector<Value>& arguments) {
     auto text = [&](std::size_t at) {
         return arguments[at].is_null() ? std::string_view() : arguments[at].as<std::string_view>();
     };
-    TRY(session.notifications().send(text(0), text(1)));
+    TRY(notifications.send(text(0), text(1)));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> null_text(CatalogView&, const std::vector<Value>&) {
+Result<Value> null_text() {
     return Value::null({type_oid::kText});
 }
 template <int SessionOptions::*port>
-Result<Value> connection_port(Backend& session, const std::vector<Value>&) {
-    const int number = session.process().options.*port;
+Result<Value> connection_port(BackendProcess& process) {
+    const int number = process.options.*port;
     return number < 0 ? Value::null({type_oid::kInt4}) : Value::int4(number);
 }
-Result<Value> system_user(Backend& session, const std::vector<Value>&) {
+Result<Value> system_user(SessionContext& session, const std::vector<Value>&) {
     const std::string& identity = session.process().options.system_user;
     return identity.empty() ? no_text() : Value::text(identity);
 }
 
 template <std::string SessionOptions::*address>
-Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
+Result<Value> connection_address(SessionContext& session) {
     constexpr Type kInet{869};
     const SessionOptions& options = session.process().options;
     if (options.client_port < 0) return Value::null(kInet);
@@ -240,15 +238,15 @@ Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
     return Value::of<std::string_view>(kInet, bytes);
 }
 /// Returns 0 if the session has no temporary schema yet.
-Result<Value> my_temp_schema(CatalogView& session, const std::vector<Value>&) {
+Result<Value> my_temp_schema(CatalogView& session) {
     const SchemaDescriptor* schema = session.catalog().find_schema(session.temporary_schema_name());
     return Value::of<std::int32_t>({type_oid::kOid},
                                    schema ? static_cast<std::int32_t>(schema->oid) : 0);
 }
-Result<Value> is_false(CatalogView&, const std::vector<Value>&) {
+Result<Value> is_false() {
     return Value::boolean(false);
 }
-Result<Value> setting_flags(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> setting_flags(SessionContext& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<std::string_view, std::string_view> kFlags[] = {
 #include "postgresql/setting_flags.def"
     };
@@ -261,7 +259,7 @@ Result<Value> setting_flags(Backend& session, const std::vector<Value>& argument
     TRY(type_info(type_oid::kTextArray).parse(flags, -1, session.format(), bytes));
     return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
 }
-Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) {
+Result<Value> reload_configuration(SessionContext& session) {
     // Reload synchronously, so that the next statement sees the new values.
     if (Status read = session.parts().setting_files->reload(); !read.ok())
         session.notice(Severity::kWarning,
@@ -272,7 +270,7 @@ Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) 
     return Value::boolean(reload != nullptr);
 }
 /// Does nothing: log files are rotated only by size.
-Result<Value> rotate_log(CatalogView&, const std::vector<Value>&) {
+Result<Value> rotate_log() {
     return Value::boolean(false);
 }
 Result<Value> tablespace_location(CatalogView& session, const std::vector<Value>& arguments) {
@@ -281,11 +279,12 @@ Result<Value> tablespace_location(CatalogView& session, const std::vector<Value>
     return Value::text(tablespace ? tablespace->location : "");
 }
 
-Result<Value> export_snapshot(Backend& session, const std::vector<Value>&) {
-    return Value::text(TRY(export_snapshot(session)));
+Result<Value> export_snapshot(SessionTransaction& transaction, const std::vector<Value>&) {
+    return Value::text(TRY(export_snapshot(transaction)));
 }
 
-Result<Value> extension_config_dump(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> extension_config_dump(StatementContext& session,
+                                    const std::vector<Value>& arguments) {
     TRY(mark_configuration_table(oid_at(arguments, 0), arguments[1].as<std::string_view>(),
                                  session));
     return Value::of<std::string_view>({type_oid::kVoid}, "");

@@ -5,7 +5,6 @@
 #include "catalog/library_symbols.h"
 #include "features/catalog_functions/built_in_objects.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/backend.h"
 #include "session/backend/stored_text.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
@@ -206,8 +205,8 @@ Result<Value> get_trigger_definition(CatalogView& session, const std::vector<Val
     return no_text();
 }
 
-Result<Value> get_trigger_depth(Backend& session, const std::vector<Value>&) {
-    return Value::int4(session.routines().trigger_depth());
+Result<Value> get_trigger_depth(RoutineCalls& routines) {
+    return Value::int4(routines.trigger_depth());
 }
 
 constexpr FunctionSpec kProgramFunctions[] = {

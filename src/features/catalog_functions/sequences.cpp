@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "session/run/local_reads.h"
 #include "session/session_function.h"
 #include "txn/node/cluster_node.h"
@@ -7,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-Result<SequenceState> state_of(Backend& session, const RelationDescriptor& relation) {
+Result<SequenceState> state_of(SessionContext& session, const RelationDescriptor& relation) {
     const SequenceDescriptor& sequence = *relation.sequence;
     SequenceOptions options;
     options.start = sequence.restart.value_or(sequence.start);
@@ -23,7 +22,7 @@ Result<SequenceState> state_of(Backend& session, const RelationDescriptor& relat
 }
 
 /// Returns NULL before the first nextval().
-Result<Value> sequence_last_value(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> sequence_last_value(SessionContext& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});
@@ -33,7 +32,7 @@ Result<Value> sequence_last_value(Backend& session, const std::vector<Value>& ar
 }
 
 /// Returns one column of SELECT * FROM a_sequence: 1 is last_value, 2 is log_cnt, 3 is is_called.
-Result<Value> sequence_column(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> sequence_column(SessionContext& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});

@@ -1,7 +1,6 @@
 #include "session/monitor/stop_privilege.h"
 
 #include "catalog/authority.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {
@@ -9,7 +8,7 @@ namespace aerolith {
 namespace {
 
 template <CancelReason reason>
-Result<Value> stop_session(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> stop_session(SessionContext& session, const std::vector<Value>& arguments) {
     ClusterSessions& sessions = session.parts().cluster_sessions;
     const auto process_id = arguments[0].as<std::int32_t>();
     if (auto found = sessions.find(process_id, session.cancel_token())) {

@@ -4,7 +4,6 @@
 #include "features/catalog_functions/address_names.h"
 #include "features/catalog_functions/addresses.h"
 #include "functions/set/value_rows.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "types/array/array.h"
 
@@ -89,10 +88,10 @@ Result<Value> get_object_address(StatementContext& session, const std::vector<Va
                      static_cast<std::int32_t>(column == 0 ? address.catalog : address.oid));
 }
 
-Result<std::unique_ptr<SetSource>> listening_channels(std::span<const Value>, Backend& session) {
+Result<std::unique_ptr<SetSource>> listening_channels(Instance::Parts& node,
+                                                      SessionNotifications& notifications) {
     PendingRows rows;
-    for (const std::string& name :
-         session.parts().notifications.channels_of(session.notifications().mailbox()))
+    for (const std::string& name : node.notifications.channels_of(notifications.mailbox()))
         rows.push_back({Value::text(name)});
     return listed_rows(std::move(rows));
 }

@@ -1,22 +1,21 @@
 // The functions that report transaction IDs, their states and snapshots of them.
 #include "common/bytes.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "txn/node/find_xid_source.h"
 
 namespace aerolith {
 namespace {
 
-Result<Value> current_xid(Backend& session, const std::vector<Value>&) {
-    return Value::int8(TRY(session.transaction_state().durable_id()));
+Result<Value> current_xid(SessionTransaction& transaction, const std::vector<Value>&) {
+    return Value::int8(TRY(transaction.durable_id()));
 }
 
-Result<Value> assigned_xid(Backend& session, const std::vector<Value>& arguments) {
-    if (!session.transaction().transaction_id_if_assigned()) return Value::null({type_oid::kInt8});
-    return current_xid(session, arguments);
+Result<Value> assigned_xid(SessionTransaction& transaction, const std::vector<Value>& arguments) {
+    if (!transaction.current().transaction_id_if_assigned()) return Value::null({type_oid::kInt8});
+    return current_xid(transaction, arguments);
 }
 
-Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) {
+Result<Value> current_xid_snapshot(SessionContext& session) {
     XidSource* xids = find_xid_source(session.storage());
     if (!xids) return not_supported("a snapshot of transaction IDs in byzantine mode");
     const Transaction& transaction = session.transaction();
@@ -32,7 +31,7 @@ Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) 
     return Value::text(bytes);
 }
 
-Result<Value> xid_status(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> xid_status(CatalogView& session, const std::vector<Value>& arguments) {
     XidSource* xids = find_xid_source(session.storage());
     if (!xids) return not_supported("the status of a transaction ID in byzantine mode");
     switch (TRY(xids->state(static_cast<Xid>(arguments[0].as<std::int64_t>())))) {

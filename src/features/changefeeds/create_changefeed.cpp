@@ -4,7 +4,6 @@
 #include "features/changefeeds/define_feed.h"
 #include "features/changefeeds/feed_job.h"
 #include "features/changefeeds/feed_run.h"
-#include "session/backend/backend.h"
 #include "session/backend/stream_access.h"
 #include "session/jobs/stream_jobs.h"
 #include "session/routines/routine_calls.h"
@@ -21,7 +20,7 @@ Status send_feed_row(std::initializer_list<Value> values, Client& client) {
 
 class ClientFeedSink final : public FeedSink {
   public:
-    ClientFeedSink(const FeedRequest& request, Client& client, Backend& session)
+    ClientFeedSink(const FeedRequest& request, Client& client, SessionContext& session)
         : request_(request), client_(client), session_(session) {}
 
     Status write(std::span<const FeedMessage> messages) override {
@@ -46,13 +45,13 @@ class ClientFeedSink final : public FeedSink {
 
     const FeedRequest& request_;
     Client& client_;
-    Backend& session_;
+    SessionContext& session_;
 };
 
 /// The stream has past changes only from the position of some slot, which is therefore copied.
 Result<std::unique_ptr<AcquiredSlot>> create_slot_at(Timestamp cursor,
                                                      const SlotDefinition& definition,
-                                                     Backend& session) {
+                                                     SessionContext& session) {
     ChangeStream& stream = change_stream(session);
     const auto covers = [&](const SlotState& slot) {
         return slot.definition.database == definition.database && !slot.invalidated &&
@@ -79,7 +78,7 @@ Result<std::unique_ptr<AcquiredSlot>> create_slot_at(Timestamp cursor,
 }
 
 Status start_feed(FeedRequest& request, const JobRecord& record,
-                  std::span<const ResultField> fields, Backend& session, Client& client) {
+                  std::span<const ResultField> fields, SessionContext& session, Client& client) {
     SlotDefinition definition = job_slot(record.number, session.database());
     std::set<Oid>& tables = definition.tables.named.emplace();
     for (const FeedTable& table : request.feed.tables) tables.insert(table.rows.table);
@@ -112,10 +111,10 @@ std::vector<ResultField> changefeed_fields(const ast::Statement& syntax) {
     return {{"topic", {type_oid::kText}}, {"key", {type_oid::kJson}}, {"value", {type_oid::kJson}}};
 }
 
-Result<std::string> execute_create_changefeed(const ast::Statement& syntax, std::string_view,
-                                              Backend& session, Client& client) {
+Result<std::string> execute_create_changefeed(const ast::Statement& syntax, SessionContext& session,
+                                              Client& client) {
     const auto& statement = syntax.as<ast::CreateChangefeedStatement>();
-    if (session.in_transaction_block() || session.routines().is_running())
+    if (session.in_transaction_block() || session.call_stack().is_running())
         return Error(SqlState::kActiveSqlTransaction,
                      "CREATE CHANGEFEED cannot run inside a transaction block or a function");
     if (statement.sink && session.transaction().read_only())

@@ -4,14 +4,13 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// Returns the result columns of a CREATE CHANGEFEED statement; none if it sends COPY data.
 std::vector<ResultField> changefeed_fields(const ast::Statement& statement);
 
 /// Starts the job of a changefeed or, without INTO, sends the feed to the client.
 Result<std::string> execute_create_changefeed(const ast::Statement& statement,
-                                              std::string_view text, Backend& session,
-                                              Client& client);
+                                              SessionContext& session, Client& client);
 
 }  // namespace aerolith

@@ -1,7 +1,6 @@
 #include "session/feature.h"
 #include "features/changefeeds/create_changefeed.h"
 #include "features/changefeeds/feed_job.h"
-#include "session/backend/backend.h"
 #include "session/jobs/stream_jobs.h"
 
 namespace aerolith {
@@ -29,9 +28,9 @@ class FeedCleaner final : public NodeHooks {
 }  // namespace
 
 Feature changefeeds_feature() {
-    return {.statements = {{ast::StatementKind::kCreateChangefeed, execute_create_changefeed,
-                            changefeed_fields}},
-            .jobs = {{kChangefeedJob, resume_changefeed}},
+    return {.statements = {{ast::StatementKind::kCreateChangefeed,
+                            with_components<execute_create_changefeed>, changefeed_fields}},
+            .jobs = {{kChangefeedJob, with_components<resume_changefeed>}},
             .node_hooks = make_node_hooks<FeedCleaner>};
 }
 

@@ -3,7 +3,7 @@
 #include "common/statement_boundary.h"
 #include "common/unmetered.h"
 #include "features/changefeeds/feed_run.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_transaction.h"
 #include "session/backend/stream_access.h"
 #include "session/jobs/stream_jobs.h"
 #include "storage/encoding/stored_fields.h"
@@ -12,7 +12,8 @@ namespace aerolith {
 namespace {
 
 Status deliver_feed_with_retries(const FeedDefinition& feed, FeedProgress& progress,
-                                 DurableJob& job, Backend& session) {
+                                 DurableJob& job, SessionContext& session,
+                                 SessionTransaction& transaction) {
     constexpr std::chrono::milliseconds kMinBackoff{100}, kMaxBackoff{10'000};
     const FeedRunId run{job.stored().record.number, job.stored().claim};
     const SinkAddress address = TRY(SinkAddress::parse(feed.sink.value_or("")));
@@ -25,7 +26,7 @@ Status deliver_feed_with_retries(const FeedDefinition& feed, FeedProgress& progr
     for (auto backoff = kMinBackoff;;) {
         const Timestamp before = progress.position;
         Status done = attempt();
-        session.transaction_state().rollback();
+        transaction.rollback();
         if (done.ok() || !is_transient_stream_error(done.error())) return done;
         TRY(session.cancel_token().check());
         backoff = progress.position > before ? kMinBackoff : std::min(2 * backoff, kMaxBackoff);
@@ -39,7 +40,7 @@ Status deliver_feed_with_retries(const FeedDefinition& feed, FeedProgress& progr
 }  // namespace
 
 Status submit_changefeed(const JobRecord& record, const FeedDefinition& feed,
-                         const FeedProgress& start, Backend& session) {
+                         const FeedProgress& start, StatementContext& session) {
     // No job has the number 0. Its lock serializes the checks below.
     TRY(JobTable::hold(session.transaction(), 0, RowLockMode::kUpdate));
     TRY(session.transaction().begin_statement());
@@ -73,17 +74,19 @@ Status submit_changefeed(const JobRecord& record, const FeedDefinition& feed,
     return session.next_transaction();
 }
 
-Status resume_changefeed(DurableJob& job, Backend& session) {
+Status resume_changefeed(DurableJob& job, SessionContext& session,
+                         SessionTransaction& transaction) {
     FeedDefinition feed;
     FeedProgress progress;
     TRY(job.read_task(feed));
     TRY(job.read_progress(progress));
-    session.transaction_state().rollback();
+    transaction.rollback();
     const auto work = [&]() -> Status {
         bool threw = false;
-        Status done =
-            guarded(threw, [&] { return deliver_feed_with_retries(feed, progress, job, session); });
-        session.transaction_state().rollback();
+        Status done = guarded(threw, [&] {
+            return deliver_feed_with_retries(feed, progress, job, session, transaction);
+        });
+        transaction.rollback();
         if (done.ok() || session.cancel_token().reason() == CancelReason::kShutdown) return done;
         const Unmetered unmetered;
         (void)update_running_job(job, session, nullptr, [&](StoredJob& stored) {

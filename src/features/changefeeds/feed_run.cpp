@@ -3,7 +3,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "features/changefeeds/feed_access.h"
 #include "replication/feeds/feed_refresh.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "session/jobs/stream_jobs.h"
 #include "storage/encoding/stored_fields.h"
 
@@ -14,7 +14,7 @@ constexpr std::chrono::milliseconds kFeedRound{1000}, kFeedPoll{50};
 /// A consumer that fails may not have processed the newest resolved timestamps, so older ones stay valid as cursors.
 constexpr std::chrono::seconds kFeedCursorDelay{30};
 
-Status check_current_feed_access(const FeedDefinition& feed, Backend& session) {
+Status check_current_feed_access(const FeedDefinition& feed, StatementContext& session) {
     // The new snapshot includes every REVOKE that committed before one of the changes.
     TRY(session.transaction().begin_statement());
     TRY(session.refresh_catalog());
@@ -22,7 +22,7 @@ Status check_current_feed_access(const FeedDefinition& feed, Backend& session) {
 }
 
 /// The error of a filter can quote a row, so it needs the same privileges as a message.
-Status guard_feed_error(Status encoded, const FeedDefinition& feed, Backend& session) {
+Status guard_feed_error(Status encoded, const FeedDefinition& feed, StatementContext& session) {
     if (!encoded.ok()) TRY(check_current_feed_access(feed, session));
     return encoded;
 }

@@ -8,14 +8,14 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// One attempt to deliver a changefeed, starting at its checkpoint. Restarts the session's transaction regularly.
 class FeedRun {
   public:
     /// `progress` is updated whenever the sink has acknowledged messages. `job` is null for a feed to the SQL client.
     FeedRun(const FeedDefinition& feed, FeedProgress& progress, AcquiredSlot& slot, FeedSink& sink,
-            DurableJob* job, Backend& session)
+            DurableJob* job, SessionContext& session)
         : feed_(feed),
           progress_(progress),
           slot_(slot),
@@ -49,7 +49,7 @@ class FeedRun {
     AcquiredSlot& slot_;
     FeedSink& sink_;
     DurableJob* const job_;
-    Backend& session_;
+    SessionContext& session_;
     std::unique_ptr<ChangeReader> reader_;
     std::vector<FeedMessage> batch_;
     std::size_t batch_bytes_ = 0;

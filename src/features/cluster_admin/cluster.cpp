@@ -1,5 +1,4 @@
 #include "executor/rows/table_format.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/cluster_node_receipts.h"
@@ -99,21 +98,21 @@ Result<Value> upgrade(CatalogView& session, const std::vector<Value>&) {
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> last_commit(Backend& session, const std::vector<Value>&) {
-    const std::uint64_t index = session.transaction_state().last_log_index();
+Result<Value> last_commit(SessionTransaction& transaction, const std::vector<Value>&) {
+    const std::uint64_t index = transaction.last_log_index();
     if (index == 0 || index == kLoggedInCommitGroups) return Value::null({type_oid::kInt8});
     return Value::of<std::int64_t>({type_oid::kInt8}, static_cast<std::int64_t>(index));
 }
 
 /// An entry holds whole rows, also those that triggers wrote, so only a superuser gets its data. The
 /// others get its hash, which is all that verification needs.
-Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> receipt(SessionContext& session, SessionTransaction& transaction,
+                      SessionFeatures& features, const std::vector<Value>& arguments) {
     ClusterNode* cluster = session.storage().cluster();
-    std::uint64_t index = session.transaction_state().last_log_index();
+    std::uint64_t index = transaction.last_log_index();
     if (!arguments.empty()) {
         cluster = TRY(cluster_for(session));
-        TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
-                                     "RECEIPT"));
+        TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "RECEIPT"));
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     }
     if (!cluster || index == 0) return Value::null({type_oid::kJson});
@@ -169,7 +168,8 @@ Result<std::string> row_key(CatalogView& session, const RelationPtr& table,
 }
 
 /// The proof needs the transaction's whole entry, so EXECUTE alone is not enough.
-Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> row_receipt(SessionContext& session, SessionFeatures& features,
+                          const std::vector<Value>& arguments) {
     if (!session.roles().is_superuser())
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser to get the receipt of a row");
@@ -182,7 +182,7 @@ Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments)
     const std::string key = TRY(row_key(session, table, std::span(arguments).subspan(1)));
     const SchemaDescriptor* schema = session.catalog().schema(table->schema);
     const std::string name = (schema ? schema->name + "." : "") + table->name;
-    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "RECEIPT"));
+    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "RECEIPT"));
     const Receipt receipt = TRY(cluster->row_receipt(key, name, session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }

@@ -1,5 +1,4 @@
 #include "features/catalog_functions/inverted_indexes.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "txn/node/node_storage.h"
 
@@ -11,7 +10,7 @@ Result<Value> take_digests(CatalogView& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(index));
 }
 
-Result<Value> scrub(Backend& session, const std::vector<Value>&) {
+Result<Value> scrub(SessionContext& session, const std::vector<Value>&) {
     const std::uint64_t rows = TRY(session.storage().run_scrub(session.cancel_token()));
     TRY(check_inverted_indexes(session));
     return Value::int8(static_cast<std::int64_t>(rows));

@@ -1,6 +1,5 @@
 // Functions that manage encryption at rest on the session's node.
 #include "runtime/blocking.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/node/node_storage.h"
@@ -15,7 +14,7 @@ Result<Value> change_encryption_keys(const std::function<Result<std::uint64_t>()
     return Value::int8(static_cast<std::int64_t>(TRY(std::move(*key))));
 }
 
-Result<Value> set_master_key(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> set_master_key(SessionContext& session, const std::vector<Value>& arguments) {
     // EXECUTE is not enough: a source can run any program as the server's user.
     if (!session.roles().is_superuser())
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to set the master key");
@@ -24,7 +23,7 @@ Result<Value> set_master_key(Backend& session, const std::vector<Value>& argumen
         [&] { return session.storage().encryption().set_master_key(source); });
 }
 
-Result<Value> rotate_data_key(Backend& session, const std::vector<Value>&) {
+Result<Value> rotate_data_key(CatalogView& session, const std::vector<Value>&) {
     return change_encryption_keys([&] { return session.storage().encryption().rotate(); });
 }
 

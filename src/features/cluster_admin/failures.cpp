@@ -1,5 +1,4 @@
 #include "common/assert.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {
@@ -14,7 +13,7 @@ std::size_t descend(std::size_t depth) {
 }
 
 /// Injects a fault for tests. Each kind must abort only the calling statement.
-Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> fail(CatalogView& session, const std::vector<Value>& arguments) {
     const auto how = arguments[0].datum().as<std::string_view>();
     if (how == "assertion") UNREACHABLE();
     if (how == "exception") return Value::int8(std::vector<int>().at(session.search_path().size()));
@@ -25,7 +24,7 @@ Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
         "invalid failure kind: must be \"assertion\", \"exception\", \"memory\" or \"recursion\"");
 }
 
-Result<Value> fail_allocations(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> fail_allocations(SessionContext& session, const std::vector<Value>& arguments) {
     session.process().meter.fail_every(arguments[0].datum().as<std::int64_t>());
     return arguments[0];
 }

@@ -5,15 +5,14 @@
 #include "extensions/support/definitions.h"
 #include "features/cron/cron_tables.h"
 #include "jobs/cron_schedule.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
-#include "session/run/embedded_statements.h"
+#include "session/run/statement_runner.h"
 #include "session/session_function.h"
 
 namespace aerolith {
 namespace {
 
-Result<RelationPtr> cron_job_table(Backend& session) {
+Result<RelationPtr> cron_job_table(CatalogView& session) {
     RelationPtr table = TRY(find_cron_jobs(session.catalog(), session.database()));
     if (table) return table;
     return Error(SqlState::kObjectNotInPrerequisiteState, "pg_cron extension not loaded");
@@ -21,23 +20,23 @@ Result<RelationPtr> cron_job_table(Backend& session) {
 
 /// Runs `sql` as the owner of cron.job. Returns the first value of its result, or NULL if it has no rows.
 Result<Value> run_as_cron_owner(std::string_view sql, const std::vector<Value>& parameters,
-                                Backend& session) {
+                                SessionContext& session, StatementRunner& runner) {
     const ScopedRoleSwitch owner(TRY(cron_job_table(session))->owner, session);
     TRY(owner.use_safe_search_path());
-    const auto unattended = session.routines().allow_only_trusted_triggers();
-    const PreparedPtr prepared = TRY(session.constraints().cached_statement(sql, parameters));
+    const auto unattended = session.call_stack().allow_only_trusted_triggers();
+    const PreparedPtr prepared = TRY(runner.planner().prepare_generated(sql, parameters));
     CollectTarget result;
-    TRY(run_embedded(*prepared, parameters, false, result, nullptr, session));
+    TRY(runner.run_embedded(*prepared, parameters, false, result, nullptr));
     for (const Chunk& chunk : result.chunks)
         if (chunk.size > 0) return chunk.columns[0].value(0);
     return no_text();
 }
 
-bool caller_is_superuser(Backend& session) {
+bool caller_is_superuser(CatalogView& session) {
     return authority_of(session).is_superuser(session.current_role());
 }
 
-Value caller_name(Backend& session) {
+Value caller_name(CatalogView& session) {
     return Value::text(session.eval().current_user());
 }
 
@@ -51,7 +50,7 @@ Status check_cron_schedule(const Value& schedule) {
 /// Checks that a job may run as `user`, or as the caller if that is NULL, in `database` unless that is NULL. `action`
 /// completes the message "must be superuser to ...".
 Status check_cron_login(const Value& user, const Value& database, std::string_view action,
-                        Backend& session) {
+                        SessionContext& session) {
     TRY(require_existing_role(session));
     const RoleDescriptor* role = session.catalog().role(session.current_role());
     if (!user.is_null()) {
@@ -80,7 +79,8 @@ Status check_cron_login(const Value& user, const Value& database, std::string_vi
 }
 
 /// `job` has the leading arguments of cron.schedule_in_database(). A NULL name always adds a job.
-Result<Value> put_cron_job(std::vector<Value> job, Backend& session) {
+Result<Value> put_cron_job(std::vector<Value> job, SessionContext& session,
+                           StatementRunner& runner) {
     job.resize(6, no_text());
     Value &database = job[3], &user = job[4], &active = job[5];
     if (database.is_null()) database = Value::text(session.database_name());
@@ -93,22 +93,25 @@ Result<Value> put_cron_job(std::vector<Value> job, Backend& session) {
         "VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (jobname, username) DO UPDATE SET "
         "schedule = excluded.schedule, command = excluded.command, database = excluded.database "
         "RETURNING jobid",
-        job, session);
+        job, session, runner);
 }
 
-Result<Value> schedule_unnamed(Backend& session, const std::vector<Value>& arguments) {
-    return put_cron_job({no_text(), arguments[0], arguments[1]}, session);
+Result<Value> schedule_unnamed(SessionContext& session, StatementRunner& runner,
+                               const std::vector<Value>& arguments) {
+    return put_cron_job({no_text(), arguments[0], arguments[1]}, session, runner);
 }
 
-Result<Value> schedule_named(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> schedule_named(SessionContext& session, StatementRunner& runner,
+                             const std::vector<Value>& arguments) {
     constexpr std::string_view kRequired[] = {"job_name", "schedule", "command"};
     for (std::size_t i = 0; i < std::size(kRequired); ++i)
         if (arguments[i].is_null())
             return error(SqlState::kInternalError, "{} can not be NULL", kRequired[i]);
-    return put_cron_job(arguments, session);
+    return put_cron_job(arguments, session, runner);
 }
 
-Result<Value> alter_cron_job(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> alter_cron_job(SessionContext& session, StatementRunner& runner,
+                             const std::vector<Value>& arguments) {
     if (arguments[0].is_null()) return Error(SqlState::kInternalError, "job_id can not be NULL");
     TRY(check_cron_login(arguments[4], arguments[3], "alter username", session));
     TRY(check_cron_schedule(arguments[1]));
@@ -122,37 +125,40 @@ Result<Value> alter_cron_job(Backend& session, const std::vector<Value>& argumen
         "UPDATE cron.job SET schedule = coalesce($2, schedule), command = coalesce($3, command), "
         "database = coalesce($4, database), username = coalesce($5, username), "
         "active = coalesce($6, active) WHERE jobid = $1 AND ($7 OR username = $8) RETURNING jobid",
-        parameters, session));
+        parameters, session, runner));
     if (!changed.is_null()) return Value::of<std::string_view>({type_oid::kVoid}, "");
     return error(SqlState::kInternalError, "Job {} does not exist or you don't own it",
                  arguments[0].as<std::int64_t>());
 }
 
-Result<Value> unschedule_by_id(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> unschedule_by_id(SessionContext& session, StatementRunner& runner,
+                               const std::vector<Value>& arguments) {
     const RelationPtr table = TRY(cron_job_table(session));
     const bool deletes_any =
         authority_of(session).on(session.current_role(), *table) & privilege::kDelete;
     const Value deleted = TRY(run_as_cron_owner(
         "DELETE FROM cron.job WHERE jobid = $1 AND ($2 OR username = $3) RETURNING true",
-        {arguments[0], Value::boolean(deletes_any), caller_name(session)}, session));
+        {arguments[0], Value::boolean(deletes_any), caller_name(session)}, session, runner));
     if (!deleted.is_null()) return deleted;
-    if (!TRY(run_as_cron_owner("SELECT true FROM cron.job WHERE jobid = $1", arguments, session))
+    if (!TRY(run_as_cron_owner("SELECT true FROM cron.job WHERE jobid = $1", arguments, session,
+                               runner))
              .is_null())
         return permission_denied(*table);
     return error(SqlState::kInternalError, "could not find valid entry for job {}",
                  arguments[0].as<std::int64_t>());
 }
 
-Result<Value> unschedule_by_name(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> unschedule_by_name(SessionContext& session, StatementRunner& runner,
+                                 const std::vector<Value>& arguments) {
     const Value deleted = TRY(run_as_cron_owner(
         "DELETE FROM cron.job WHERE jobname = $1 AND username = $2 RETURNING true",
-        {arguments[0], caller_name(session)}, session));
+        {arguments[0], caller_name(session)}, session, runner));
     if (!deleted.is_null()) return deleted;
     return error(SqlState::kInternalError, "could not find valid entry for job '{}'",
                  arguments[0].as<std::string_view>());
 }
 
-Result<Value> may_schedule_as(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> may_schedule_as(CatalogView& session, const std::vector<Value>& arguments) {
     return Value::boolean(caller_is_superuser(session) ||
                           arguments[0].as<std::string_view>() == session.eval().current_user());
 }

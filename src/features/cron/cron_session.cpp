@@ -98,7 +98,7 @@ Result<CronResult> query_cron_tables(Instance& instance, Oid database, std::stri
                         node.new_process_id());
     TRY(session.backend().settings().start(place, role));
     node.enter(session.backend().process(), session.cancel_key());
-    const auto unattended = session.backend().routines().allow_only_trusted_triggers();
+    const auto unattended = session.backend().call_stack().allow_only_trusted_triggers();
     return run_cron_query(session, sql, true);
 }
 

@@ -19,11 +19,16 @@ namespace {
 /// Runs in a session that is connected to the new database.
 class DatabaseCopier {
   public:
-    DatabaseCopier(DatabaseSource& source, DatabaseDescriptor database, Backend& session, Job& job)
-        : source_(source), database_(std::move(database)), session_(session), job_(job) {}
+    DatabaseCopier(DatabaseSource& source, DatabaseDescriptor database, SessionContext& session,
+                   SessionTransaction& transaction, Job& job)
+        : source_(source),
+          database_(std::move(database)),
+          session_(session),
+          transaction_(transaction),
+          job_(job) {}
 
     Status run() {
-        TRY(session_.transaction_state().ensure());
+        TRY(transaction_.ensure());
         TRY(session_.transaction().set_options({}));
         TRY(session_.transaction().begin_statement());
         if (!TRY(session_.store().claim_name(ObjectClass::kDatabase, kInvalidOid, database_.name,
@@ -41,7 +46,7 @@ class DatabaseCopier {
                 (void)session_.storage().sequences().discard(id);
             return ready;
         }
-        return session_.transaction_state().commit();
+        return transaction_.commit();
     }
 
   private:
@@ -201,14 +206,15 @@ class DatabaseCopier {
 
     /// Sequences are not transactional, so they are set last.
     Status prepare_commit() {
+        SequenceCache cache;
         for (const RelationDescriptor& old : old_relations_) {
             const auto state = image_.sequences.find(old.oid);
             if (state == image_.sequences.end()) continue;
             TRY(session_.cancel_token().check());
             const SequenceId id{numbers_.object(old.oid), old.sequence->generation};
             set_sequences_.push_back(id);
-            TRY(session_.storage().sequences().setval(session_.sequence_cache(), id,
-                                                      {.min = INT64_MIN}, state->second.last_value,
+            TRY(session_.storage().sequences().setval(cache, id, {.min = INT64_MIN},
+                                                      state->second.last_value,
                                                       state->second.is_called, old.name));
         }
         TRY(session_.storage().transactions().catch_up(session_.cancel_token()));
@@ -225,7 +231,8 @@ class DatabaseCopier {
 
     DatabaseSource& source_;
     DatabaseDescriptor database_;
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
     Job& job_;
     DatabaseImage image_;
     std::vector<RelationDescriptor> old_relations_;  // with the OIDs of the source
@@ -237,7 +244,7 @@ class DatabaseCopier {
 }  // namespace
 
 Status copy_database(DatabaseSource& source, DatabaseDescriptor database, std::string job_kind,
-                     Backend& caller) {
+                     SessionContext& caller) {
     database.oid = TRY(caller.new_oid());
     const RoleDescriptor* session_role = caller.catalog().role(caller.session_role());
     if (!session_role)
@@ -247,9 +254,12 @@ Status copy_database(DatabaseSource& source, DatabaseDescriptor database, std::s
     RoleDescriptor role = *session_role;
     role.settings.clear();
     return run_as_job(job_kind, database.name, caller.cancel_token(), [&](Job& job) {
-        return run_in_side_session(
-            {.oid = database.oid, .name = database.name}, role, job.record().number, caller,
-            [&](Backend& session) { return DatabaseCopier(source, database, session, job).run(); });
+        return run_in_side_session({.oid = database.oid, .name = database.name}, role,
+                                   job.record().number, caller, [&](Backend& session) {
+                                       return DatabaseCopier(source, database, session,
+                                                             session.transaction_state(), job)
+                                           .run();
+                                   });
     });
 }
 

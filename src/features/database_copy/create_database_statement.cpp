@@ -6,14 +6,13 @@
 
 namespace aerolith {
 
-Result<std::string> execute_create_database(const ast::Statement& syntax, std::string_view,
-                                            Backend& session, Client&) {
+Result<std::string> execute_create_database(const ast::Statement& syntax, SessionContext& session) {
     const std::string command = "CREATE DATABASE";
     if (session.transaction().read_only())
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction", command);
     // The copy commits on its own, so an enclosing statement could not roll it back.
-    if (session.routines().is_running())
+    if (session.call_stack().is_running())
         return error(SqlState::kActiveSqlTransaction, "{} cannot be executed from a function",
                      command);
     NewDatabase checked =

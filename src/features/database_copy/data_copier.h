@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+class SessionContext;
+
 /// Streams the rows, index entries and large objects of a DatabaseSource into the transaction of a session that is
 /// connected to the new database.
 ///
@@ -19,7 +21,7 @@ class DataCopier {
   public:
     /// `numbers` maps old OIDs to new ones, and `job` receives the number of copied rows as its progress. All arguments
     /// must outlive the copier.
-    DataCopier(const Renumbering& numbers, Backend& session, Job& job)
+    DataCopier(const Renumbering& numbers, SessionContext& session, Job& job)
         : numbers_(numbers), session_(session), job_(job) {}
 
     /// Adds a table to copy. `old` is its descriptor in `source`.
@@ -44,7 +46,7 @@ class DataCopier {
     Status insert_translated(const StagedTable& tables);
 
     const Renumbering& numbers_;
-    Backend& session_;
+    SessionContext& session_;
     Job& job_;
     std::unordered_map<IndexId, Destination> destinations_;  // by the source's storage id
     std::vector<StagedTable> staged_;

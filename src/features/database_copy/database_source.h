@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// A database as of one point in time, which copy_database() reads. In all methods, `session` is the session that
 /// writes the copy.
@@ -16,7 +16,7 @@ class DatabaseSource {
     virtual ~DatabaseSource() = default;
 
     /// Returns the definitions of the database's objects. Called once, before the other methods.
-    virtual Result<DatabaseImage> read_image(Backend& session) = 0;
+    virtual Result<DatabaseImage> read_image(SessionContext& session) = 0;
     /// Returns the role of this cluster that corresponds to a role of the source. Fails with 42704 if there is none.
     virtual Result<Oid> map_role(Oid role) const = 0;
 
@@ -30,9 +30,9 @@ class DatabaseSource {
     /// Passes the key-value entries in the key ranges `spans` to `sink`. The ranges are sorted, and each is within the
     /// storage of one table or index.
     virtual Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
-                                Backend& session) = 0;
+                                SessionContext& session) = 0;
     /// Makes final changes in the copy's transaction before it commits. The session's catalog is up to date by then.
-    virtual Status finish(Backend&) { return {}; }
+    virtual Status finish(SessionContext&) { return {}; }
 };
 
 }  // namespace aerolith

@@ -2,11 +2,12 @@
 
 namespace aerolith {
 
-Result<std::string> execute_create_database(const ast::Statement& statement, std::string_view text,
-                                            Backend& session, Client& client);
+Result<std::string> execute_create_database(const ast::Statement& statement,
+                                            SessionContext& session);
 
 Feature database_copy_feature() {
-    return {.statements = {{ast::StatementKind::kCreateDatabase, execute_create_database}}};
+    return {.statements = {
+                {ast::StatementKind::kCreateDatabase, with_components<execute_create_database>}}};
 }
 
 }  // namespace aerolith

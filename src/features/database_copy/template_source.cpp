@@ -1,12 +1,12 @@
 #include "features/database_copy/template_source.h"
 
 #include "backup/cluster_contents.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 
-Result<DatabaseImage> TemplateSource::read_image(Backend& session) {
+Result<DatabaseImage> TemplateSource::read_image(SessionContext& session) {
     Transaction& transaction = session.transaction();
     snapshot_ = TRY(transaction.begin_statement());
     transaction.pin(snapshot_);
@@ -29,7 +29,7 @@ Result<DatabaseImage> TemplateSource::read_image(Backend& session) {
 
 /// Sequences have no versions. Their state after the snapshot is at least as far as every value in
 /// the rows, unless a session that has connected meanwhile has dropped or restarted the sequence.
-Status TemplateSource::read_sequences(DatabaseImage& image, Backend& session) const {
+Status TemplateSource::read_sequences(DatabaseImage& image, SessionContext& session) const {
     const CatalogStore store(session.transaction(), database_->oid);
     std::vector<std::string> keys;
     for (const RelationDescriptor& relation : image.relations) {
@@ -51,7 +51,7 @@ Status TemplateSource::read_sequences(DatabaseImage& image, Backend& session) co
 }
 
 Status TemplateSource::read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
-                                    Backend& session) {
+                                    SessionContext& session) {
     bool has_ledger = false;
     for (const KeySpan& span : spans) {
         // The commit group of the blocks may be down, which must not stop the copy of a database without any.

@@ -9,13 +9,13 @@ class TemplateSource final : public DatabaseSource {
   public:
     explicit TemplateSource(DatabasePtr database) : database_(std::move(database)) {}
 
-    Result<DatabaseImage> read_image(Backend& session) override;
+    Result<DatabaseImage> read_image(SessionContext& session) override;
     Result<Oid> map_role(Oid role) const override { return role; }
     Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
-                        Backend& session) override;
+                        SessionContext& session) override;
 
   private:
-    Status read_sequences(DatabaseImage& image, Backend& session) const;
+    Status read_sequences(DatabaseImage& image, SessionContext& session) const;
 
     const DatabasePtr database_;
     Snapshot snapshot_;  // pinned until the session's transaction ends

@@ -8,7 +8,6 @@
 #include "features/event_triggers/event_rows.h"
 #include "parser/ast/alter_table.h"
 #include "parser/ast/user_type.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_function.h"
 
@@ -16,7 +15,7 @@ namespace aerolith {
 namespace {
 
 /// Fires the matching triggers in order of their names.
-Status fire_event(const DdlEvent& event, Backend& session) {
+Status fire_event(const DdlEvent& event, SessionContext& session, RoutineCalls& routines) {
     if (!session.settings().boolean("event_triggers")) return {};
     const char role = session.settings().value("session_replication_role") == "replica" ? 'R' : 'O';
     std::map<std::string, RoutinePtr> functions;
@@ -26,8 +25,8 @@ Status fire_event(const DdlEvent& event, Backend& session) {
             functions[trigger->name] = session.catalog().routines().find(trigger->function);
     const SessionEval::Away away = session.away();
     for (const auto& [name, function] : functions) {
-        const FunctionSql::OwnSnapshot snapshot(session.routines().sql(), true);
-        if (function) TRY(session.routines().fire(*function, event));
+        const FunctionSql::OwnSnapshot snapshot(routines.sql(), true);
+        if (function) TRY(routines.fire(*function, event));
     }
     return {};
 }
@@ -55,7 +54,8 @@ Result<bool> may_rewrite_tables(const ast::Statement& statement) {
 }
 
 /// Finds the rewrites by a dry run, so that a trigger never sees a table whose rows do not match its definition.
-Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag, Backend& session,
+Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag,
+                           SessionContext& session, RoutineCalls& routines,
                            const std::function<Result<std::string>()>& run) {
     if (!has_event_triggers("table_rewrite", session.catalog()) ||
         !TRY(may_rewrite_tables(statement)))
@@ -69,14 +69,14 @@ Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag
     for (const auto& [table, reason] : planned) {
         const EventRows rows{
             {Value::of({type_oid::kOid}, static_cast<std::int32_t>(table)), Value::int4(reason)}};
-        TRY(fire_event({"table_rewrite", tag, rows}, session));
+        TRY(fire_event({"table_rewrite", tag, rows}, session, routines));
     }
     return {};
 }
 
 template <std::size_t column>
-Result<Value> rewrite_event_value(Backend& session, const std::vector<Value>&) {
-    const DdlEvent* event = session.routines().event();
+Result<Value> rewrite_event_value(RoutineCalls& routines) {
+    const DdlEvent* event = routines.event();
     if (event && event->name == "table_rewrite") return event->rows[0][column];
     return error(SqlState::kEventTriggerProtocolViolated,
                  "pg_event_trigger_table_rewrite_{}() can only be called in a table_rewrite event "
@@ -94,7 +94,7 @@ std::vector<Oid> written_at(std::span<const std::string> keys, const CatalogStor
     return objects;
 }
 
-Oid relation_altered_by(const ast::Statement& statement, Backend& session) {
+Oid relation_altered_by(const ast::Statement& statement, StatementContext& session) {
     const auto* alter = statement.try_as<ast::AlterTableStatement>();
     if (!alter || !alter->all_in_tablespace.empty()) return kInvalidOid;
     // The name may also be that of an index or a composite type.
@@ -103,9 +103,9 @@ Oid relation_altered_by(const ast::Statement& statement, Backend& session) {
 }
 
 /// Returns the number of rows if there are no arguments, and otherwise the value at (row, column).
-Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
+Result<Value> event_value(RoutineCalls& routines, const std::vector<Value>& arguments,
                           std::string_view event_name, std::string_view complaint) {
-    const DdlEvent* event = session.routines().event();
+    const DdlEvent* event = routines.event();
     if (!event || (event->name != event_name && event_name == "sql_drop"))
         return Error(SqlState::kEventTriggerProtocolViolated, std::string(complaint));
     const std::size_t count = event->name == event_name ? event->rows.size() : 0;
@@ -116,15 +116,15 @@ Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
     return event->rows.at(at(0)).at(at(1));
 }
 
-Result<Value> dropped_object_value(Backend& session, const std::vector<Value>& arguments) {
-    return event_value(session, arguments, "sql_drop",
+Result<Value> dropped_object_value(RoutineCalls& routines, const std::vector<Value>& arguments) {
+    return event_value(routines, arguments, "sql_drop",
                        "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
                        "event trigger function");
 }
 
-Result<Value> ddl_command_value(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> ddl_command_value(RoutineCalls& routines, const std::vector<Value>& arguments) {
     return event_value(
-        session, arguments, "ddl_command_end",
+        routines, arguments, "ddl_command_end",
         "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
 }
 
@@ -176,7 +176,8 @@ constexpr SetFunctionSpec kEventTriggerSets[] = {
 
 }  // namespace
 
-Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
+Result<std::string> with_event_triggers(const ast::Statement& statement, SessionContext& session,
+                                        SessionTransaction& transaction, RoutineCalls& routines,
                                         const std::function<Result<std::string>()>& run) {
     if (session.catalog().objects<EventTriggerDescriptor>().empty()) return run();
     // The statement that runs an extension's script reports all its objects.
@@ -184,14 +185,14 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Backend
     const std::string tag = event_tag(statement);
     if (tag.empty()) return run();
     TRY(session.transaction().begin_statement());
-    TRY(fire_event({"ddl_command_start", tag, {}}, session));
-    TRY(fire_rewrite_events(statement, tag, session, run));
+    TRY(fire_event({"ddl_command_start", tag, {}}, session, routines));
+    TRY(fire_rewrite_events(statement, tag, session, routines, run));
     const Catalog before = session.catalog();
-    const std::uint64_t transaction = session.transaction_state().count();
+    const std::uint64_t first_transaction = transaction.count();
     const std::size_t known = session.store().changes().size();
     std::string result = TRY(run());
-    const std::size_t first = transaction == session.transaction_state().count() ? known : 0;
-    std::vector<std::string> keys = session.transaction_state().committed_steps;
+    const std::size_t first = first_transaction == transaction.count() ? known : 0;
+    std::vector<std::string> keys = transaction.committed_steps;
     std::ranges::copy(session.store().changes().subspan(first), std::back_inserter(keys));
     const CatalogDifference difference{statement,
                                        tag,
@@ -201,23 +202,24 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Backend
                                        session.database(),
                                        relation_altered_by(statement, session)};
     const EventRows dropped = dropped_objects(difference), commands = ddl_commands(difference);
-    if (!dropped.empty()) TRY(fire_event({"sql_drop", tag, dropped}, session));
-    TRY(fire_event({"ddl_command_end", tag, commands}, session));
+    if (!dropped.empty()) TRY(fire_event({"sql_drop", tag, dropped}, session, routines));
+    TRY(fire_event({"ddl_command_end", tag, commands}, session, routines));
     return result;
 }
 
-Status fire_login_triggers(Backend& session) {
+Status fire_login_triggers(SessionContext& session, SessionTransaction& transaction,
+                           RoutineCalls& routines) {
     const CatalogPtr catalog = TRY(session.parts().catalog(session.database()));
     if (!has_event_triggers("login", *catalog) || !session.settings().boolean("event_triggers"))
         return {};
     return metered(session.process().meter, [&]() -> Status {
         const ScopedValue frame(session.frame(), StatementFrame{.is_multi_statement = true});
-        TRY(session.transaction_state().ensure());
+        TRY(transaction.ensure());
         TRY(session.transaction().begin_statement());
         TRY(session.refresh_catalog());
         session.eval().set_statement_time(session.eval().clock_time());
-        TRY(fire_event({"login", "LOGIN", {}}, session));
-        return session.transaction_state().commit();
+        TRY(fire_event({"login", "LOGIN", {}}, session, routines));
+        return transaction.commit();
     });
 }
 

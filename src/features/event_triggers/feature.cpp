@@ -1,6 +1,5 @@
 #include "session/feature.h"
 #include "features/event_triggers/event_triggers.h"
-#include "session/backend/backend.h"
 
 namespace aerolith {
 
@@ -11,17 +10,21 @@ namespace {
 
 class EventTriggerHooks final : public SessionHooks {
   public:
-    explicit EventTriggerHooks(Backend& session) : session_(session) {}
+    explicit EventTriggerHooks(SessionContext& session, SessionTransaction& transaction,
+                               RoutineCalls& routines)
+        : session_(session), transaction_(transaction), routines_(routines) {}
     Status start(bool has_client) override {
-        return has_client ? fire_login_triggers(session_) : Status();
+        return has_client ? fire_login_triggers(session_, transaction_, routines_) : Status();
     }
     Result<std::string> around_ddl(const ast::Statement& statement, std::string_view,
                                    const Next& next) override {
-        return with_event_triggers(statement, session_, next);
+        return with_event_triggers(statement, session_, transaction_, routines_, next);
     }
 
   private:
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
+    RoutineCalls& routines_;
 };
 
 }  // namespace
@@ -29,7 +32,8 @@ class EventTriggerHooks final : public SessionHooks {
 Feature event_triggers_feature() {
     return {.functions = {event_trigger_calls()},
             .set_functions = {event_trigger_sets()},
-            .session_hooks = make_session_hooks<EventTriggerHooks>};
+            .session_hooks = make_session_hooks<EventTriggerHooks, SessionContext,
+                                                SessionTransaction, RoutineCalls>};
 }
 
 }  // namespace aerolith

@@ -4,7 +4,6 @@
 #include "extensions/support/definitions.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/remote_links.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_function.h"
 #include "types/array/array.h"
@@ -18,7 +17,8 @@ using Arguments = std::vector<Value>;
 
 /// Connects to `target`, which is the name of a foreign server or a connection string.
 Result<std::shared_ptr<RemoteConnection>> connect_to(const std::string& target,
-                                                     bool is_unrestricted, Backend& session) {
+                                                     bool is_unrestricted,
+                                                     StatementContext& session) {
     const Oid role = session.current_role();
     ForeignOptions options;
     if (session.catalog().objects<ForeignServerDescriptor>().find(kInvalidOid, target)) {
@@ -36,11 +36,10 @@ Result<std::shared_ptr<RemoteConnection>> connect_to(const std::string& target,
 
 /// A call with the arguments ([connection,] `count` operands [, fail_on_error]).
 struct Call {
-    Call(Backend& backend, std::span<const Value> arguments, std::size_t count)
-        : session(backend),
-          links(backend.features().get<RemoteLinks>().named),
-          operands(arguments) {
-        backend.process().external_effects_at = backend.eval().transaction_time();
+    Call(SessionContext& session, RemoteLinks& remote, std::span<const Value> arguments,
+         std::size_t count)
+        : session(session), links(remote.named), operands(arguments) {
+        session.process().external_effects_at = session.eval().transaction_time();
         if (!operands.empty() && base_type(operands.back().type()).oid == type_oid::kBool) {
             fails_on_error = operands.back().as<bool>();
             operands = operands.first(operands.size() - 1);
@@ -83,7 +82,7 @@ struct Call {
         return checked(std::move(result));
     }
 
-    Backend& session;
+    SessionContext& session;
     decltype(RemoteLinks::named)& links;
     std::span<const Value> operands;
     std::optional<std::string> name;
@@ -91,10 +90,10 @@ struct Call {
 };
 
 template <bool is_unrestricted>
-Result<Value> add_link(Backend& session, const Arguments& arguments) {
+Result<Value> add_link(SessionContext& session, RemoteLinks& remote, const Arguments& arguments) {
     // All sessions share the limit of reserve_remote_slot().
     constexpr std::size_t kMaxLinks = 64;
-    const Call call(session, arguments, 1);
+    const Call call(session, remote, arguments, 1);
     if (call.name && call.links.contains(call.name))
         return Error(SqlState::kDuplicateObject, "duplicate connection name");
     if (call.name && call.links.size() >= kMaxLinks)
@@ -105,15 +104,16 @@ Result<Value> add_link(Backend& session, const Arguments& arguments) {
     return Value::text("OK");
 }
 
-Result<Value> remove_link(Backend& session, const Arguments& arguments) {
-    const Call call(session, arguments, 0);
+Result<Value> remove_link(SessionContext& session, RemoteLinks& remote,
+                          const Arguments& arguments) {
+    const Call call(session, remote, arguments, 0);
     TRY(call.link());
     call.links.erase(call.name);
     return Value::text("OK");
 }
 
-Result<Value> execute(Backend& session, const Arguments& arguments) {
-    const Call call(session, arguments, 1);
+Result<Value> execute(SessionContext& session, RemoteLinks& remote, const Arguments& arguments) {
+    const Call call(session, remote, arguments, 1);
     const RemoteResult result = TRY(call.run(call.text(0)));
     if (result.width && !result.failure)
         return Error(SqlState::kProhibitedSqlStatementAttempted,
@@ -121,8 +121,9 @@ Result<Value> execute(Backend& session, const Arguments& arguments) {
     return Value::text(result.tag);
 }
 
-Result<Value> open_cursor(Backend& session, const Arguments& arguments) {
-    const Call call(session, arguments, 2);
+Result<Value> open_cursor(SessionContext& session, RemoteLinks& remote,
+                          const Arguments& arguments) {
+    const Call call(session, remote, arguments, 2);
     RemoteLinks::Link& link = *TRY(call.link());
     if (link.connection->is_idle()) {
         TRY(link.connection->run("BEGIN"));
@@ -135,16 +136,17 @@ Result<Value> open_cursor(Backend& session, const Arguments& arguments) {
     return Value::text(result.failure ? "ERROR" : "OK");
 }
 
-Result<Value> close_cursor(Backend& session, const Arguments& arguments) {
-    const Call call(session, arguments, 1);
+Result<Value> close_cursor(SessionContext& session, RemoteLinks& remote,
+                           const Arguments& arguments) {
+    const Call call(session, remote, arguments, 1);
     RemoteLinks::Link& link = *TRY(call.link());
     if (TRY(call.run("CLOSE " + call.text(0))).failure) return Value::text("ERROR");
     if (link.cursors > 0 && --link.cursors == 0) TRY(link.connection->run("COMMIT"));
     return Value::text("OK");
 }
 
-Result<Value> send_query(Backend& session, const Arguments& arguments) {
-    const Call call(session, arguments, 1);
+Result<Value> send_query(SessionContext& session, RemoteLinks& remote, const Arguments& arguments) {
+    const Call call(session, remote, arguments, 1);
     RemoteConnection& connection = *TRY(call.link())->connection;
     TRY(connection.restore_styles());
     const bool is_sent = TRY(connection.send(call.text(0)));
@@ -153,22 +155,25 @@ Result<Value> send_query(Backend& session, const Arguments& arguments) {
     return Value::int4(is_sent);
 }
 
-Result<Value> is_busy(Backend& session, const Arguments& arguments) {
-    return Value::int4(TRY(Call(session, arguments, 0).link())->connection->is_busy());
+Result<Value> is_busy(SessionContext& session, RemoteLinks& remote, const Arguments& arguments) {
+    return Value::int4(TRY(Call(session, remote, arguments, 0).link())->connection->is_busy());
 }
 
-Result<Value> cancel_query(Backend& session, const Arguments& arguments) {
-    TRY(Call(session, arguments, 0).link())->connection->cancel();
+Result<Value> cancel_query(SessionContext& session, RemoteLinks& remote,
+                           const Arguments& arguments) {
+    TRY(Call(session, remote, arguments, 0).link())->connection->cancel();
     return Value::text("OK");
 }
 
-Result<Value> error_message(Backend& session, const Arguments& arguments) {
-    const std::string message = TRY(Call(session, arguments, 0).link())->connection->last_error();
+Result<Value> error_message(SessionContext& session, RemoteLinks& remote,
+                            const Arguments& arguments) {
+    const std::string message =
+        TRY(Call(session, remote, arguments, 0).link())->connection->last_error();
     return Value::text(message.empty() ? "OK" : message);
 }
 
-Result<Value> link_names(Backend& session, const Arguments&) {
-    const auto& links = session.features().get<RemoteLinks>().named;
+Result<Value> link_names(RemoteLinks& remote, const Arguments&) {
+    const auto& links = remote.named;
     if (links.size() == links.count(std::nullopt)) return Value::null({type_oid::kTextArray});
     ArrayBuilder names(type_oid::kText);
     for (const auto& [name, link] : links)
@@ -198,19 +203,19 @@ std::unique_ptr<SetSource> rows_of(RemoteResult result) {
 
 Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
                                                     std::span<const Value> arguments,
-                                                    Backend& session) {
+                                                    SessionContext& session, RemoteLinks& remote) {
     if (name == "dblink") {
-        const dblink::Call call(session, arguments, 1);
+        const dblink::Call call(session, remote, arguments, 1);
         return dblink::rows_of(TRY(call.run(call.text(0))));
     }
     if (name == "dblink_fetch") {
-        const dblink::Call call(session, arguments, 2);
+        const dblink::Call call(session, remote, arguments, 2);
         TRY(call.link());
         return dblink::rows_of(TRY(call.run(
             fmt::format("FETCH {} FROM {}", call.operands[1].as<std::int32_t>(), call.text(0)))));
     }
     ASSERT(name == "dblink_get_result");
-    const dblink::Call call(session, arguments, 0);
+    const dblink::Call call(session, remote, arguments, 0);
     std::optional<RemoteResult> result = TRY(TRY(call.link())->connection->receive());
     if (!result) return listed_rows({});
     return dblink::rows_of(TRY(call.checked(std::move(*result))));

@@ -3,7 +3,6 @@
 #include "extensions/extensions.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/remote_links.h"
-#include "session/backend/backend.h"
 
 namespace aerolith {
 
@@ -15,9 +14,9 @@ namespace {
 
 Result<std::unique_ptr<SetSource>> open_foreign_rows(const Routine& routine,
                                                      std::span<const Value> arguments,
-                                                     Backend& session) {
-    if (&routine == &foreign_scan_routine()) return open_foreign_scan(arguments, session);
-    return open_dblink_rows(routine.native->name(), arguments, session);
+                                                     SessionContext& session, RemoteLinks& remote) {
+    if (&routine == &foreign_scan_routine()) return open_foreign_scan(arguments, session, remote);
+    return open_dblink_rows(routine.native->name(), arguments, session, remote);
 }
 
 }  // namespace
@@ -25,7 +24,7 @@ Result<std::unique_ptr<SetSource>> open_foreign_rows(const Routine& routine,
 Feature foreign_data_feature() {
     return {.extensions = {dblink_extension, file_fdw_extension, postgres_fdw_extension},
             .session_hooks = make_session_hooks<RemoteLinks>,
-            .open_external_rows = open_foreign_rows};
+            .open_external_rows = with_components<open_foreign_rows>};
 }
 
 }  // namespace aerolith

@@ -6,9 +6,10 @@
 // The parts of dblink, postgres_fdw and file_fdw that need the session.
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 class StatementContext;
 struct CopyOptions;
+struct RemoteLinks;
 
 /// Splits options of the form "name=value".
 ForeignOptions split_foreign_options(const std::vector<std::string>& stored);
@@ -23,10 +24,10 @@ Result<CopyOptions> file_copy_options(const ForeignOptions& options);
 ScalarKernel dblink_validator();
 /// Implements foreign_scan_routine(). The caller has checked the privileges on the table.
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
-                                                     Backend& session);
+                                                     CatalogView& session, RemoteLinks& remote);
 /// Calls the set-returning function `name` of dblink.
 Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
                                                     std::span<const Value> arguments,
-                                                    Backend& session);
+                                                    SessionContext& session, RemoteLinks& remote);
 
 }  // namespace aerolith

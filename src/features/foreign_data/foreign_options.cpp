@@ -133,7 +133,7 @@ Result<Value> file_fdw_validator(StatementContext& session, const std::vector<Va
 }
 
 /// A handler only identifies the code that reads a wrapper's tables; see handler_of_server().
-Result<Value> call_fdw_handler(StatementContext&, const std::vector<Value>&) {
+Result<Value> call_fdw_handler() {
     return Error(SqlState::kFeatureNotSupported, "cannot display a value of type fdw_handler");
 }
 

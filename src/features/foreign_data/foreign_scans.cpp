@@ -7,7 +7,6 @@
 #include "features/foreign_data/remote_links.h"
 #include "functions/json/populate.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "types/boolean/boolean.h"
 
@@ -16,9 +15,10 @@ namespace {
 
 /// Returns a connection whose remote transaction lasts as long as the local one, so that all scans use one snapshot.
 Result<std::shared_ptr<RemoteConnection>> connection_for_scans(Oid server, Oid role,
-                                                               Backend& session) {
+                                                               CatalogView& session,
+                                                               RemoteLinks& remote) {
     ForeignOptions options = TRY(mapped_server_options(server, role, session.catalog()));
-    auto& cached = session.features().get<RemoteLinks>().of_transaction[{server, role}];
+    auto& cached = remote.of_transaction[{server, role}];
     if (cached) {
         if (!cached->is_usable()) TRY(cached->run("ROLLBACK TO scan"));
         return cached;
@@ -67,12 +67,11 @@ Status close_abandoned_cursors(RemoteConnection& connection) {
 }
 
 Result<std::unique_ptr<SetSource>> scan_remote_table(const RelationDescriptor& table, Oid role,
-                                                     Backend& session) {
+                                                     CatalogView& session, RemoteLinks& remote) {
     const std::weak_ptr<RemoteConnection> link =
-        TRY(connection_for_scans(table.server, role, session));
+        TRY(connection_for_scans(table.server, role, session, remote));
     TRY(close_abandoned_cursors(*link.lock()));
-    const auto cursor = std::make_shared<std::string>(
-        fmt::format("c{}", ++session.features().get<RemoteLinks>().last_cursor));
+    const auto cursor = std::make_shared<std::string>(fmt::format("c{}", ++remote.last_cursor));
     // Moving the savepoint lets this cursor survive the failure of a later scan.
     TRY(link.lock()->run(
         fmt::format("DECLARE {} NO SCROLL CURSOR FOR {}; RELEASE scan; SAVEPOINT scan", *cursor,
@@ -151,7 +150,7 @@ Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& t
 }  // namespace
 
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
-                                                     Backend& session) {
+                                                     CatalogView& session, RemoteLinks& remote) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     const auto role = static_cast<Oid>(arguments[1].as<std::int32_t>());
     const RelationPtr table = session.catalog().relation(oid);
@@ -163,7 +162,7 @@ Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> argu
     switch (handler_of_server(table->server, session.catalog())) {
         case ForeignHandler::kPostgres:
             return scan_remote_table(*table, role != kInvalidOid ? role : session.current_role(),
-                                     session);
+                                     session, remote);
         case ForeignHandler::kFile:
             return scan_foreign_file(*table);
         case ForeignHandler::kNone:

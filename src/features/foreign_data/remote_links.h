@@ -25,7 +25,6 @@ struct RemoteLinks final : SessionHooks {
     std::map<std::pair<Oid, Oid>, std::shared_ptr<RemoteConnection>> of_transaction;
     std::uint64_t last_cursor = 0;  ///< numbers the remote cursors of postgres_fdw
 
-    explicit RemoteLinks(Backend&) {}
     bool has_state() const override { return !named.empty(); }
     void end_transaction() override { of_transaction.clear(); }
 };

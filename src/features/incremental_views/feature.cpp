@@ -6,7 +6,7 @@
 namespace aerolith {
 
 Feature incremental_views_feature() {
-    return {.jobs = {{kIncrementalViewJob, maintain_incremental_view}},
+    return {.jobs = {{kIncrementalViewJob, with_components<maintain_incremental_view>}},
             .node_hooks = make_node_hooks<ViewScheduler>};
 }
 

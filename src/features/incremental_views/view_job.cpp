@@ -9,9 +9,10 @@
 #include "replication/views/view_groups.h"
 #include "replication/views/view_header.h"
 #include "security/digest.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_transaction.h"
 #include "session/backend/stream_access.h"
 #include "session/jobs/stream_jobs.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 namespace {
@@ -57,13 +58,15 @@ std::string view_fingerprint(std::uint64_t job, const BoundStatement& bound,
 /// up to a committed timestamp, so every change is applied exactly once.
 class ViewMaintenance {
   public:
-    ViewMaintenance(DurableJob& job, Backend& session) : job_(job), session_(session) {}
+    ViewMaintenance(DurableJob& job, SessionContext& session, SessionTransaction& transaction,
+                    StatementRunner& runner)
+        : job_(job), session_(session), transaction_(transaction), runner_(runner) {}
 
     Status run() {
         while (!is_obsolete_) {
             const std::int64_t began = system_clock().monotonic_nanos();
             Status done = step();
-            session_.transaction_state().rollback();
+            transaction_.rollback();
             TRY(session_.cancel_token().check());
             if (done.ok()) continue;
             if (done.error().state() == SqlState::kQueryCanceled) return done;
@@ -87,7 +90,7 @@ class ViewMaintenance {
         if (is_obsolete_) return {};
         if (unrecorded_) return replace_slot(*std::exchange(unrecorded_, std::nullopt));
         if (session_.transaction().has_writes()) TRY(job_.guard(session_.transaction()));
-        TRY(session_.transaction_state().commit());
+        TRY(transaction_.commit());
         needs_rebuild_ = false;
         backoff_ = kMinInterval;
         TRY(report(""));
@@ -106,7 +109,7 @@ class ViewMaintenance {
 
     /// The next step rebuilds the view, because the new slot begins after it.
     Status replace_slot(RecordedTables sources) {
-        session_.transaction_state().rollback();
+        transaction_.rollback();
         reader_.reset();
         if (slot_) TRY(std::exchange(slot_, nullptr)->drop());
         SlotDefinition slot = slot_definition();
@@ -145,7 +148,7 @@ class ViewMaintenance {
             TRY(rest_job(std::min(left, kHeartbeat), session_));
             Status runs = session_.restart_transaction();
             if (runs.ok()) runs = check_job_runs(job_, session_);
-            session_.transaction_state().rollback();
+            transaction_.rollback();
             if (!runs.ok() && runs.error().state() == SqlState::kQueryCanceled) return runs;
         }
         return {};
@@ -219,7 +222,7 @@ class ViewMaintenance {
         }
         const std::string fingerprint =
             view_fingerprint(job_.stored().record.number, bound, query, session_.catalog());
-        ViewUpdate rows(view, query, bound.tables, session_);
+        ViewUpdate rows(view, query, bound.tables, session_, runner_);
         if (!needs_rebuild_ && header.fingerprint == fingerprint &&
             slot_->state().confirmed <= end_lsn(header.exact_at)) {
             if (!reader_ || exact_at_ != header.exact_at) TRY(read_from(header.exact_at));
@@ -243,7 +246,9 @@ class ViewMaintenance {
     }
 
     DurableJob& job_;
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
+    StatementRunner& runner_;
     std::unique_ptr<AcquiredSlot> slot_;
     std::unique_ptr<ChangeReader> reader_;  // has returned no change of the view after `exact_at_`
     std::optional<RecordedTables>
@@ -257,12 +262,14 @@ class ViewMaintenance {
 
 }  // namespace
 
-Status maintain_incremental_view(DurableJob& job, Backend& session) {
+Status maintain_incremental_view(DurableJob& job, SessionContext& session,
+                                 SessionTransaction& transaction, StatementRunner& runner) {
     const auto drop_slot = [&] { drop_job_slot(job.stored().record.number, session); };
-    session.transaction_state().rollback();
+    transaction.rollback();
     TRY(session.settings().set_initial("default_transaction_read_only", "off"));
     TRY(job.run(
-        session.cancel_token(), [&] { return ViewMaintenance(job, session).run(); }, drop_slot));
+        session.cancel_token(),
+        [&] { return ViewMaintenance(job, session, transaction, runner).run(); }, drop_slot));
     drop_slot();
     return {};
 }

@@ -6,17 +6,20 @@
 #include "replication/views/source_changes.h"
 #include "replication/views/view_groups.h"
 #include "replication/views/view_rows.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 
 ViewUpdate::ViewUpdate(RelationPtr view, const IncrementalQuery& query,
-                       std::span<const TableUse> tables, Backend& session)
+                       std::span<const TableUse> tables, SessionContext& session,
+                       StatementRunner& runner)
     : view_(std::move(view)),
       query_(query),
       tables_(tables),
       session_(session),
+      runner_(runner),
       context_(session.make_exec_context()) {}
 
 Result<std::optional<std::uint64_t>> ViewUpdate::apply_changes(ChangeReader& reader) {
@@ -63,7 +66,7 @@ Status ViewUpdate::apply(std::vector<LogicalPtr> plans, const Inputs& inputs, Vi
 Status ViewUpdate::run(const PhysicalPlanPtr& plan, const Inputs& inputs,
                        ChunkVisitor::Visit visit) {
     if (plan->constant_error) return plan->constant_error->clone();
-    StatementRun statement(plan, session_);
+    StatementRun statement(plan, runner_);
     statement.open_at(context_->snapshot).statement.ctes = inputs;
     ChunkVisitor target(std::move(visit));
     return statement.run(target);

@@ -6,7 +6,8 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
+class StatementRunner;
 class ViewRows;
 
 /// Brings the rows and the state of an incremental view to the snapshot of the session's statement.
@@ -14,7 +15,7 @@ class ViewRows;
 class ViewUpdate {
   public:
     ViewUpdate(RelationPtr view, const IncrementalQuery& query, std::span<const TableUse> tables,
-               Backend& session);
+               SessionContext& session, StatementRunner& runner);
 
     /// Applies the changes that `reader` has not returned yet, and returns their number. Returns nullopt, without
     /// writing, if the view needs rebuild() instead.
@@ -31,7 +32,8 @@ class ViewUpdate {
     const RelationPtr view_;
     const IncrementalQuery& query_;
     const std::span<const TableUse> tables_;
-    Backend& session_;
+    SessionContext& session_;
+    StatementRunner& runner_;
     const std::unique_ptr<ExecContext> context_;
 };
 

@@ -2,7 +2,6 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/objects/large_object.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {
@@ -30,8 +29,9 @@ bool asks_no_privileges(SessionSettings& settings) {
     return settings.value("lo_compat_privileges") == "on";
 }
 
-Status require(const LargeObjectDescriptor& object, Privileges needed, Backend& session) {
-    TRY(session.transaction_state().check_not_in_past("use a large object"));
+Status require(const LargeObjectDescriptor& object, Privileges needed, SessionContext& session,
+               SessionTransaction& transaction) {
+    TRY(transaction.check_not_in_past("use a large object"));
     if (asks_no_privileges(session.settings())) return {};
     constexpr AclKind kKind = AclKind::kLargeObject;
     const Acl acl = effective_acl(object.acl, kKind, object.owner);
@@ -74,17 +74,17 @@ Result<std::string> read_at(const Snapshot& snapshot, Oid object, std::int64_t o
 
 // --- Objects
 
-Result<Value> lo_creat(Backend& session, const ObjectArguments&) {
+Result<Value> lo_creat(StatementContext& session, const ObjectArguments&) {
     TRY(require_writable("lo_creat", session));
     return oid_value(TRY(LargeObjectStore(session).create(kInvalidOid, session)));
 }
 
-Result<Value> lo_create(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_create(StatementContext& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_create", session));
     return oid_value(TRY(LargeObjectStore(session).create(object_oid(arguments[0]), session)));
 }
 
-Result<Value> lo_from_bytea(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_from_bytea(StatementContext& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_from_bytea", session));
     LargeObjectStore objects(session);
     const Oid object = TRY(objects.create(object_oid(arguments[0]), session));
@@ -92,25 +92,27 @@ Result<Value> lo_from_bytea(Backend& session, const ObjectArguments& arguments) 
     return oid_value(object);
 }
 
-Result<Value> lo_unlink(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_unlink(SessionContext& session, SessionTransaction& transaction,
+                        const ObjectArguments& arguments) {
     TRY(require_writable("lo_unlink", session));
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
     const LargeObjectDescriptor object = TRY(objects.get(objects.now(), oid));
     if (!asks_no_privileges(session.settings())) TRY(require_owner(object, session));
     TRY(objects.erase(oid));
-    session.transaction_state().large_objects().close_object(oid, session.transaction());
+    transaction.large_objects().close_object(oid, session.transaction());
     return Value::int4(1);
 }
 
-Result<Value> lo_get(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_get(SessionContext& session, SessionTransaction& transaction,
+                     const ObjectArguments& arguments) {
     LargeObjectStore objects(session);
     const Snapshot snapshot = session.transaction().snapshot();
     const Oid oid = object_oid(arguments[0]);
     const bool is_part = arguments.size() > 1;
     if (is_part && arguments[2].as<std::int32_t>() < 0)
         return Error(SqlState::kInvalidParameterValue, "requested length cannot be negative");
-    TRY(require(TRY(objects.get(snapshot, oid)), privilege::kSelect, session));
+    TRY(require(TRY(objects.get(snapshot, oid)), privilege::kSelect, session, transaction));
     const std::int64_t offset = is_part ? arguments[1].as<std::int64_t>() : 0;
     TRY(check_target(offset, "seek"));
     const std::int64_t size =
@@ -118,12 +120,13 @@ Result<Value> lo_get(Backend& session, const ObjectArguments& arguments) {
     return bytes_value(TRY(read_at(snapshot, oid, offset, size, objects)));
 }
 
-Result<Value> lo_put(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_put(SessionContext& session, SessionTransaction& transaction,
+                     const ObjectArguments& arguments) {
     TRY(require_writable("lo_put", session));
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
     const auto offset = arguments[1].as<std::int64_t>();
-    TRY(require(TRY(objects.get(objects.now(), oid)), privilege::kUpdate, session));
+    TRY(require(TRY(objects.get(objects.now(), oid)), privilege::kUpdate, session, transaction));
     TRY(check_target(offset, "seek"));
     TRY(write_at(oid, offset, arguments[2].as<std::string_view>(), objects));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
@@ -131,43 +134,44 @@ Result<Value> lo_put(Backend& session, const ObjectArguments& arguments) {
 
 // --- Descriptors
 
-Result<OpenObject*> descriptor_of(Backend& session, const ObjectArguments& arguments) {
-    return session.transaction_state().large_objects().find(arguments[0].as<std::int32_t>());
+Result<OpenObject*> descriptor_of(SessionTransaction& transaction,
+                                  const ObjectArguments& arguments) {
+    return transaction.large_objects().find(arguments[0].as<std::int32_t>());
 }
 
-Result<OpenObject*> writer_of(Backend& session, const ObjectArguments& arguments) {
-    OpenObject* open = TRY(descriptor_of(session, arguments));
+Result<OpenObject*> writer_of(SessionTransaction& transaction, const ObjectArguments& arguments) {
+    OpenObject* open = TRY(descriptor_of(transaction, arguments));
     if (!open->snapshot) return open;
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "large object descriptor {} was not opened for writing",
                  arguments[0].as<std::int32_t>());
 }
 
-Result<Value> lo_open(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_open(SessionContext& session, SessionTransaction& transaction,
+                      const ObjectArguments& arguments) {
     const Oid oid = object_oid(arguments[0]);
     const auto mode = arguments[1].as<std::int32_t>();
     if ((mode & (kForReading | kForWriting)) == 0)
         return error(SqlState::kInvalidParameterValue,
                      "invalid flags for opening a large object: {}", mode);
     LargeObjectStore objects(session);
-    OpenObject open{.object = oid, .savepoints = session.transaction_state().savepoint_depth()};
+    OpenObject open{.object = oid, .savepoints = transaction.savepoint_depth()};
     if ((mode & kForWriting) == 0) open.snapshot = session.transaction().snapshot();
     const LargeObjectDescriptor object = TRY(objects.get(seen_by(open, objects), oid));
-    TRY(require(object, privilege::kSelect, session));
-    if (!open.snapshot) TRY(require(object, privilege::kUpdate, session));
-    return Value::int4(
-        session.transaction_state().large_objects().open(open, session.transaction()));
+    TRY(require(object, privilege::kSelect, session, transaction));
+    if (!open.snapshot) TRY(require(object, privilege::kUpdate, session, transaction));
+    return Value::int4(transaction.large_objects().open(open, session.transaction()));
 }
 
-Result<Value> lo_close(Backend& session, const ObjectArguments& arguments) {
-    TRY(descriptor_of(session, arguments));
-    session.transaction_state().large_objects().close(arguments[0].as<std::int32_t>(),
-                                                      session.transaction());
+Result<Value> lo_close(SessionTransaction& transaction, const ObjectArguments& arguments) {
+    TRY(descriptor_of(transaction, arguments));
+    transaction.large_objects().close(arguments[0].as<std::int32_t>(), transaction.current());
     return Value::int4(0);
 }
 
-Result<Value> loread(Backend& session, const ObjectArguments& arguments) {
-    OpenObject* open = TRY(descriptor_of(session, arguments));
+Result<Value> loread(CatalogView& session, SessionTransaction& transaction,
+                     const ObjectArguments& arguments) {
+    OpenObject* open = TRY(descriptor_of(transaction, arguments));
     LargeObjectStore objects(session);
     const std::string bytes = TRY(read_at(seen_by(*open, objects), open->object, open->position,
                                           arguments[1].as<std::int32_t>(), objects));
@@ -175,9 +179,10 @@ Result<Value> loread(Backend& session, const ObjectArguments& arguments) {
     return bytes_value(bytes);
 }
 
-Result<Value> lowrite(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lowrite(CatalogView& session, SessionTransaction& transaction,
+                      const ObjectArguments& arguments) {
     TRY(require_writable("lowrite", session));
-    OpenObject* open = TRY(writer_of(session, arguments));
+    OpenObject* open = TRY(writer_of(transaction, arguments));
     const auto bytes = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);
     TRY(write_at(open->object, open->position, bytes, objects));
@@ -185,9 +190,10 @@ Result<Value> lowrite(Backend& session, const ObjectArguments& arguments) {
     return Value::int4(static_cast<std::int32_t>(bytes.size()));
 }
 
-Result<std::int64_t> seek(Backend& session, const ObjectArguments& arguments, std::int64_t offset) {
+Result<std::int64_t> seek(CatalogView& session, SessionTransaction& transaction,
+                          const ObjectArguments& arguments, std::int64_t offset) {
     enum Whence : std::int32_t { kFromStart, kFromHere, kFromEnd };
-    OpenObject* open = TRY(descriptor_of(session, arguments));
+    OpenObject* open = TRY(descriptor_of(transaction, arguments));
     const auto whence = arguments[2].as<std::int32_t>();
     std::int64_t from = 0;
     if (whence == kFromHere) {
@@ -213,37 +219,43 @@ Result<Value> narrow(std::int64_t position, std::string_view function,
                  arguments[0].as<std::int32_t>());
 }
 
-Result<Value> lo_lseek(Backend& session, const ObjectArguments& arguments) {
-    const std::int64_t position = TRY(seek(session, arguments, arguments[1].as<std::int32_t>()));
+Result<Value> lo_lseek(CatalogView& session, SessionTransaction& transaction,
+                       const ObjectArguments& arguments) {
+    const std::int64_t position =
+        TRY(seek(session, transaction, arguments, arguments[1].as<std::int32_t>()));
     return narrow(position, "lo_lseek", arguments);
 }
 
-Result<Value> lo_lseek64(Backend& session, const ObjectArguments& arguments) {
-    return Value::int8(TRY(seek(session, arguments, arguments[1].as<std::int64_t>())));
+Result<Value> lo_lseek64(CatalogView& session, SessionTransaction& transaction,
+                         const ObjectArguments& arguments) {
+    return Value::int8(TRY(seek(session, transaction, arguments, arguments[1].as<std::int64_t>())));
 }
 
-Result<Value> lo_tell(Backend& session, const ObjectArguments& arguments) {
-    return narrow(TRY(descriptor_of(session, arguments))->position, "lo_tell", arguments);
+Result<Value> lo_tell(SessionTransaction& transaction, const ObjectArguments& arguments) {
+    return narrow(TRY(descriptor_of(transaction, arguments))->position, "lo_tell", arguments);
 }
 
-Result<Value> lo_tell64(Backend& session, const ObjectArguments& arguments) {
-    return Value::int8(TRY(descriptor_of(session, arguments))->position);
+Result<Value> lo_tell64(SessionTransaction& transaction, const ObjectArguments& arguments) {
+    return Value::int8(TRY(descriptor_of(transaction, arguments))->position);
 }
 
-Result<Value> truncate(Backend& session, const ObjectArguments& arguments, std::int64_t size) {
+Result<Value> truncate(CatalogView& session, SessionTransaction& transaction,
+                       const ObjectArguments& arguments, std::int64_t size) {
     TRY(require_writable("lo_truncate", session));
-    const OpenObject* open = TRY(writer_of(session, arguments));
+    const OpenObject* open = TRY(writer_of(transaction, arguments));
     TRY(check_target(size, "truncation"));
     TRY(LargeObjectStore(session).resize(open->object, size));
     return Value::int4(0);
 }
 
-Result<Value> lo_truncate(Backend& session, const ObjectArguments& arguments) {
-    return truncate(session, arguments, arguments[1].as<std::int32_t>());
+Result<Value> lo_truncate(CatalogView& session, SessionTransaction& transaction,
+                          const ObjectArguments& arguments) {
+    return truncate(session, transaction, arguments, arguments[1].as<std::int32_t>());
 }
 
-Result<Value> lo_truncate64(Backend& session, const ObjectArguments& arguments) {
-    return truncate(session, arguments, arguments[1].as<std::int64_t>());
+Result<Value> lo_truncate64(CatalogView& session, SessionTransaction& transaction,
+                            const ObjectArguments& arguments) {
+    return truncate(session, transaction, arguments, arguments[1].as<std::int64_t>());
 }
 
 // --- Server-side files
@@ -255,7 +267,7 @@ Error file_error(const Error& cause, std::string_view failed, std::string_view p
                  system_reason(cause));
 }
 
-Result<Value> lo_import(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_import(StatementContext& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_import", session));
     const auto path = arguments[0].as<std::string_view>();
     Result<std::unique_ptr<File>> file = open_server_file(path, true);
@@ -275,12 +287,13 @@ Result<Value> lo_import(Backend& session, const ObjectArguments& arguments) {
     }
 }
 
-Result<Value> lo_export(Backend& session, const ObjectArguments& arguments) {
+Result<Value> lo_export(SessionContext& session, SessionTransaction& transaction,
+                        const ObjectArguments& arguments) {
     const Oid oid = object_oid(arguments[0]);
     const auto path = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);
     const Snapshot snapshot = session.transaction().snapshot();
-    TRY(require(TRY(objects.get(snapshot, oid)), privilege::kSelect, session));
+    TRY(require(TRY(objects.get(snapshot, oid)), privilege::kSelect, session, transaction));
     const Result<std::unique_ptr<File>> file = open_server_file(path, false);
     if (!file.ok()) return file_error(file.error(), "create", path);
     for (std::int64_t at = 0;; at += kPiece) {

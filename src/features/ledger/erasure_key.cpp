@@ -17,7 +17,7 @@ std::string ledger_text_of(const Value& value) {
 }  // namespace
 
 Result<ErasureKey> ErasureKey::of(std::string_view text, const RelationDescriptor& table,
-                                  const ColumnDescriptor& column, Backend& session) {
+                                  const ColumnDescriptor& column, SessionContext& session) {
     ErasureKey key(text);
     key.type_ = {column.type.oid, base_type(column.type).typmod};
     key.collation_ = find_collation(column.collation);

@@ -13,7 +13,7 @@ class ErasureKey {
     explicit ErasureKey(std::string_view text) : text_(text) {}
     /// Also matches the values that equal `text` under the default equality and the collation of `column`.
     static Result<ErasureKey> of(std::string_view text, const RelationDescriptor& table,
-                                 const ColumnDescriptor& column, Backend& session);
+                                 const ColumnDescriptor& column, SessionContext& session);
 
     /// Returns whether the column with the attnum `number` matches in `fields` (LedgerEntry::fields). NULL never
     /// matches. Fails if a user-defined comparison function does.

@@ -2,7 +2,6 @@
 #include "features/ledger/checkpoint_scheduler.h"
 #include "features/ledger/ledger_access.h"
 #include "features/ledger/ledger_signing.h"
-#include "session/backend/backend.h"
 
 namespace aerolith {
 
@@ -13,13 +12,13 @@ namespace {
 
 class LedgerHooks final : public SessionHooks {
   public:
-    explicit LedgerHooks(Backend& session) : session_(session) {}
+    explicit LedgerHooks(SessionContext& session) : session_(session) {}
     Status after_definition(const FinishedDefinition& finished) override {
         return record_ledger_definitions(finished, ledger_version_probe(session_), session_);
     }
 
   private:
-    Backend& session_;
+    SessionContext& session_;
 };
 
 }  // namespace
@@ -28,7 +27,7 @@ Feature ledger_feature() {
     return {.functions = {ledger_calls()},
             .set_functions = {ledger_sets()},
             .node_hooks = make_node_hooks<LedgerCheckpointScheduler>,
-            .session_hooks = make_session_hooks<LedgerHooks>,
+            .session_hooks = make_session_hooks<LedgerHooks, SessionContext>,
             .sign = sign_ledger_checkpoint};
 }
 

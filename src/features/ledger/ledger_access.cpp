@@ -10,13 +10,13 @@
 
 namespace aerolith {
 
-LedgerStore statement_ledger(Backend& session) {
+LedgerStore statement_ledger(SessionContext& session) {
     Transaction& transaction = session.transaction();
     return {transaction, session.frame().snapshot.value_or(transaction.snapshot()),
             session.database(), session.cancel_token()};
 }
 
-LedgerStore newest_ledger(Backend& session) {
+LedgerStore newest_ledger(CatalogView& session) {
     Transaction& transaction = session.transaction();
     return {transaction,
             {transaction.visible(), transaction.advance_command().visible_before},
@@ -24,7 +24,7 @@ LedgerStore newest_ledger(Backend& session) {
             session.cancel_token()};
 }
 
-LedgerVersionProbe ledger_version_probe(Backend& session) {
+LedgerVersionProbe ledger_version_probe(SessionContext& session) {
     return [&session](const std::set<LedgerTableId>& tables) -> Result<bool> {
         TRY(session.storage().transactions().catch_up(session.cancel_token()));
         const LatestRowsSnapshot newest(session);
@@ -38,14 +38,14 @@ LedgerVersionProbe ledger_version_probe(Backend& session) {
     };
 }
 
-std::unique_ptr<SessionSlot> ledger_side_session(Backend& session) {
+std::unique_ptr<SessionSlot> ledger_side_session(SessionContext& session) {
     auto slot = session.storage().transactions().attach_session(session.process().id,
                                                                 &session.cancel_token());
     slot->set_database(session.database());
     return slot;
 }
 
-Status seal_ledger(Backend& session) {
+Status seal_ledger(SessionContext& session) {
     return seal_ledger_entries(session.storage(), *ledger_side_session(session),
                                session.database());
 }
@@ -59,7 +59,7 @@ Result<std::vector<RelationPtr>> ledger_family(Oid oid, bool only, const Catalog
     return tables;
 }
 
-Status require_unmasked_ledger(Backend& session, LedgerTableId only) {
+Status require_unmasked_ledger(CatalogView& session, LedgerTableId only) {
     const AccessChecker authority(session.catalog(), session.database());
     if (authority.bypasses_row_security(session.current_role())) return {};
     for (const auto& [oid, table] : session.catalog().relations())

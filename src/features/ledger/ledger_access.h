@@ -8,22 +8,22 @@
 namespace aerolith {
 
 /// Returns the ledger of the session's database in the snapshot of the running statement.
-LedgerStore statement_ledger(Backend& session);
+LedgerStore statement_ledger(SessionContext& session);
 /// Returns the ledger with all commits that this node has applied, and with the transaction's erasures.
-LedgerStore newest_ledger(Backend& session);
+LedgerStore newest_ledger(CatalogView& session);
 /// Returns a probe that reads the newest commits. It must not outlive `session`.
-LedgerVersionProbe ledger_version_probe(Backend& session);
+LedgerVersionProbe ledger_version_probe(SessionContext& session);
 /// Returns a slot for transactions that commit independently of the session's.
-std::unique_ptr<SessionSlot> ledger_side_session(Backend& session);
+std::unique_ptr<SessionSlot> ledger_side_session(SessionContext& session);
 /// Runs seal_ledger_entries() for the session's database.
-Status seal_ledger(Backend& session);
+Status seal_ledger(SessionContext& session);
 /// Returns the ledger table `oid`, followed by its descendants unless `only`. Fails with 42809 for any other OID.
 Result<std::vector<RelationPtr>> ledger_family(Oid oid, bool only, const Catalog& catalog);
 
 /// Collects the result of a set-returning function, on disk if it is large, and returns it after finish().
 class LedgerResult final : public SetSource {
   public:
-    explicit LedgerResult(Backend& session) : rows_(session.new_cursor_rows()) {}
+    explicit LedgerResult(SessionContext& session) : rows_(session.new_cursor_rows()) {}
 
     /// Adds a row of about `bytes` bytes.
     Status add(const std::vector<Value>& row, std::size_t bytes);
@@ -40,14 +40,14 @@ class LedgerResult final : public SetSource {
     std::size_t bytes_ = 0;
 };
 
-/// Implements SetFunctionSpec::open with `fill(arguments, session, result)`.
+/// Implements SetFunctionSpec::open with `fill`, which takes components, the arguments and the LedgerResult.
 template <auto fill>
 Result<std::unique_ptr<SetSource>> open_ledger_rows(EvalContext& context,
                                                     std::span<const Value> arguments) {
     Backend& session = *TRY(context.session());
     const SessionEval::Away away = session.away();
     auto result = std::make_unique<LedgerResult>(session);
-    TRY(fill(arguments, session, *result));
+    TRY(call_with_components(fill, session, arguments, *result));
     TRY(result->finish());
     return std::unique_ptr<SetSource>(std::move(result));
 }
@@ -58,6 +58,6 @@ Result<Value> parse_ledger_value(std::string_view text, Type type, const FormatS
 void append_entry_columns(const LedgerEntry& entry, std::vector<Value>& row);
 
 /// Fails with 42501 if the current role is subject to a mask of the ledger table `only`, or of any if that is 0.
-Status require_unmasked_ledger(Backend& session, LedgerTableId only = 0);
+Status require_unmasked_ledger(CatalogView& session, LedgerTableId only = 0);
 
 }  // namespace aerolith

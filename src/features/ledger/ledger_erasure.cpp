@@ -23,7 +23,7 @@ struct ErasureFilter {
 
 /// A row that outlived the dropped column cannot be found by it, and would remain without its history.
 Status check_versions_ended(const RelationDescriptor& table, const ErasureFilter& wanted,
-                            Backend& session) {
+                            StatementContext& session) {
     std::int64_t open = 0;
     const auto count = [&](const LedgerEntry& entry) -> Status {
         if (entry.kind == LedgerKind::kReset) open = 0;
@@ -40,9 +40,8 @@ Status check_versions_ended(const RelationDescriptor& table, const ErasureFilter
 }
 
 /// Only sealed entries can be erased, and only committed ones can be sealed.
-Status prepare_erasure(Backend& session) {
-    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kWrite,
-                                 "LEDGER ERASE"));
+Status prepare_erasure(SessionContext& session, SessionFeatures& features) {
+    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kWrite, "LEDGER ERASE"));
     if (TRY(session.transaction().ledger_log())->flags & ChangeHead::kHasLedgerRows)
         return Error(
             SqlState::kActiveSqlTransaction,
@@ -52,7 +51,7 @@ Status prepare_erasure(Backend& session) {
 
 /// Returns whether a row was deleted.
 Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureFilter& wanted,
-                                Backend& session) {
+                                StatementContext& session) {
     // An ordinary deletion would record the values again.
     const auto unrecorded = std::make_shared<RelationDescriptor>(*table);
     std::erase_if(unrecorded->options,
@@ -79,8 +78,8 @@ Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureFilter& w
 }
 
 /// A referential action would fire triggers, and could record the erased key in another table's history, so none runs.
-Status check_erased_rows_unreferenced(const RelationDescriptor& table, Backend& session) {
-    InternalQueries& queries = session.constraints();
+Status check_erased_rows_unreferenced(const RelationDescriptor& table, StatementContext& session) {
+    InternalQueries& queries = session.internal_queries();
     for (ForeignKeyUse& use : references_to_rows(table, session.catalog(), true)) {
         if (!TRY(queries.hold(use))) continue;
         TRY(session.storage().transactions().catch_up(session.cancel_token()));
@@ -100,7 +99,7 @@ Status check_erased_rows_unreferenced(const RelationDescriptor& table, Backend& 
 }
 
 Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureFilter& wanted,
-                                          std::string_view reason, Backend& session) {
+                                          std::string_view reason, StatementContext& session) {
     constexpr std::size_t kMaxPositions = 8192;
     const std::unique_ptr<ExecContext> exec = session.make_exec_context();
     LedgerStore ledger = newest_ledger(session);
@@ -132,7 +131,7 @@ Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureFilt
     return erased;
 }
 
-Result<std::vector<RelationPtr>> lock_ledger_family(Oid oid, Backend& session) {
+Result<std::vector<RelationPtr>> lock_ledger_family(Oid oid, StatementContext& session) {
     for (std::size_t locked = 0;;) {
         std::vector<RelationPtr> family = TRY(ledger_family(oid, false, session.catalog()));
         if (std::exchange(locked, family.size()) == family.size()) return family;
@@ -150,9 +149,10 @@ Result<std::vector<RelationPtr>> lock_ledger_family(Oid oid, Backend& session) {
 
 }  // namespace
 
-Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> erase_ledger_rows(SessionContext& session, SessionFeatures& features,
+                                StatementRunner& runner, const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
-    const TablesInUse::DdlScope claims(session.tables_in_use());
+    const TablesInUse::DdlScope claims(runner.tables_in_use());
     const std::vector<RelationPtr> family = TRY(lock_ledger_family(oid_at(arguments, 0), session));
     const auto name = arguments[1].as<std::string_view>();
     const ColumnDescriptor* column = family[0]->find_column(name);
@@ -165,7 +165,7 @@ Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& argu
     if (column->generated == 'v') return not_supported("erasing by a virtual generated column");
     const ErasureKey key =
         TRY(ErasureKey::of(arguments[2].as<std::string_view>(), *family[0], *column, session));
-    TRY(prepare_erasure(session));
+    TRY(prepare_erasure(session, features));
     std::int64_t erased = 0;
     std::vector<RelationPtr> changed;
     for (const RelationPtr& table : family) {
@@ -179,7 +179,8 @@ Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& argu
     return Value::int8(erased);
 }
 
-Result<Value> erase_dropped_ledger_rows(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> erase_dropped_ledger_rows(SessionContext& session, SessionFeatures& features,
+                                        const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     const auto id = static_cast<LedgerTableId>(arguments[0].as<std::int64_t>());
     const auto number = arguments[1].as<std::int32_t>();
@@ -194,7 +195,7 @@ Result<Value> erase_dropped_ledger_rows(Backend& session, const std::vector<Valu
         return error(SqlState::kWrongObjectType,
                      "column {} of ledger table \"{}\" has not been dropped", number, live->name)
             .hint("Use aerolith.ledger_erase().");
-    TRY(prepare_erasure(session));
+    TRY(prepare_erasure(session, features));
     if (live) TRY(check_versions_ended(*live, wanted, session));
     return Value::int8(
         TRY(erase_ledger_entries(id, wanted, arguments[3].as<std::string_view>(), session)));

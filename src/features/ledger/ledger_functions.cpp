@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-Result<Value> ledger_checkpoint_call(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> ledger_checkpoint_call(SessionContext& session, const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     if (!arguments.empty() && !authority_of(session).is_superuser(session.current_role()))
         return Error(SqlState::kInsufficientPrivilege,
@@ -31,7 +31,7 @@ struct ProofTarget {
     std::uint64_t size = 0;
 
     /// Returns the checkpoint in the second argument or, without one, a new checkpoint.
-    static Result<ProofTarget> of(const std::vector<Value>& arguments, Backend& session) {
+    static Result<ProofTarget> of(const std::vector<Value>& arguments, SessionContext& session) {
         ProofTarget target;
         target.text = arguments.size() > 1 ? std::string(arguments[1].as<std::string_view>())
                                            : TRY(take_ledger_checkpoint(session));
@@ -40,7 +40,7 @@ struct ProofTarget {
         return target;
     }
 
-    static Result<std::uint64_t> size_of(std::string_view text, Backend& session) {
+    static Result<std::uint64_t> size_of(std::string_view text, CatalogView& session) {
         const Result<LedgerCheckpoint> checkpoint = LedgerCheckpoint::parse(text);
         if (!checkpoint.ok() || checkpoint->tree.size == 0)
             return Error(SqlState::kInvalidParameterValue,
@@ -59,11 +59,11 @@ struct ProofTarget {
     }
 };
 
-Result<Value> ledger_inclusion_call(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> ledger_inclusion_call(SessionContext& session, SessionFeatures& features,
+                                    const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     const ProofTarget target = TRY(ProofTarget::of(arguments, session));
-    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
-                                 "LEDGER PROOF"));
+    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "LEDGER PROOF"));
     const auto position = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     if (position >= target.size)
         return error(SqlState::kInvalidParameterValue, "the ledger checkpoint has no entry {}",
@@ -76,7 +76,8 @@ Result<Value> ledger_inclusion_call(Backend& session, const std::vector<Value>& 
     return target.with_proof("inclusion " + base64_encode(entry.encode()), hashes);
 }
 
-Result<Value> ledger_consistency_call(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> ledger_consistency_call(SessionContext& session,
+                                      const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     const ProofTarget target = TRY(ProofTarget::of(arguments, session));
     const std::uint64_t old =
@@ -89,15 +90,15 @@ Result<Value> ledger_consistency_call(Backend& session, const std::vector<Value>
     return target.with_proof(fmt::format("consistency {}", old), hashes);
 }
 
-Result<Value> ledger_table_id_call(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> ledger_table_id_call(CatalogView& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     const auto id = static_cast<std::int64_t>(table ? ledger_table_id(*table) : 0);
     return id ? Value::int8(id) : Value::null({type_oid::kInt8});
 }
 
-Status list_ledger_entries(std::span<const Value>, Backend& session, LedgerResult& result) {
-    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
-                                 "LEDGER ENTRIES"));
+Status list_ledger_entries(std::span<const Value>, SessionContext& session,
+                           SessionFeatures& features, LedgerResult& result) {
+    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "LEDGER ENTRIES"));
     TRY(require_unmasked_ledger(session));
     return statement_ledger(session).scan({}, [&](const LedgerEntry& entry) -> Status {
         std::vector<Value> row;
@@ -125,7 +126,7 @@ Result<bool> is_ledger_exportable(LedgerStore& ledger, std::uint64_t size) {
     return !has_later_erasure;
 }
 
-Status write_ledger_export(Backend& session, LedgerResult& result, Job& job) {
+Status write_ledger_export(SessionContext& session, LedgerResult& result, Job& job) {
     for (;;) {
         const ProofTarget target = TRY(ProofTarget::of({}, session));
         job.progress(0, target.size);
@@ -147,9 +148,9 @@ Status write_ledger_export(Backend& session, LedgerResult& result, Job& job) {
     }
 }
 
-Status export_ledger(std::span<const Value>, Backend& session, LedgerResult& result) {
-    TRY(session.features().check(&SessionHooks::before_bulk_access, BulkAccess::kRead,
-                                 "LEDGER EXPORT"));
+Status export_ledger(std::span<const Value>, SessionContext& session, SessionFeatures& features,
+                     LedgerResult& result) {
+    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "LEDGER EXPORT"));
     TRY(require_unmasked_ledger(session));
     return run_as_job("ledger export", fmt::format("database {}", session.database()),
                       session.cancel_token(),

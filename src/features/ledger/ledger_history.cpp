@@ -23,7 +23,7 @@ class LedgerHistory {
   public:
     /// Omits the versions that have no value for one of the `required` columns, which a policy would take for NULL.
     LedgerHistory(const std::vector<RelationPtr>& family, std::set<std::int16_t> required,
-                  Backend& session)
+                  SessionContext& session)
         : root_(family[0]), required_(std::move(required)), session_(session) {
         for (const RelationPtr& table : family) {
             ids_.insert(ledger_table_id(*table));
@@ -135,18 +135,17 @@ class LedgerHistory {
         Result<Value> value = parse_ledger_value(text, {column.type.oid}, ledger_format());
         if (value.ok()) return value;
         TRY(session_.cancel_token().check());
-        StatementContext& context = session_;
         if (unreadable_.insert(column.number).second)
-            context.notice(Severity::kWarning,
-                           fmt::format("earlier values of column \"{}\" are not valid for its "
-                                       "current type and are shown as NULL",
-                                       column.name));
+            session_.notice(Severity::kWarning,
+                            fmt::format("earlier values of column \"{}\" are not valid for its "
+                                        "current type and are shown as NULL",
+                                        column.name));
         return Value::null({column.type.oid});
     }
 
     const RelationPtr root_;
     const std::set<std::int16_t> required_;
-    Backend& session_;
+    SessionContext& session_;
     std::set<LedgerTableId> ids_;
     std::map<LedgerTableId, Member> members_;
     std::set<std::int16_t> unreadable_;
@@ -154,7 +153,7 @@ class LedgerHistory {
 
 }  // namespace
 
-Status read_ledger_versions(std::span<const Value> arguments, Backend& session,
+Status read_ledger_versions(std::span<const Value> arguments, SessionContext& session,
                             LedgerResult& result) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     const auto first = arguments[3].as<std::int64_t>();

@@ -8,7 +8,7 @@ namespace aerolith {
 /// the table, ONLY, AS OF (which ignores the last time), the first and last time, and the attnums (two bytes each) of
 /// the columns that policies read. A version without a value for such a column is omitted.
 /// The plan checks privileges and row security.
-Status read_ledger_versions(std::span<const Value> arguments, Backend& session,
+Status read_ledger_versions(std::span<const Value> arguments, SessionContext& session,
                             LedgerResult& result);
 
 }  // namespace aerolith

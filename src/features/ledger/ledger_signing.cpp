@@ -231,7 +231,7 @@ Result<std::string> take_ledger_checkpoint(const CheckpointTask& task) {
                       });
 }
 
-Result<std::string> take_ledger_checkpoint(Backend& session) {
+Result<std::string> take_ledger_checkpoint(SessionContext& session) {
     const auto side = ledger_side_session(session);
     const auto warn = [&](const std::string& text) { session.notice(Severity::kWarning, text); };
     return take_ledger_checkpoint({session.parts(), session.database(), *side, warn});

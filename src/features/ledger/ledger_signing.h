@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// Seals the ledger of the session's database and returns a signed checkpoint that covers all acknowledged commits. It
 /// commits independently of the session. Fails with 55000 if the ledger is empty or too few nodes sign.
-Result<std::string> take_ledger_checkpoint(Backend& session);
+Result<std::string> take_ledger_checkpoint(SessionContext& session);
 
 /// The context of a checkpoint that needs no session.
 struct CheckpointTask {

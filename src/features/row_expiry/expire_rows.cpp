@@ -11,11 +11,11 @@ namespace aerolith {
 namespace {
 
 /// The job commits in a session of its own, which must not have to wait for the caller's locks.
-Status check_may_run_job(Backend& session) {
+Status check_may_run_job(SessionContext& session) {
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute aerolith.expire_rows() in a read-only transaction");
-    if (session.in_transaction_block() || session.routines().is_running() ||
+    if (session.in_transaction_block() || session.call_stack().is_running() ||
         session.transaction().has_writes())
         return Error(
             SqlState::kActiveSqlTransaction,
@@ -25,7 +25,7 @@ Status check_may_run_job(Backend& session) {
     return check_unrestricted("execute aerolith.expire_rows()", session);
 }
 
-Result<Value> expire_rows(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> expire_rows(SessionContext& session, const std::vector<Value>& arguments) {
     const CatalogPtr catalog = session.catalog_state().current();
     const RelationPtr table = catalog->relation(oid_at(arguments, 0));
     if (!table)
@@ -44,7 +44,8 @@ Result<Value> expire_rows(Backend& session, const std::vector<Value>& arguments)
     std::uint64_t deleted = 0;
     TRY(run_in_side_session(*catalog->databases().at(session.database()), *owner,
                             job->stored().record.number, session, [&](Backend& side) -> Status {
-                                deleted = TRY(run_expiry(*job, side));
+                                deleted = TRY(run_expiry(*job, side, side.transaction_state(),
+                                                         side.runner()));
                                 return {};
                             }));
     return Value::int8(static_cast<std::int64_t>(deleted));

@@ -8,8 +8,9 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 #include "types/array/array.h"
 
 namespace aerolith {
@@ -18,7 +19,7 @@ namespace {
 /// Evaluates the expiration expression over stored rows, and decodes only the columns that it reads.
 class ExpiryFilter {
   public:
-    ExpiryFilter(const RelationPtr& leaf, Backend& session)
+    ExpiryFilter(const RelationPtr& leaf, SessionContext& session)
         : format_(table_format(leaf)), session_(session), exec_(session.make_exec_context()) {}
 
     Status bind(const BoundTree& tree) {
@@ -66,7 +67,7 @@ class ExpiryFilter {
 
   private:
     const TableFormatPtr format_;
-    Backend& session_;
+    SessionContext& session_;
     const std::unique_ptr<ExecContext> exec_;
     std::vector<std::int16_t> columns_;
     std::vector<Type> types_;
@@ -88,7 +89,7 @@ struct ExpiredCtids final : RowSink {
 /// Runs a statement whose parameter is an array of ctids. Returns the number of rows changed.
 Result<std::uint64_t> run_on_ctids(const std::string& sql, std::span<const std::string> ctids,
                                    const GeneratedFor& generated, PushTarget& target,
-                                   Backend& session) {
+                                   StatementRunner& runner) {
     ArrayBuilder array(type_oid::kTid);
     for (const std::string& ctid : ctids) array.add(Datum::of<std::string_view>(ctid));
     std::string bytes;
@@ -96,8 +97,8 @@ Result<std::uint64_t> run_on_ctids(const std::string& sql, std::span<const std::
     std::vector<Value> parameters{
         Value::of<std::string_view>({type_info(type_oid::kTid).array}, bytes)};
     const PreparedPtr prepared =
-        TRY(session.constraints().cached_statement(sql, parameters, generated));
-    StatementRun run = TRY(StatementRun::begin(*prepared, session));
+        TRY(runner.planner().prepare_generated(sql, parameters, generated));
+    StatementRun run = TRY(StatementRun::begin(*prepared, runner));
     const ExecContext* context = TRY(run.open(std::move(parameters)));
     TRY(run.run(target));
     return context->statement.rows_affected;
@@ -115,8 +116,8 @@ bool is_row_failure(const Error& failure) {
 
 Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, const RelationPtr& leaf,
                                            const std::string& start, std::size_t max_rows,
-                                           Backend& session) {
-    const TablesInUse::Hold scanned(session.tables_in_use(), leaf->oid);
+                                           SessionContext& session, StatementRunner& runner) {
+    const TablesInUse::Hold scanned(runner.tables_in_use(), leaf->oid);
     ExpiryFilter filter(leaf, session);
     TRY(filter.bind(*renumbered(table.expiry, table, *leaf)));
     const std::unique_ptr<ScanCursor> cursor = TRY(session.transaction().scan(
@@ -138,7 +139,8 @@ Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, cons
 }
 
 Result<std::uint64_t> delete_expired_rows(const RelationDescriptor& table, Oid leaf,
-                                          std::span<const std::string> ctids, Backend& session) {
+                                          std::span<const std::string> ctids, CatalogView& session,
+                                          StatementRunner& runner) {
     std::string rows = fmt::format("FROM {} t WHERE tableoid = '{}'::oid AND ctid = ANY($1)",
                                    CatalogNames{session.catalog(), {}}.relation(table.oid), leaf);
     GeneratedFor generated{{table.oid}};
@@ -151,9 +153,9 @@ Result<std::uint64_t> delete_expired_rows(const RelationDescriptor& table, Oid l
         "SELECT ctid, {} <= now() {} FOR UPDATE SKIP LOCKED",
         generated.embedded.embed(table.expiry, session.catalog().relation(table.oid), "t"), rows);
     ExpiredCtids expired, no_rows;
-    TRY(run_on_ctids(recheck, ctids, generated, expired, session));
+    TRY(run_on_ctids(recheck, ctids, generated, expired, runner));
     if (expired.ctids.empty()) return 0;
-    return run_on_ctids("DELETE " + rows, expired.ctids, generated, no_rows, session);
+    return run_on_ctids("DELETE " + rows, expired.ctids, generated, no_rows, runner);
 }
 
 }  // namespace aerolith

@@ -11,7 +11,9 @@
 // its descendants. Both are locked. Rows are identified by their ctid.
 namespace aerolith {
 
-class Backend;
+class CatalogView;
+class SessionContext;
+class StatementRunner;
 
 /// Returns whether the error is caused by the values of one row, or by the code that ran for it, so that the row expiry
 /// job can continue with other rows.
@@ -28,12 +30,13 @@ struct ExpiryCandidates {
 /// row, returns all rows of the same batch as candidates.
 Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, const RelationPtr& leaf,
                                            const std::string& start, std::size_t max_rows,
-                                           Backend& session);
+                                           SessionContext& session, StatementRunner& runner);
 
 /// Locks the rows `ctids` of `leaf` (`table` itself, or a partition or child of it), skipping rows that other
 /// transactions have locked. Deletes those whose newest version has expired, with a DELETE on `table`. Returns the
 /// number of rows deleted.
 Result<std::uint64_t> delete_expired_rows(const RelationDescriptor& table, Oid leaf,
-                                          std::span<const std::string> ctids, Backend& session);
+                                          std::span<const std::string> ctids, CatalogView& session,
+                                          StatementRunner& runner);
 
 }  // namespace aerolith

@@ -8,7 +8,7 @@ std::span<const FunctionSpec> expiry_calls();
 
 Feature row_expiry_feature() {
     return {.functions = {expiry_calls()},
-            .jobs = {{kExpiryJob, resume_expiry}},
+            .jobs = {{kExpiryJob, with_components<resume_expiry>}},
             .node_hooks = make_node_hooks<ExpiryScheduler>};
 }
 

@@ -7,8 +7,9 @@
 #include "executor/rows/table_format.h"
 #include "features/row_expiry/expired_rows.h"
 #include "runtime/failpoint.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 namespace {
@@ -30,10 +31,12 @@ struct ExpiryProgress {
 
 class RowExpiry {
   public:
-    RowExpiry(DurableJob& job, Backend& session) : job_(job), session_(session) {}
+    RowExpiry(DurableJob& job, SessionContext& session, SessionTransaction& transaction,
+              StatementRunner& runner)
+        : job_(job), session_(session), transaction_(transaction), runner_(runner) {}
 
     Result<std::uint64_t> run() {
-        session_.transaction_state().rollback();
+        transaction_.rollback();
         TRY(job_.run(session_.cancel_token(), [&]() -> Status {
             TRY(job_.read_task(task_));
             TRY(job_.read_progress(progress_));
@@ -82,8 +85,8 @@ class RowExpiry {
         if (leaf->oid != progress_.leaf || !progress_.key.starts_with(prefix))
             progress_.key = prefix;
         progress_.leaf = leaf->oid;
-        found = TRY(
-            find_expired_rows(*table_, leaf, progress_.key, options_.select_batch_size, session_));
+        found = TRY(find_expired_rows(*table_, leaf, progress_.key, options_.select_batch_size,
+                                      session_, runner_));
         return {};
     }
 
@@ -91,7 +94,7 @@ class RowExpiry {
     Status remove(std::span<const std::string> ctids) {
         std::uint64_t deleted = 0;
         Status removed = in_transaction([&]() -> Status {
-            deleted = TRY(delete_expired_rows(*table_, progress_.leaf, ctids, session_));
+            deleted = TRY(delete_expired_rows(*table_, progress_.leaf, ctids, session_, runner_));
             return job_.guard(session_.transaction());
         });
         if (removed.ok()) {
@@ -113,9 +116,9 @@ class RowExpiry {
         for (int attempt = 1;; ++attempt) {
             Status done = begin();
             if (done.ok() && !is_done_) done = as_owner(work);
-            if (done.ok()) done = session_.transaction_state().commit();
+            if (done.ok()) done = transaction_.commit();
             if (done.ok()) return {};
-            session_.transaction_state().rollback();
+            transaction_.rollback();
             const SqlState state = done.error().state();
             if (attempt == kMaxAttempts ||
                 (state != SqlState::kSerializationFailure && state != SqlState::kDeadlockDetected))
@@ -125,11 +128,7 @@ class RowExpiry {
 
     Status begin() {
         const Oid table = job_.stored().table;
-        TRY(session_.cancel_token().check());
-        TRY(session_.restart_transaction());
-        session_.eval().set_statement_time(session_.eval().clock_time());
-        // At commit, deferred triggers would run outside the security-restricted operation.
-        session_.constraints().deferred().modes().all = false;
+        TRY(transaction_.restart_in_job());
         TRY(session_.transaction().lock_relation(table, RelationLockMode::kRowExclusive));
         TRY(lock_for_dependency(table, false, session_));  // see change_expiry()
         return read_definition();
@@ -150,7 +149,7 @@ class RowExpiry {
 
     Status as_owner(const Work& work) {
         const ScopedRoleSwitch owner(table_->owner, session_);
-        const auto unattended = session_.routines().allow_only_trusted_triggers();
+        const auto unattended = session_.call_stack().allow_only_trusted_triggers();
         // The owner of the database can set its search path, and so choose what triggers call.
         const Oid database_owner = session_.catalog().databases().at(session_.database())->owner;
         if (!authority_of(session_).owns(database_owner, table_->owner))
@@ -208,7 +207,9 @@ class RowExpiry {
     }
 
     DurableJob& job_;
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
+    StatementRunner& runner_;
     ExpiryTask task_;
     ExpiryProgress progress_;
     bool is_done_ = false;
@@ -232,12 +233,14 @@ std::unique_ptr<DurableJob> make_expiry_job(const RelationDescriptor& table, Oid
                                         std::move(origin), ExpiryTask{is_scheduled}, table.oid);
 }
 
-Result<std::uint64_t> run_expiry(DurableJob& job, Backend& session) {
-    return RowExpiry(job, session).run();
+Result<std::uint64_t> run_expiry(DurableJob& job, SessionContext& session,
+                                 SessionTransaction& transaction, StatementRunner& runner) {
+    return RowExpiry(job, session, transaction, runner).run();
 }
 
-Status resume_expiry(DurableJob& job, Backend& session) {
-    TRY(run_expiry(job, session));
+Status resume_expiry(DurableJob& job, SessionContext& session, SessionTransaction& transaction,
+                     StatementRunner& runner) {
+    TRY(run_expiry(job, session, transaction, runner));
     return {};
 }
 

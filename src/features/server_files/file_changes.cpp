@@ -2,7 +2,6 @@
 #include "copy/server_file.h"
 #include "ddl/access/authorize.h"
 #include "extensions/support/definitions.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 
 namespace aerolith {

@@ -11,7 +11,6 @@
 #include "functions/set/single_row.h"
 #include "functions/set/value_rows.h"
 #include "functions/vectorise.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "session/settings/log_file.h"
 #include "types/array/array.h"
@@ -30,12 +29,12 @@ bool is_path_below(const ServerPath& path, const ServerPath& directory) {
     return !relative.empty() && *relative.begin() != "..";
 }
 
-ServerPath server_log_directory(Backend& session) {
+ServerPath server_log_directory(SessionContext& session) {
     return session.parts().setting_files->value("log_directory");
 }
 
 /// Resolves a file name against the data directory. Only pg_read_server_files may leave it and the log directory.
-Result<std::string> permitted_server_path(Backend& session, std::string_view name) {
+Result<std::string> permitted_server_path(SessionContext& session, std::string_view name) {
     const ServerPath path = ServerPath(name).lexically_normal();
     if (path.empty()) return std::string();
     std::error_code ignored;
@@ -107,7 +106,8 @@ Status read_file_range(File& file, std::int64_t offset, std::int64_t length, Eva
 }
 
 /// The arguments are the name, optionally an offset and a length, and optionally missing_ok.
-Result<Value> read_binary_server_file(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> read_binary_server_file(SessionContext& session,
+                                      const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const bool is_range = arguments.size() > 2;
     std::int64_t offset = is_range ? arguments[1].as<std::int64_t>() : 0;
@@ -140,7 +140,7 @@ Result<Value> read_binary_server_file(Backend& session, const std::vector<Value>
     return content;
 }
 
-Result<Value> read_text_server_file(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> read_text_server_file(SessionContext& session, const std::vector<Value>& arguments) {
     Value content = TRY(read_binary_server_file(session, arguments));
     std::string converted;
     if (!content.is_null()) TRY(text_of_database_bytes(content.as<std::string_view>(), converted));
@@ -149,7 +149,7 @@ Result<Value> read_text_server_file(Backend& session, const std::vector<Value>& 
     return content;
 }
 
-Result<Value> stat_server_file(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> stat_server_file(SessionContext& session, const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const std::string path = TRY(permitted_server_path(session, name));
     const Value no_time = Value::null({type_oid::kTimestamptz});
@@ -180,7 +180,7 @@ Result<std::vector<std::string>> server_directory_entries(const std::string& pat
 }
 
 /// The arguments are the name, and optionally missing_ok and include_dot_dirs.
-Result<Value> list_server_directory(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> list_server_directory(SessionContext& session, const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const std::string path = TRY(permitted_server_path(session, name));
     Result<std::vector<std::string>> names = server_directory_entries(path, name);
@@ -195,7 +195,7 @@ Result<Value> list_server_directory(Backend& session, const std::vector<Value>& 
     return rows.finish();
 }
 
-Result<Value> list_regular_files(Backend& session, const ServerPath& directory) {
+Result<Value> list_regular_files(StatementContext& session, const ServerPath& directory) {
     const ServerPath path = session.data_directory() / directory;
     const std::vector<std::string> names = TRY(server_directory_entries(path, directory.string()));
     FileRows rows;
@@ -206,16 +206,16 @@ Result<Value> list_regular_files(Backend& session, const ServerPath& directory) 
     return rows.finish();
 }
 
-Result<Value> list_log_files(Backend& session, const std::vector<Value>&) {
+Result<Value> list_log_files(SessionContext& session, const std::vector<Value>&) {
     return list_regular_files(session, server_log_directory(session));
 }
 
-Result<Value> list_wal_segments(Backend& session, const std::vector<Value>&) {
+Result<Value> list_wal_segments(StatementContext& session, const std::vector<Value>&) {
     return list_regular_files(session, "log");
 }
 
 /// There is no control file, so the columns that describe one are NULL.
-Result<Value> control_system_row(Backend& session, const std::vector<Value>&) {
+Result<Value> control_system_row(CatalogView& session, const std::vector<Value>&) {
     const std::int64_t identifier = TRY(timeline_of(session.storage()));
     const Value no_version = Value::null({type_oid::kInt4});
     FileRows rows;
@@ -225,7 +225,7 @@ Result<Value> control_system_row(Backend& session, const std::vector<Value>&) {
 }
 
 /// A node accepts sessions only after its recovery, and is never a standby.
-Result<Value> control_recovery_row(Backend&, const std::vector<Value>&) {
+Result<Value> control_recovery_row(CatalogView&, const std::vector<Value>&) {
     constexpr Oid kLogPositionType = 3220;  // pg_lsn
     const Value none = Value::of<std::int64_t>({kLogPositionType}, 0);
     FileRows rows;
@@ -234,11 +234,11 @@ Result<Value> control_recovery_row(Backend&, const std::vector<Value>&) {
 }
 
 /// The directory is empty, as in PostgreSQL with archive_mode off.
-Result<Value> list_archive_status(Backend&, const std::vector<Value>&) {
+Result<Value> list_archive_status(CatalogView&, const std::vector<Value>&) {
     return FileRows().finish();
 }
 
-Result<Value> list_temporary_files(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> list_temporary_files(StatementContext& session, const std::vector<Value>& arguments) {
     const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
     if (tablespace == kDefaultTablespace || tablespace == kGlobalTablespace)
         return list_regular_files(session, "tmp");
@@ -246,8 +246,8 @@ Result<Value> list_temporary_files(Backend& session, const std::vector<Value>& a
     return error(SqlState::kUndefinedObject, "tablespace with OID {} does not exist", tablespace);
 }
 
-Result<Value> current_log_file(Backend& session, const std::vector<Value>& arguments) {
-    const SettingFiles& settings = *session.parts().setting_files;
+Result<Value> current_log_file(Instance::Parts& node, const std::vector<Value>& arguments) {
+    const SettingFiles& settings = *node.setting_files;
     if (!arguments.empty() && !arguments[0].is_null()) {
         const auto format = arguments[0].as<std::string_view>();
         if (format != "stderr" && format != "csvlog" && format != "jsonlog")
@@ -264,7 +264,8 @@ Result<Value> current_log_file(Backend& session, const std::vector<Value>& argum
 template <auto call>
 Result<std::unique_ptr<SetSource>> open_file_rows(EvalContext& context,
                                                   std::span<const Value> arguments) {
-    const Value result = TRY(call(*TRY(context.session()), {arguments.begin(), arguments.end()}));
+    const std::vector<Value> values(arguments.begin(), arguments.end());
+    const Value result = TRY(call_with_components(call, *TRY(context.session()), values));
     const ArrayView records(result.as<std::string_view>());
     PendingRows rows;
     for (ArrayView::Cursor record = records.elements(); record.next();) {

@@ -1,5 +1,4 @@
 #include "extensions/support/definitions.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "types/datetime/epoch.h"
 #include "types/record/record.h"
@@ -7,48 +6,54 @@
 namespace aerolith {
 namespace {
 
-Counts of_relation(Backend& session, const std::vector<Value>& arguments) {
+Counts of_relation(CatalogView& session, SessionStatistics& statistics,
+                   const std::vector<Value>& arguments) {
     const Oid relation = oid_at(arguments, 0);
     const Catalog& catalog = session.catalog();
     // The nodes discard the counters of dropped objects only periodically.
     const bool exists = catalog.relation(relation) || catalog.index(relation).index ||
                         catalog.routines().find(relation);
-    return exists ? session.statistics().seen({session.database(), relation}) : Counts();
+    return exists ? statistics.seen({session.database(), relation}) : Counts();
 }
 
-Counts of_indexes(Backend& session, const std::vector<Value>& arguments) {
+Counts of_indexes(CatalogView& session, SessionStatistics& statistics,
+                  const std::vector<Value>& arguments) {
     Counts sum;
     if (const RelationPtr table = session.catalog().relation(oid_at(arguments, 0)))
         for (const IndexDescriptor& index : table->indexes)
-            sum.add(session.statistics().seen({session.database(), index.oid}));
+            sum.add(statistics.seen({session.database(), index.oid}));
     return sum;
 }
 
-Counts of_database(Backend& session, const std::vector<Value>& arguments) {
-    return session.statistics().seen({oid_at(arguments, 0)});
+Counts of_database(CatalogView&, SessionStatistics& statistics,
+                   const std::vector<Value>& arguments) {
+    return statistics.seen({oid_at(arguments, 0)});
 }
 
 template <auto of, Count count>
-Result<Value> counted(Backend& session, const std::vector<Value>& arguments) {
-    return Value::int8(of(session, arguments)[count]);
+Result<Value> counted(SessionContext& session, SessionStatistics& statistics,
+                      const std::vector<Value>& arguments) {
+    return Value::int8(of(session, statistics, arguments)[count]);
 }
 
 template <auto of, Count count>
-Result<Value> last_time(Backend& session, const std::vector<Value>& arguments) {
-    const std::int64_t time = of(session, arguments)[count];
+Result<Value> last_time(SessionContext& session, SessionStatistics& statistics,
+                        const std::vector<Value>& arguments) {
+    const std::int64_t time = of(session, statistics, arguments)[count];
     if (time == 0) return Value::null({type_oid::kTimestamptz});
     return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosAt2000);
 }
 
 template <Count count>
-Result<Value> written_in_transaction(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> written_in_transaction(StatementContext& session,
+                                     const std::vector<Value>& arguments) {
     return Value::int8(session.counts().written(oid_at(arguments, 0), count));
 }
 
 /// A counter reset keeps the function's entry, but a function that was never tracked or was dropped has none.
-bool has_function_entry(Backend& session, Oid function) {
+bool has_function_entry(CatalogView& session, SessionStatistics& statistics, Oid function) {
     return session.catalog().routines().find(function) &&
-           session.statistics().has_entry({session.database(), function});
+           statistics.has_entry({session.database(), function});
 }
 
 Value call_counter(const Counts& counts, Count count) {
@@ -58,20 +63,22 @@ Value call_counter(const Counts& counts, Count count) {
 }
 
 template <Count count>
-Result<Value> function_counter(Backend& session, const std::vector<Value>& arguments) {
-    if (!has_function_entry(session, oid_at(arguments, 0))) return no_text();
-    return call_counter(of_relation(session, arguments), count);
+Result<Value> function_counter(CatalogView& session, SessionStatistics& statistics,
+                               const std::vector<Value>& arguments) {
+    if (!has_function_entry(session, statistics, oid_at(arguments, 0))) return no_text();
+    return call_counter(of_relation(session, statistics, arguments), count);
 }
 
 template <Count count>
-Result<Value> function_counter_in_transaction(Backend& session,
+Result<Value> function_counter_in_transaction(StatementContext& session,
                                               const std::vector<Value>& arguments) {
     const Counts counts = session.counts().calls(oid_at(arguments, 0));
     return counts[Count::kCalls] == 0 ? no_text() : call_counter(counts, count);
 }
 
 /// Returns whether counters are kept for an object, given its kind, database and OID.
-Result<Value> has_statistics(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_statistics(CatalogView& session, SessionStatistics& statistics,
+                             const std::vector<Value>& arguments) {
     const auto kind = arguments[0].as<std::string_view>();
     const Oid database = oid_at(arguments, 1), object = oid_at(arguments, 2);
     const Catalog& catalog = session.catalog();
@@ -79,8 +86,9 @@ Result<Value> has_statistics(Backend& session, const std::vector<Value>& argumen
         return Value::boolean(object == kInvalidOid && catalog.databases().count(database) > 0);
     if (kind == "relation" || kind == "function") {
         if (database != session.database())
-            return Value::boolean(session.statistics().has_entry({database, object}));
-        if (kind == "function") return Value::boolean(has_function_entry(session, object));
+            return Value::boolean(statistics.has_entry({database, object}));
+        if (kind == "function")
+            return Value::boolean(has_function_entry(session, statistics, object));
         return Value::boolean(catalog.relation(object) || catalog.index(object).index);
     }
     if (kind == "replslot" || kind == "subscription") return Value::boolean(false);
@@ -89,71 +97,74 @@ Result<Value> has_statistics(Backend& session, const std::vector<Value>& argumen
     return error(SqlState::kInvalidParameterValue, "invalid statistics kind: \"{}\"", kind);
 }
 
-Result<Value> statistics_snapshot_time(Backend& session, const std::vector<Value>&) {
-    const std::int64_t time = session.statistics().cached_at();
+Result<Value> statistics_snapshot_time(SessionContext& session, SessionStatistics& statistics) {
+    const std::int64_t time = statistics.cached_at();
     if (time == 0 || session.settings().value("stats_fetch_consistency") != "snapshot")
         return Value::null({type_oid::kTimestamptz});
     return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosAt2000);
 }
 
-Result<Value> live_rows(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> live_rows(CatalogView& session, SessionStatistics& statistics,
+                        const std::vector<Value>& arguments) {
     const TableStatisticsPtr known = session.catalog().statistics(oid_at(arguments, 0));
     const std::int64_t rows = (known ? static_cast<std::int64_t>(known->rows) : 0) +
-                              of_relation(session, arguments)[Count::kGrowth];
+                              of_relation(session, statistics, arguments)[Count::kGrowth];
     return Value::int8(std::max<std::int64_t>(rows, 0));
 }
 
-Result<Value> dead_rows(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> dead_rows(CatalogView& session, SessionStatistics& statistics,
+                        const std::vector<Value>& arguments) {
     // The counter is briefly negative if a reset coincides with the expiry of dead rows.
     return Value::int8(
-        std::max<std::int64_t>(of_relation(session, arguments)[Count::kDeadRows], 0));
+        std::max<std::int64_t>(of_relation(session, statistics, arguments)[Count::kDeadRows], 0));
 }
 
-Result<Value> active_time(Backend& session, const std::vector<Value>& arguments) {
-    const std::int64_t micros = of_database(session, arguments)[Count::kActiveMicros];
+Result<Value> active_time(CatalogView& session, SessionStatistics& statistics,
+                          const std::vector<Value>& arguments) {
+    const std::int64_t micros = of_database(session, statistics, arguments)[Count::kActiveMicros];
     return Value::of<double>({type_oid::kFloat8}, static_cast<double>(micros) / 1000);
 }
 
-Result<Value> sessions_in(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> sessions_in(StatementContext& session, const std::vector<Value>& arguments) {
     return Value::int4(session.sessions_in(oid_at(arguments, 0)));
 }
 
-Result<Value> nothing_to_do(Backend&, const std::vector<Value>&) {
+Result<Value> nothing_to_do() {
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> clear_snapshot(Backend& session, const std::vector<Value>& arguments) {
-    session.statistics().clear_cached_counts();
-    return nothing_to_do(session, arguments);
+Result<Value> clear_snapshot(SessionStatistics& statistics) {
+    statistics.clear_cached_counts();
+    return nothing_to_do();
 }
 
-Result<Value> reset_database(Backend& session, const std::vector<Value>& arguments) {
-    session.statistics().reset(kInvalidOid);
-    return nothing_to_do(session, arguments);
+Result<Value> reset_database(SessionStatistics& statistics) {
+    statistics.reset(kInvalidOid);
+    return nothing_to_do();
 }
 
-Result<Value> reset_relation(Backend& session, const std::vector<Value>& arguments) {
-    if (oid_at(arguments, 0) != kInvalidOid) session.statistics().reset(oid_at(arguments, 0));
-    return nothing_to_do(session, arguments);
+Result<Value> reset_relation(SessionStatistics& statistics, const std::vector<Value>& arguments) {
+    if (oid_at(arguments, 0) != kInvalidOid) statistics.reset(oid_at(arguments, 0));
+    return nothing_to_do();
 }
 
-Result<Value> reset_function(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> reset_function(CatalogView& session, SessionStatistics& statistics,
+                             const std::vector<Value>& arguments) {
     if (session.catalog().routines().find(oid_at(arguments, 0)))
-        session.statistics().reset(oid_at(arguments, 0));
-    return nothing_to_do(session, arguments);
+        statistics.reset(oid_at(arguments, 0));
+    return nothing_to_do();
 }
 
-Result<Value> reset_statements(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> reset_statements(SessionContext& session, const std::vector<Value>& arguments) {
     session.parts().cluster_sessions.reset_statements(
         {oid_at(arguments, 0), oid_at(arguments, 1),
          static_cast<std::uint64_t>(arguments[2].as<std::int64_t>())});
-    return nothing_to_do(session, arguments);
+    return nothing_to_do();
 }
 
-Result<Value> statements_info(Backend& session, const std::vector<Value>&) {
-    const StatementTable& table = session.parts().statements;
-    const std::int64_t since =
-        std::max(table.reset_time(), session.parts().start_time) - kUnixMicrosAt2000;
+Result<Value> statements_info(Instance::Parts& node) {
+    const StatementTable& table = node.statements;
+    const std::int64_t since = std::max(table.reset_time(), node.start_time) - kUnixMicrosAt2000;
     RecordBuilder row(2);
     row.add("dealloc", Vector::constant(Value::int8(table.evictions())), 0);
     row.add("stats_reset", Vector::constant(Value::of({type_oid::kTimestamptz}, since)), 0);

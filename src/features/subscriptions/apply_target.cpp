@@ -7,6 +7,7 @@
 #include "extensions/support/definitions.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 #include "types/array/array.h"
 #include "types/text/database_encoding.h"
 
@@ -27,17 +28,20 @@ std::string apply_placeholders(std::size_t count) {
 
 }  // namespace
 
-ApplyTarget::ApplyTarget(const RemoteRelation& remote, RelationPtr table, Backend& session)
+ApplyTarget::ApplyTarget(const RemoteRelation& remote, RelationPtr table, SessionContext& session,
+                         StatementRunner& runner)
     : remote_(remote),
       table_(std::move(table)),
       session_(session),
+      runner_(runner),
       resolution_(conflict_resolution(*table_)),
       name_(CatalogNames{session.catalog(), {}}.relation(table_->oid)),
       scan_(fmt::format("{}{} t", table_->partition_key ? "" : "ONLY ", name_)) {}
 
 Result<std::unique_ptr<ApplyTarget>> ApplyTarget::make(const RemoteRelation& remote,
-                                                       RelationPtr table, Backend& session) {
-    auto target = std::make_unique<ApplyTarget>(remote, table, session);
+                                                       RelationPtr table, SessionContext& session,
+                                                       StatementRunner& runner) {
+    auto target = std::make_unique<ApplyTarget>(remote, table, session, runner);
     for (const RemoteRelation::Column& sent : remote.columns) {
         const ColumnDescriptor* column = table->find_column(sent.name);
         if (!column || column->generated)
@@ -156,9 +160,8 @@ Result<ApplyTarget::Outcome> ApplyTarget::run(const std::string& sql,
     if (statements_.size() > kMaxStatements) statements_.clear();
     PreparedPtr& prepared = statements_[sql];
     if (!prepared)
-        prepared =
-            TRY(session_.constraints().cached_statement(sql, parameters, {{table_->oid}, true}));
-    StatementRun statement = TRY(StatementRun::begin(*prepared, session_));
+        prepared = TRY(runner_.planner().prepare_generated(sql, parameters, {{table_->oid}, true}));
+    StatementRun statement = TRY(StatementRun::begin(*prepared, runner_));
     Snapshot snapshot = session_.transaction().advance_command();
     snapshot.timestamp = session_.transaction().visible();
     ExecContext& context = statement.open_at(snapshot, parameters);

@@ -2,9 +2,11 @@
 
 #include "catalog/conflict_resolution.h"
 #include "replication/subscriber/pgoutput_reader.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 
 namespace aerolith {
+
+class StatementRunner;
 
 /// The values of the replicated columns of a row, in the publisher's order.
 using AppliedRow = std::vector<Value>;
@@ -17,8 +19,10 @@ class ApplyTarget {
 
     /// Fails with 55000 if the local table lacks a published column.
     static Result<std::unique_ptr<ApplyTarget>> make(const RemoteRelation& remote,
-                                                     RelationPtr table, Backend& session);
-    ApplyTarget(const RemoteRelation& remote, RelationPtr table, Backend& session);
+                                                     RelationPtr table, SessionContext& session,
+                                                     StatementRunner& runner);
+    ApplyTarget(const RemoteRelation& remote, RelationPtr table, SessionContext& session,
+                StatementRunner& runner);
 
     const RelationDescriptor& table() const { return *table_; }
     ConflictResolution resolution() const { return resolution_; }
@@ -79,7 +83,8 @@ class ApplyTarget {
 
     const RemoteRelation& remote_;
     const RelationPtr table_;
-    Backend& session_;
+    SessionContext& session_;
+    StatementRunner& runner_;
     const ConflictResolution resolution_;
     const std::string name_;  // qualified and quoted
     const std::string scan_;  // the table with the alias t, without inheritance children

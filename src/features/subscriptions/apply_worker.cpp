@@ -62,7 +62,7 @@ class ApplyWorker {
 
     Status load() {
         session_.replay().is_apply_worker = true;
-        TRY(begin_worker_transaction(session_));
+        TRY(begin_worker_transaction(session_, session_.transaction_state()));
         const auto origin =
             TRY(store().lock<OriginRecord>(RowLockMode::kShare, subscription_.origin));
         applied_lsn_ = origin ? origin->remote_lsn : 0;
@@ -149,7 +149,7 @@ class ApplyWorker {
     Status ensure_transaction() {
         if (session_.transaction_state().is_open()) return {};
         ++epoch_;
-        return begin_worker_transaction(session_);
+        return begin_worker_transaction(session_, session_.transaction_state());
     }
 
     /// Returns the relation with a locked target, or null if the current transaction does not apply to it.
@@ -175,7 +175,8 @@ class ApplyWorker {
         RelationPtr table = TRY(lock_replication_target(subscribed->table, session_));
         const std::uint64_t catalog = session_.catalog().number();
         if (std::exchange(relation.catalog_number, catalog) != catalog || !relation.target)
-            relation.target = TRY(ApplyTarget::make(relation.remote, std::move(table), session_));
+            relation.target = TRY(
+                ApplyTarget::make(relation.remote, std::move(table), session_, session_.runner()));
         return &relation;
     }
 

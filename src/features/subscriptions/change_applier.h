@@ -15,7 +15,7 @@ class ChangeApplier {
   public:
     /// `remote_wins_ties` decides between writes with the same commit time, and must differ at the two sites. Before a
     /// call fails because of a conflict, it stores the conflict in `fatal`.
-    ChangeApplier(Backend& session, std::optional<bool> remote_wins_ties,
+    ChangeApplier(SessionContext& session, std::optional<bool> remote_wins_ties,
                   std::optional<ConflictRecord>& fatal)
         : session_(session), remote_wins_ties_(remote_wins_ties), fatal_(fatal) {}
 
@@ -48,7 +48,7 @@ class ChangeApplier {
     AppliedRow key_of(const AppliedRow& row) const;
     Result<ConflictRecord> describe(const Versions& rows, std::string resolution);
 
-    Backend& session_;
+    SessionContext& session_;
     const std::optional<bool> remote_wins_ties_;
     std::optional<ConflictRecord>& fatal_;
     ApplyTarget* target_ = nullptr;  // during apply()

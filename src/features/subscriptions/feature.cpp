@@ -1,16 +1,15 @@
 #include "session/feature.h"
 #include "features/subscriptions/subscription_job.h"
-#include "session/backend/backend.h"
 #include "session/monitor/node_metrics.h"
 
 namespace aerolith {
 
 std::span<const FunctionSpec> origin_calls();
-Result<std::string> execute_subscription(const ast::Statement& statement, std::string_view text,
-                                         Backend& session, Client& client);
+Result<std::string> execute_subscription(const ast::Statement& statement, SessionContext& session,
+                                         SessionTransaction& transaction, RoutineCalls& routines);
 /// If the session has an origin, tags its transaction with it and advances the origin atomically with the commit. With
 /// `prepares`, fails with 0A000 if the origin would advance.
-Status record_origin(Backend& session, bool prepares);
+Status record_origin(CatalogView& session, ReplayState& replay, bool prepares);
 
 namespace {
 
@@ -36,24 +35,29 @@ class SubscriptionScheduler final : public NodeHooks {
 
 class OriginHooks final : public SessionHooks {
   public:
-    explicit OriginHooks(Backend& session) : session_(session) {}
-    bool has_state() const override { return session_.replay().claim != nullptr; }
-    Status before_commit(bool prepares) override { return record_origin(session_, prepares); }
+    explicit OriginHooks(SessionContext& session, ReplayState& replay)
+        : session_(session), replay_(replay) {}
+    bool has_state() const override { return replay_.claim != nullptr; }
+    Status before_commit(bool prepares) override {
+        return record_origin(session_, replay_, prepares);
+    }
 
   private:
-    Backend& session_;
+    SessionContext& session_;
+    ReplayState& replay_;
 };
 
 }  // namespace
 
 Feature subscriptions_feature() {
     return {.functions = {origin_calls()},
-            .statements = {{ast::StatementKind::kCreateSubscription, execute_subscription},
-                           {ast::StatementKind::kAlterSubscription, execute_subscription},
-                           {ast::StatementKind::kDropSubscription, execute_subscription}},
-            .jobs = {{kSubscriptionJob, resume_subscription}},
+            .statements =
+                {{ast::StatementKind::kCreateSubscription, with_components<execute_subscription>},
+                 {ast::StatementKind::kAlterSubscription, with_components<execute_subscription>},
+                 {ast::StatementKind::kDropSubscription, with_components<execute_subscription>}},
+            .jobs = {{kSubscriptionJob, with_components<resume_subscription>}},
             .node_hooks = make_node_hooks<SubscriptionScheduler>,
-            .session_hooks = make_session_hooks<OriginHooks>};
+            .session_hooks = make_session_hooks<OriginHooks, SessionContext, ReplayState>};
 }
 
 }  // namespace aerolith

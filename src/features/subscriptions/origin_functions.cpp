@@ -1,5 +1,4 @@
 #include "ddl/subscriptions/subscription_store.h"
-#include "session/backend/backend.h"
 #include "session/backend/replay_state.h"
 #include "session/session_function.h"
 #include "txn/locks/advisory_tag.h"
@@ -21,7 +20,7 @@ Value origin_lsn_value(const std::optional<OriginRecord>& origin) {
     return Value::of({kPgLsnType}, static_cast<std::int64_t>(origin->remote_lsn));
 }
 
-Result<OriginRecord> origin_named(const Value& argument, Backend& session) {
+Result<OriginRecord> origin_named(const Value& argument, CatalogView& session) {
     const auto name = argument.as<std::string_view>();
     std::optional<OriginRecord> found =
         TRY(SubscriptionStore(session.transaction()).find_origin(name));
@@ -30,7 +29,8 @@ Result<OriginRecord> origin_named(const Value& argument, Backend& session) {
 }
 
 /// Reserves an origin in the whole cluster until the result is destroyed, and locks its record.
-Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Backend& session) {
+Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, CatalogView& session,
+                                                  ReplayState& replay) {
     constexpr std::uint32_t kOriginLocks = 6000;  // the OID of pg_replication_origin
     const SubscriptionStore store(session.transaction());
     const auto locked = TRY(store.lock<OriginRecord>(RowLockMode::kUpdate, origin.id));
@@ -41,7 +41,7 @@ Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Ba
         return error(SqlState::kObjectInUse, "replication origin with ID {} is already active",
                      origin.id);
     };
-    if (session.replay().origin.id == origin.id) return in_use();
+    if (replay.origin.id == origin.id) return in_use();
     for (const auto& each : TRY(store.list<SubscriptionRecord>()))
         if (each.origin == origin.id && each.enabled) return in_use();
     TransactionManager& transactions = session.storage().transactions();
@@ -56,12 +56,12 @@ Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Ba
     return claimed.error().state() == SqlState::kLockNotAvailable ? in_use() : claimed.take_error();
 }
 
-Status require_session_origin(Backend& session) {
-    if (session.replay().claim) return {};
+Status require_session_origin(ReplayState& replay) {
+    if (replay.claim) return {};
     return Error(SqlState::kObjectNotInPrerequisiteState, "no replication origin is configured");
 }
 
-Result<Value> origin_create(Backend& session, const OriginArguments& arguments) {
+Result<Value> origin_create(CatalogView& session, const OriginArguments& arguments) {
     const std::string name(arguments[0].as<std::string_view>());
     if (name.starts_with("pg_"))
         return error(SqlState::kReservedName, "replication origin name \"{}\" is reserved", name)
@@ -70,54 +70,55 @@ Result<Value> origin_create(Backend& session, const OriginArguments& arguments) 
     return Value::of({type_oid::kOid}, static_cast<std::int32_t>(id));
 }
 
-Result<Value> origin_drop(Backend& session, const OriginArguments& arguments) {
+Result<Value> origin_drop(CatalogView& session, ReplayState& replay,
+                          const OriginArguments& arguments) {
     const OriginRecord origin = TRY(origin_named(arguments[0], session));
     if (origin.name.starts_with("pg_"))
         return error(SqlState::kObjectInUse,
                      "could not drop replication origin with ID {}, in use by a subscription",
                      origin.id);
-    TRY(claim_origin(origin, session));
+    TRY(claim_origin(origin, session, replay));
     TRY(SubscriptionStore(session.transaction()).erase<OriginRecord>(origin.id));
     return origin_void();
 }
 
-Result<Value> origin_oid(Backend& session, const OriginArguments& arguments) {
+Result<Value> origin_oid(CatalogView& session, const OriginArguments& arguments) {
     const auto found = TRY(
         SubscriptionStore(session.transaction()).find_origin(arguments[0].as<std::string_view>()));
     return found ? Value::of({type_oid::kOid}, static_cast<std::int32_t>(found->id))
                  : Value::null({type_oid::kOid});
 }
 
-Result<Value> origin_session_setup(Backend& session, const OriginArguments& arguments) {
+Result<Value> origin_session_setup(CatalogView& session, ReplayState& replay,
+                                   const OriginArguments& arguments) {
     const OriginRecord origin = TRY(origin_named(arguments[0], session));
-    ReplayState& state = session.replay();
-    if (state.origin.id != 0)
+    if (replay.origin.id != 0)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot setup replication origin when one is already setup");
-    state.claim = TRY(claim_origin(origin, session));
-    state.origin = {origin.id, origin.name};
+    replay.claim = TRY(claim_origin(origin, session, replay));
+    replay.origin = {origin.id, origin.name};
     return origin_void();
 }
 
-Result<Value> origin_session_reset(Backend& session, const OriginArguments&) {
-    TRY(require_session_origin(session));
-    session.replay() = {};
+Result<Value> origin_session_reset(ReplayState& replay) {
+    TRY(require_session_origin(replay));
+    replay = {};
     return origin_void();
 }
 
-Result<Value> origin_session_is_setup(Backend& session, const OriginArguments&) {
-    return Value::boolean(session.replay().origin.id != 0);
+Result<Value> origin_session_is_setup(ReplayState& replay) {
+    return Value::boolean(replay.origin.id != 0);
 }
 
-Result<Value> origin_session_progress(Backend& session, const OriginArguments&) {
-    TRY(require_session_origin(session));
-    return origin_lsn_value(TRY(
-        SubscriptionStore(session.transaction()).find<OriginRecord>(session.replay().origin.id)));
+Result<Value> origin_session_progress(CatalogView& session, ReplayState& replay) {
+    TRY(require_session_origin(replay));
+    return origin_lsn_value(
+        TRY(SubscriptionStore(session.transaction()).find<OriginRecord>(replay.origin.id)));
 }
 
-Result<Value> origin_xact_setup(Backend& session, const OriginArguments& arguments) {
-    TRY(require_session_origin(session));
-    ChangeOrigin& origin = session.replay().origin;
+Result<Value> origin_xact_setup(ReplayState& replay, const OriginArguments& arguments) {
+    TRY(require_session_origin(replay));
+    ChangeOrigin& origin = replay.origin;
     origin.lsn = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     origin.commit_micros =
         std::min(arguments[1].as<std::int64_t>(), INT64_MAX - kUnixMicrosAt2000) +
@@ -125,26 +126,27 @@ Result<Value> origin_xact_setup(Backend& session, const OriginArguments& argumen
     return origin_void();
 }
 
-Result<Value> origin_xact_reset(Backend& session, const OriginArguments&) {
-    ChangeOrigin& origin = session.replay().origin;
+Result<Value> origin_xact_reset(ReplayState& replay) {
+    ChangeOrigin& origin = replay.origin;
     origin.lsn = 0;
     origin.commit_micros = 0;
     return origin_void();
 }
 
-Result<Value> origin_advance(Backend& session, const OriginArguments& arguments) {
+Result<Value> origin_advance(CatalogView& session, ReplayState& replay,
+                             const OriginArguments& arguments) {
     OriginRecord origin = TRY(origin_named(arguments[0], session));
-    TRY(claim_origin(origin, session));
+    TRY(claim_origin(origin, session, replay));
     origin.remote_lsn = static_cast<std::uint64_t>(arguments[1].as<std::int64_t>());
     TRY(SubscriptionStore(session.transaction()).put(origin));
     return origin_void();
 }
 
-Result<Value> origin_progress(Backend& session, const OriginArguments& arguments) {
+Result<Value> origin_progress(CatalogView& session, const OriginArguments& arguments) {
     return origin_lsn_value(TRY(origin_named(arguments[0], session)));
 }
 
-Result<Value> reset_subscription_stats(Backend& session, const OriginArguments& arguments) {
+Result<Value> reset_subscription_stats(CatalogView& session, const OriginArguments& arguments) {
     const bool is_all = arguments[0].is_null();
     if (!is_all && oid_at(arguments, 0) == kInvalidOid)
         return Error(SqlState::kInvalidParameterValue, "invalid subscription OID 0");
@@ -204,8 +206,8 @@ std::span<const FunctionSpec> origin_calls() {
     return kOriginCalls;
 }
 
-Status record_origin(Backend& session, bool prepares) {
-    const ChangeOrigin& origin = session.replay().origin;
+Status record_origin(CatalogView& session, ReplayState& replay, bool prepares) {
+    const ChangeOrigin& origin = replay.origin;
     Transaction& transaction = session.transaction();
     if (origin.id == 0 || transaction.read_only()) return {};
     if (!transaction.has_writes() && !transaction.transaction_id_if_assigned()) return {};

@@ -28,7 +28,9 @@ bool is_transient_for_subscription(const Error& failure) {
 /// Runs a subscription in rounds. A round first copies the tables that need it, and then applies changes.
 class SubscriptionSupervisor {
   public:
-    SubscriptionSupervisor(DurableJob& job, Backend& session) : job_(job), session_(session) {}
+    SubscriptionSupervisor(DurableJob& job, SessionContext& session,
+                           SessionTransaction& transaction, SessionLog& log)
+        : job_(job), session_(session), transaction_(transaction), log_(log) {}
 
     Status run() {
         TRY(job_.read_task(subscription_.oid));
@@ -38,12 +40,12 @@ class SubscriptionSupervisor {
         while (!is_finished_ && session_.parts().leads()) {
             const Status outcome = run_round();
             workers_.clear();
-            session_.transaction_state().rollback();
+            transaction_.rollback();
             TRY(session_.cancel_token().check());
             if (outcome.ok()) continue;
             if (outcome.error().state() == SqlState::kQueryCanceled) return outcome.error().clone();
             if (!is_transient_for_subscription(outcome.error()))
-                session_.log().report(outcome.error().diagnostic(), {});
+                log_.report(outcome.error().diagnostic(), {});
             TRY(back_off());
         }
         return {};
@@ -90,7 +92,7 @@ class SubscriptionSupervisor {
 
     /// Reads the subscription and fences off all earlier workers. Returns the tables that need to be copied.
     Result<std::vector<Oid>> claim() {
-        TRY(begin_worker_transaction(session_));
+        TRY(begin_worker_transaction(session_, transaction_));
         auto found = TRY(store().lock<SubscriptionRecord>(RowLockMode::kUpdate, subscription_.oid));
         TRY(job_.guard(session_.transaction()));
         auto status =
@@ -114,7 +116,7 @@ class SubscriptionSupervisor {
         for (const auto& table : TRY(store().list<SubscribedTable>(subscription_.oid)))
             if (table.needs_copy() && session_.catalog().relation(table.table))
                 uncopied.push_back(table.table);
-        TRY(session_.transaction_state().commit());
+        TRY(transaction_.commit());
         has_claimed_ = true;
         return uncopied;
     }
@@ -144,7 +146,8 @@ class SubscriptionSupervisor {
         while ((!tables.empty() || !workers_.empty()) && !is_outdated()) {
             for (; !tables.empty() && std::ssize(workers_) < limit; tables.pop_back())
                 TRY(start(tables.back(), [this, table = tables.back()](Backend& worker) {
-                    return synchronize_table(subscription_, table, worker);
+                    return synchronize_table(subscription_, table, worker,
+                                             worker.transaction_state(), worker.runner());
                 }));
             TRY(tick());
             const auto ended = std::ranges::find_if(
@@ -204,7 +207,7 @@ class SubscriptionSupervisor {
 
     /// Stores the workers and their progress, together with the effects of `change`.
     Status update_status(const std::function<Status(SubscriptionStatus&)>& change = {}) {
-        TRY(begin_worker_transaction(session_));
+        TRY(begin_worker_transaction(session_, transaction_));
         TRY(hold_subscription(subscription_, session_));
         TRY(job_.guard(session_.transaction()));
         SubscriptionStatus status =
@@ -217,7 +220,7 @@ class SubscriptionSupervisor {
             status.error.clear();
         if (change) TRY(change(status));
         TRY(store().put(status));
-        return session_.transaction_state().commit();
+        return transaction_.commit();
     }
 
     /// Logs and counts the error of a worker in the transaction at `lsn`, if any, and obeys disable_on_error.
@@ -232,7 +235,7 @@ class SubscriptionSupervisor {
             fmt::format("{}processing remote data for subscription \"{}\"{}",
                         logged.context.empty() ? "" : "\n", subscription_.name,
                         lsn != 0 ? " in transaction finished at " + lsn_text(lsn) : "");
-        session_.log().report(logged, {});
+        log_.report(logged, {});
         return update_status([&](SubscriptionStatus& status) -> Status {
             ++(status.*counter);
             status.error = logged.message;
@@ -257,7 +260,9 @@ class SubscriptionSupervisor {
     }
 
     DurableJob& job_;
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
+    SessionLog& log_;
     SubscriptionRecord subscription_;  // constant while workers run
     ApplyState state_;
     ApplyProgress stored_progress_;
@@ -268,10 +273,11 @@ class SubscriptionSupervisor {
 
 }  // namespace
 
-Status resume_subscription(DurableJob& job, Backend& session) {
-    session.transaction_state().rollback();
+Status resume_subscription(DurableJob& job, SessionContext& session,
+                           SessionTransaction& transaction, SessionLog& log) {
+    transaction.rollback();
     return job.run(session.cancel_token(), [&] {
-        SubscriptionSupervisor supervisor(job, session);
+        SubscriptionSupervisor supervisor(job, session, transaction, log);
         Status outcome = supervisor.run();
         if (!outcome.ok() && session.cancel_token().reason() != CancelReason::kShutdown)
             (void)supervisor.withdraw_workers();

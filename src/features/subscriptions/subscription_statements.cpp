@@ -19,7 +19,7 @@ namespace {
 
 class SubscriptionCommand {
   public:
-    explicit SubscriptionCommand(Backend& session)
+    explicit SubscriptionCommand(SessionContext& session)
         : session_(session), store_(session.transaction()) {}
 
     Status create(const ast::CreateSubscriptionStatement& statement) {
@@ -84,7 +84,7 @@ class SubscriptionCommand {
     }
 
     Status require_own_transaction(std::string_view command) {
-        if (session_.routines().is_running())
+        if (session_.call_stack().is_running())
             return error(SqlState::kActiveSqlTransaction, "{} cannot be executed from a function",
                          command);
         if (!session_.in_transaction_block()) return {};
@@ -258,7 +258,7 @@ class SubscriptionCommand {
         return {};
     }
 
-    Backend& session_;
+    SessionContext& session_;
     const SubscriptionStore store_;
     SubscriptionRecord record_;
     SubscriptionActions actions_;
@@ -266,26 +266,27 @@ class SubscriptionCommand {
 
 }  // namespace
 
-Result<std::string> execute_subscription(const ast::Statement& statement, std::string_view,
-                                         Backend& session, Client&) {
+Result<std::string> execute_subscription(const ast::Statement& statement, SessionContext& session,
+                                         SessionTransaction& transaction, RoutineCalls& routines) {
     const std::string tag = event_tag(statement);
     if (session.transaction().read_only())
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction", tag);
-    session.transaction_state().has_queried = true;
-    session.transaction_state().committed_steps.clear();
-    return with_event_triggers(statement, session, [&]() -> Result<std::string> {
-        TRY(session.transaction().begin_statement());
-        SubscriptionCommand command(session);
-        if (const auto* create = statement.try_as<ast::CreateSubscriptionStatement>())
-            TRY(command.create(*create));
-        else if (const auto* alter = statement.try_as<ast::AlterSubscriptionStatement>())
-            TRY(command.alter(*alter));
-        else
-            TRY(command.drop(statement.as<ast::DropSubscriptionStatement>()));
-        if (const auto& scheduler = session.parts().job_scheduler) scheduler->expect_job();
-        return tag;
-    });
+    transaction.has_queried = true;
+    transaction.committed_steps.clear();
+    return with_event_triggers(
+        statement, session, transaction, routines, [&]() -> Result<std::string> {
+            TRY(session.transaction().begin_statement());
+            SubscriptionCommand command(session);
+            if (const auto* create = statement.try_as<ast::CreateSubscriptionStatement>())
+                TRY(command.create(*create));
+            else if (const auto* alter = statement.try_as<ast::AlterSubscriptionStatement>())
+                TRY(command.alter(*alter));
+            else
+                TRY(command.drop(statement.as<ast::DropSubscriptionStatement>()));
+            if (const auto& scheduler = session.parts().job_scheduler) scheduler->expect_job();
+            return tag;
+        });
 }
 
 }  // namespace aerolith

@@ -33,37 +33,40 @@ class PublishedRowsClient final : public CapturingClient {
 };
 
 Status copy_published_rows(const RelationPtr& table, Oid role, const Publisher::Copy& copy,
-                           Publisher& publisher, Backend& session) {
+                           Publisher& publisher, SessionContext& session, StatementRunner& runner) {
     const ScopedRoleSwitch applying(role, session);
     std::vector<ast::Identifier> columns;
     for (const std::string& name : copy.columns) columns.push_back({name});
     PublishedRowsClient rows(publisher.connection());
-    return copy_into_replica(table, columns, session, rows);
+    return copy_into_replica(table, columns, session, runner, rows);
 }
 
 Status commit_sync_state(const SubscriptionRecord& subscription, const SubscribedTable& state,
-                         Backend& session) {
+                         CatalogView& session, SessionTransaction& transaction) {
     TRY(hold_subscription(subscription, session));
     TRY(SubscriptionStore(session.transaction()).put(state));
-    return session.transaction_state().commit();
+    return transaction.commit();
 }
 
 }  // namespace
 
-Status synchronize_table(const SubscriptionRecord& subscription, Oid oid, Backend& session) {
+Status synchronize_table(const SubscriptionRecord& subscription, Oid oid, SessionContext& session,
+                         SessionTransaction& transaction, StatementRunner& runner) {
     Publisher publisher = TRY(Publisher::connect(subscription, session));
-    TRY(begin_worker_transaction(session));
+    TRY(begin_worker_transaction(session, transaction));
     RelationPtr table = TRY(lock_replication_target(oid, session));
     const Publisher::TableName name{session.catalog().schema(table->schema)->name, table->name};
     TRY(commit_sync_state(subscription, {subscription.oid, oid, SubscribedTable::State::kCopying},
-                          session));
+                          session, transaction));
 
     const Publisher::Copy copy = TRY(publisher.begin_copy(name));
-    TRY(begin_worker_transaction(session));
+    TRY(begin_worker_transaction(session, transaction));
     table = TRY(lock_replication_target(oid, session));
-    TRY(copy_published_rows(table, applying_role(subscription, *table), copy, publisher, session));
-    return commit_sync_state(
-        subscription, {subscription.oid, oid, SubscribedTable::State::kCopied, copy.lsn}, session);
+    TRY(copy_published_rows(table, applying_role(subscription, *table), copy, publisher, session,
+                            runner));
+    return commit_sync_state(subscription,
+                             {subscription.oid, oid, SubscribedTable::State::kCopied, copy.lsn},
+                             session, transaction);
 }
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@ namespace aerolith {
 
 /// Copies the published rows of `table` in one transaction, which also stores the position of the copy.
 /// REQUIRES: `session` is that of a SubscriptionWorker, and the subscription applies no changes meanwhile.
-Status synchronize_table(const SubscriptionRecord& subscription, Oid table, Backend& session);
+Status synchronize_table(const SubscriptionRecord& subscription, Oid table, SessionContext& session,
+                         SessionTransaction& transaction, StatementRunner& runner);
 
 }  // namespace aerolith

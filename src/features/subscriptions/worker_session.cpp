@@ -39,8 +39,8 @@ constexpr std::pair<std::string_view, std::string_view> kSubscriptionWorkerSetti
 
 Status run_subscription_work(const SubscriptionWorker::Work& work, Backend& session) {
     const SessionEval::Away away = session.away();
-    const auto unattended = session.routines().allow_only_trusted_triggers();
-    TRY(begin_worker_transaction(session));  // loads the catalog
+    const auto unattended = session.call_stack().allow_only_trusted_triggers();
+    TRY(begin_worker_transaction(session, session.transaction_state()));  // loads the catalog
     TRY(session.transaction_state().commit());
     return work(session);
 }
@@ -83,16 +83,12 @@ SubscriptionWorker::~SubscriptionWorker() {
     wait_uninterrupted(ended_);
 }
 
-Status begin_worker_transaction(Backend& session) {
-    TRY(session.cancel_token().check());
-    TRY(session.restart_transaction());
-    session.eval().set_statement_time(session.eval().clock_time());
-    // At commit, deferred triggers would run as the subscription's owner.
-    session.constraints().deferred().modes().all = false;
+Status begin_worker_transaction(StatementContext& session, SessionTransaction& transaction) {
+    TRY(transaction.restart_in_job());
     return session.refresh_catalog();
 }
 
-Status hold_subscription(const SubscriptionRecord& subscription, Backend& session) {
+Status hold_subscription(const SubscriptionRecord& subscription, CatalogView& session) {
     const auto now = TRY(SubscriptionStore(session.transaction())
                              .lock<SubscriptionRecord>(RowLockMode::kShare, subscription.oid));
     if (now && now->version == subscription.version) return {};
@@ -111,7 +107,7 @@ Result<RelationPtr> find_replication_target(std::string_view schema, std::string
                  "cannot use relation \"{}.{}\" as logical replication target", schema, name);
 }
 
-Result<RelationPtr> lock_replication_target(Oid oid, Backend& session) {
+Result<RelationPtr> lock_replication_target(Oid oid, SessionContext& session) {
     TRY(session.transaction().lock_relation(oid, RelationLockMode::kRowExclusive));
     TRY(session.transaction().begin_statement());
     TRY(session.refresh_catalog());

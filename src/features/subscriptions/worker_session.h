@@ -43,14 +43,14 @@ inline Oid applying_role(const SubscriptionRecord& subscription, const RelationD
 }
 
 /// Rolls back the open transaction, if any, and begins a READ COMMITTED one.
-Status begin_worker_transaction(Backend& session);
+Status begin_worker_transaction(StatementContext& session, SessionTransaction& transaction);
 /// Keeps the subscription from changing until the transaction ends. Fails with 40001 if it has changed already.
-Status hold_subscription(const SubscriptionRecord& subscription, Backend& session);
+Status hold_subscription(const SubscriptionRecord& subscription, CatalogView& session);
 /// Returns the local table for a published one. Fails with 42P01, or with 42809 for another kind of relation.
 Result<RelationPtr> find_replication_target(std::string_view schema, std::string_view name,
                                             const Catalog& catalog);
 /// Locks a table for writing and returns its definition. Changes use the rights of its owner, so this fails with 42501
 /// unless the current role may become that owner, or if doing so would lend its privileges to a partition's owner.
-Result<RelationPtr> lock_replication_target(Oid table, Backend& session);
+Result<RelationPtr> lock_replication_target(Oid table, SessionContext& session);
 
 }  // namespace aerolith

@@ -2,11 +2,11 @@
 
 namespace aerolith {
 
-Result<std::string> execute_undrop(const ast::Statement& statement, std::string_view text,
-                                   Backend& session, Client& client);
+Result<std::string> execute_undrop(const ast::Statement& statement, Backend& session,
+                                   Client& client);
 
 Feature undrop_feature() {
-    return {.statements = {{ast::StatementKind::kUndrop, execute_undrop}}};
+    return {.statements = {{ast::StatementKind::kUndrop, with_components<execute_undrop>}}};
 }
 
 }  // namespace aerolith

@@ -108,7 +108,7 @@ class Revival {
 
     Status execute(const std::string& sql) {
         for (const RawStatement& raw : TRY(Parser().parse(sql)))
-            TRY(run_utility(raw, sql, client_, session_));
+            TRY(session_.utilities().run(raw, sql, client_));
         return {};
     }
 

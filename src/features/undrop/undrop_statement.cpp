@@ -1,5 +1,6 @@
 #include "ddl/access/authorize.h"
 #include "features/undrop/past_tables.h"
+#include "session/backend/backend.h"
 #include "session/statements/session_statements.h"
 #include "storage/mvcc/version_scan.h"
 
@@ -55,8 +56,7 @@ Status undrop(const RelationPtr& table, const CatalogPtr& then, const Snapshot& 
 
 }  // namespace
 
-Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_view, Backend& session,
-                                   Client& client) {
+Result<std::string> execute_undrop(const ast::Statement& syntax, Backend& session, Client& client) {
     const ast::TableAs& asked = syntax.as<ast::UndropStatement>().table;
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,

@@ -26,15 +26,15 @@ XmlMapped mapped_result(const Prepared& query) {
     return result;
 }
 
-Result<XmlMapped> mapped_query(Backend& session, const Value& sql) {
+Result<XmlMapped> mapped_query(RoutineCalls& routines, const Value& sql) {
     struct : Variables {
         Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
             return std::optional<Variable>();
         }
     } none;
     const std::string text(sql.as<std::string_view>());
-    TRY(session.routines().sql().check_not_speculative());
-    Result<PreparedPtr> query = session.routines().sql().prepare(text, none);
+    TRY(routines.sql().check_not_speculative());
+    Result<PreparedPtr> query = routines.sql().prepare(text, none);
     if (!query.ok()) {
         Diagnostic& diagnostic = query.error().diagnostic();
         diagnostic.internal_query = text;
@@ -45,8 +45,8 @@ Result<XmlMapped> mapped_query(Backend& session, const Value& sql) {
     return mapped_result(**query);
 }
 
-Result<XmlMapped> mapped_cursor(Backend& session, const Value& name) {
-    const PortalPtr portal = TRY(session.portals().find(name.as<std::string_view>()));
+Result<XmlMapped> mapped_cursor(Portals& portals, const Value& name) {
+    const PortalPtr portal = TRY(portals.find(name.as<std::string_view>()));
     if (!portal->statement->is_query || (!portal->run && !portal->rows))
         return error(SqlState::kInvalidCursorState, "portal \"{}\" does not return tuples",
                      portal->name);
@@ -54,7 +54,7 @@ Result<XmlMapped> mapped_cursor(Backend& session, const Value& name) {
 }
 
 /// Returns the relations `c` of pg_class that satisfy `condition`, ordered by name.
-Result<std::vector<XmlMapped>> mapped_tables(Backend& session, std::string_view condition) {
+Result<std::vector<XmlMapped>> mapped_tables(CatalogView& session, std::string_view condition) {
     const PendingRows rows = TRY(query_rows(
         session.eval(),
         fmt::format(
@@ -77,7 +77,7 @@ Result<std::vector<XmlMapped>> mapped_tables(Backend& session, std::string_view 
     return tables;
 }
 
-Result<XmlMapped> mapped_table(Backend& session, const Value& table) {
+Result<XmlMapped> mapped_table(CatalogView& session, const Value& table) {
     const auto oid = static_cast<Oid>(table.as<std::int32_t>());
     std::vector<XmlMapped> found =
         TRY(mapped_tables(session, fmt::format("c.oid OPERATOR(pg_catalog.=) '{}'", oid)));
@@ -86,14 +86,14 @@ Result<XmlMapped> mapped_table(Backend& session, const Value& table) {
     return std::move(found[0]);
 }
 
-Result<bool> may_use_schema(Backend& session, std::string_view name) {
+Result<bool> may_use_schema(CatalogView& session, std::string_view name) {
     constexpr Oid kHasSchemaPrivilege = 2272;
     return TRY(session.eval().call_built_in(kHasSchemaPrivilege,
                                             {Value::text(name), Value::text("USAGE")}))
         .as<bool>();
 }
 
-Result<XmlMapped> mapped_schema(Backend& session, const Value& schema) {
+Result<XmlMapped> mapped_schema(CatalogView& session, const Value& schema) {
     const std::string name(schema.as<std::string_view>());
     if (!TRY(may_use_schema(session, name)))
         return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}", name);
@@ -106,7 +106,7 @@ Result<XmlMapped> mapped_schema(Backend& session, const Value& schema) {
         XmlMappedKind::kSchema, {session.database_name(), name}, {}, std::move(tables)};
 }
 
-Result<XmlMapped> mapped_database(Backend& session, const Value&) {
+Result<XmlMapped> mapped_database(CatalogView& session) {
     XmlMapped database{XmlMappedKind::kDatabase, {session.database_name()}, {}, {}};
     const PendingRows schemas =
         TRY(query_rows(session.eval(), "SELECT nspname FROM pg_catalog.pg_namespace ORDER BY 1"));
@@ -125,7 +125,7 @@ class XmlRowWriter {
     /// Passes the rows of a query or cursor to its argument.
     using RowReader = std::function<Status(const EachChunk&)>;
 
-    XmlRowWriter(Backend& session, const XmlMappingOptions& options)
+    XmlRowWriter(CatalogView& session, const XmlMappingOptions& options)
         : session_(session), options_(options) {}
 
     RowReader rows_of(std::string sql) const {
@@ -201,14 +201,14 @@ class XmlRowWriter {
         return check_xml_size(out_);
     }
 
-    Backend& session_;
+    CatalogView& session_;
     const XmlMappingOptions options_;
     std::string out_;
 };
 
 template <auto describe>
 Result<Value> to_xml_schema(Backend& session, const std::vector<Value>& arguments) {
-    const XmlMapped source = TRY(describe(session, arguments[0]));
+    const XmlMapped source = TRY(call_with_components(describe, session, arguments[0]));
     const std::string schema =
         TRY(xml_schema_of(source, xml_mapping_options(arguments), session.eval()));
     return Value::of<std::string_view>({kXmlType}, schema);
@@ -217,7 +217,7 @@ Result<Value> to_xml_schema(Backend& session, const std::vector<Value>& argument
 template <auto describe, bool with_schema>
 Result<Value> to_xml(Backend& session, const std::vector<Value>& arguments) {
     const XmlMappingOptions options = xml_mapping_options(arguments);
-    const XmlMapped source = TRY(describe(session, arguments[0]));
+    const XmlMapped source = TRY(call_with_components(describe, session, arguments[0]));
     std::string schema;
     if (with_schema) schema = TRY(xml_schema_of(source, options, session.eval()));
     XmlRowWriter writer(session, options);
@@ -228,15 +228,16 @@ Result<Value> to_xml(Backend& session, const std::vector<Value>& arguments) {
     return writer.result();
 }
 
-Result<Value> cursor_to_xml(Backend& session, const std::vector<Value>& arguments) {
-    const XmlMapped source = TRY(mapped_cursor(session, arguments[0]));
+Result<Value> cursor_to_xml(CatalogView& session, Portals& portals, RoutineCalls& routines,
+                            const std::vector<Value>& arguments) {
+    const XmlMapped source = TRY(mapped_cursor(portals, arguments[0]));
     const std::string cursor(arguments[0].as<std::string_view>());
     std::int64_t left = arguments[1].as<std::int32_t>();
     if (left < 0) return not_supported("cursor_to_xml with a negative count");
     XmlRowWriter writer(session, xml_mapping_options(arguments));
     TRY(writer.put(source, {}, [&](const XmlRowWriter::EachChunk& each) -> Status {
         while (left > 0) {
-            const Chunk chunk = TRY(session.routines().sql().fetch(
+            const Chunk chunk = TRY(routines.sql().fetch(
                 cursor, std::min<std::uint64_t>(static_cast<std::uint64_t>(left), kVectorSize)));
             if (chunk.size == 0) break;
             left -= static_cast<std::int64_t>(chunk.size);

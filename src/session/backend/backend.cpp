@@ -1,24 +1,16 @@
 #include "session/backend/backend.h"
 
-#include "catalog/parameter_acl.h"
 #include "catalog/tablespaces.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "ddl/objects/access_method.h"
-#include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
 #include "session/backend/stream_access.h"
 #include "session/backend/temporary_tables.h"
-#include "session/cancel_timer.h"
-#include "session/monitor/stop_privilege.h"
+#include "session/feature.h"
 #include "session/names.h"
-#include "session/routines/routine_calls.h"
-#include "session/run/measured_plan.h"
-#include "session/run/script.h"
-#include "session/run/statement_run.h"
-#include "session/run/utility.h"
-#include "storage/segments/segment_store.h"
+#include "session/statements/session_statements.h"
 
 namespace aerolith {
 namespace {
@@ -43,63 +35,59 @@ Status check_mode_change(const TransactionOptions& wanted, SessionTransaction& t
     return {};
 }
 
+std::vector<std::unique_ptr<SessionHooks>> make_hooks(Backend& session) {
+    std::vector<std::unique_ptr<SessionHooks>> hooks;
+    for (const Feature& feature : installed_features())
+        if (feature.session_hooks) hooks.push_back(feature.session_hooks(session));
+    return hooks;
+}
+
 }  // namespace
 
 Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
                  FiberExecutor& executor, std::int32_t process_id)
-    : process_(node, std::move(options), database, role, executor, process_id),
-      routines_(std::make_unique<RoutineCalls>(*this, catalog_.current())) {
-    eval_.set_format(&settings_.format());
-    settings_.on_valid_change = [this](const SettingSpec& spec, const std::string& value) {
+    : SessionContext(node, std::move(options), database, role, executor, process_id),
+      features_(make_hooks(*this)) {
+    eval_.set_format(&settings().format());
+    settings().on_valid_change = [this](const SettingSpec& spec, const std::string& value) {
         return setting_changed(spec, value);
     };
-    settings_.may_set = [this](std::string_view name) { return may_set(name); };
-}
-
-bool Backend::may_set(std::string_view setting) {
-    return roles_.is_superuser() ||
-           (catalog_.current() && has_parameter_privilege(current_role(), setting, privilege::kSet,
-                                                          *catalog_.current(), database()));
-}
-
-bool Backend::is_setting(std::string_view name) {
-    return find_setting(name) != nullptr;
 }
 
 Backend::~Backend() {
     transaction_.rollback();
     portals_.close_all();
-    if (catalog_.has_temporary_schema() && Fiber::current()) {
+    if (catalog_state().has_temporary_schema() && Fiber::current()) {
         if (transaction_.ensure().ok() && drop_temporary_objects(*this).ok())
             transaction_.commit().ok();
         else
             transaction_.rollback();
     }
-    change_stream(*this).drop_temporary_slots(process_.id);
+    change_stream(*this).drop_temporary_slots(process().id);
     log_.disconnected();
-    std::lock_guard lock(process_.node.sessions_mutex);
-    process_.node.sessions.erase(process_.id);
+    std::lock_guard lock(process().node.sessions_mutex);
+    process().node.sessions.erase(process().id);
 }
 
 Status Backend::setting_changed(const SettingSpec& spec, const std::string& value) {
-    if (!role_pinned_by_.empty() && !settings_.is_restoring() &&
+    if (!role_restriction().empty() && !settings().is_restoring() &&
         (spec.name == "role" || spec.name == "session_authorization"))
         return error(SqlState::kInsufficientPrivilege, "cannot set parameter \"{}\" within {}",
-                     spec.name, role_pinned_by_);
+                     spec.name, role_restriction());
     TRY(features_.check(&SessionHooks::before_setting, spec, value));
-    if (spec.name == "role") return roles_.set_role(value);
-    if (spec.name == "session_authorization") return roles_.set_session_authorization(value);
+    if (spec.name == "role") return roles().set_role(value);
+    if (spec.name == "session_authorization") return roles().set_session_authorization(value);
     // A rollback, RESET ALL or a stored setting must not make random() predictable.
-    if (spec.name == "seed" && transaction_.is_open() && !settings_.is_restoring())
+    if (spec.name == "seed" && transaction_.is_open() && !settings().is_restoring())
         eval_.seed_random(std::strtod(value.c_str(), nullptr));
-    if (spec.name == "temp_file_limit") temp_.set_limit(std::stoll(value));
-    if (spec.name == "search_path" && catalog_.current()) {
-        settings_.set_internal("search_path", value);
-        catalog_.resolve_search_path();
+    if (spec.name == "temp_file_limit") temp().set_limit(std::stoll(value));
+    if (spec.name == "search_path" && catalog_state().current()) {
+        settings().set_internal("search_path", value);
+        catalog_state().resolve_search_path();
     }
     // Before the session's first statement the value is not validated, as in PostgreSQL.
-    if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current() &&
-        !settings_.is_restoring()) {
+    if (spec.name == "default_text_search_config" && transaction_.is_open() &&
+        catalog_state().current() && !settings().is_restoring()) {
         const Result<std::vector<std::string>> name =
             split_name(value, NameKind::kInSchema, database_name());
         if (!name.ok() ||
@@ -108,34 +96,29 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
                          "invalid value for parameter \"{}\": \"{}\"", spec.name, value);
     }
     if (spec.name == "default_tablespace" && !value.empty() && transaction_.is_open() &&
-        catalog_.current() && !settings_.is_restoring() && !find_tablespace(value, catalog()))
+        catalog_state().current() && !settings().is_restoring() &&
+        !find_tablespace(value, catalog()))
         return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
                      spec.name, value)
             .detail(fmt::format("Tablespace \"{}\" does not exist.", value));
     if (spec.name == "default_table_access_method" && transaction_.is_open() &&
-        catalog_.current() && !settings_.is_restoring())
+        catalog_state().current() && !settings().is_restoring())
         TRY(check_default_access_method(value, *this));
     if (spec.name.starts_with("transaction_") && transaction_.is_open()) {
         TransactionOptions options = transaction().options();
         if (spec.name == "transaction_read_only") options.read_only = value == "on";
         if (spec.name == "transaction_deferrable") options.deferrable = value == "on";
         if (spec.name == "transaction_isolation") options.isolation = isolation_level_named(value);
-        if (settings_.is_restoring()) {
+        if (settings().is_restoring()) {
             // This fails only for the isolation level, which is restored when the transaction has ended.
             (void)transaction().set_options(options);
         } else {
             TRY(check_mode_change(options, transaction_));
             TRY(transaction().set_options(options));
         }
-        settings_.transaction_was_set(options, value == "read uncommitted");
+        settings().transaction_was_set(options, value == "read uncommitted");
     }
     return {};
-}
-
-void Backend::undo_settings(std::size_t kept) {
-    if (setting_changes() <= kept) return;
-    eval_.return_home();  // the rollback may send ParameterStatus
-    settings_.rollback_to(kept);
 }
 
 Status Backend::report_access(std::span<const RelationAccess> accesses, Status allowed) {
@@ -149,132 +132,39 @@ Status Backend::before_drop_database(const DatabaseDescriptor& database) {
 }
 
 Status Backend::next_transaction() {
-    TRY(record_utility_step(*this));
+    TRY(utilities_.record_step());
     TRY(hold_all_dependencies(*this));
     return transaction_.next();
 }
 
-Status Backend::catalog_changed() {
-    catalog_.note_own_changes();
-    return catalog_.load();
-}
-
 void Backend::notice(Diagnostic diagnostic) {
-    if (!process_.client) return;
-    log_.report(diagnostic, process_.use.text);
-    if (!settings_.is_sent_to_client(diagnostic.severity)) return;
-    if (routines_->concealment().is_silent()) return;
+    if (!process().client) return;
+    log_.report(diagnostic, process().use.text);
+    if (!settings().is_sent_to_client(diagnostic.severity)) return;
+    if (concealment_.is_silent()) return;
     eval_.return_home();
-    process_.client->notice(diagnostic);
-}
-
-Result<Oid> Backend::temporary_schema() {
-    return open_temporary_schema(*this);
-}
-
-Result<std::uint64_t> Backend::run_plan(const PhysicalPlanPtr& plan, PushTarget& target) {
-    PlanStatistics statistics;
-    StatementRun run(plan, *this);
-    ExecContext& context = run.open_at(transaction().advance_command());
-    context.statement.variables = frame_.embedding.values;
-    PlanReport* const report = frame_.report;
-    if (report) context.worker.statistics = &statistics;
-    TRY(run.run(target));
-    if (report) report->plan = measured_plan(*plan, report->verbose, &statistics);
-    return context.statement.rows_affected;
-}
-
-ExecContext Backend::exec_context(const Snapshot& snapshot) {
-    ExecContext context{transaction(), snapshot, eval_, temp_, {*process_.node.row_ids}};
-    context.session.catalog = catalog_.current();
-    context.session.views = &view_context_;
-    context.settings.work_mem_bytes = settings_.hot().work_mem_bytes;
-    context.settings.hash_mem_bytes = static_cast<std::size_t>(
-        static_cast<double>(settings_.hot().work_mem_bytes) * settings_.hot().hash_mem_multiplier);
-    context.settings.pending_list_bytes = settings_.hot().pending_list_bytes;
-    context.session.internal = &constraints_;
-    context.session.use = &process_.use;
-    context.settings.enforces_foreign_keys = settings_.hot().enforces_foreign_keys;
-    context.node.cluster = process_.node.storage->cluster();
-    context.node.fragments = &process_.node.fragments;
-    context.node.pending_lists = process_.node.folder.get();
-    context.node.vectors = process_.node.vectors.get();
-    context.session.database = process_.database;
-    context.session.role = process_.role;
-    context.session.trace = process_.trace();
-    if (settings_.hot().counts_tables) {
-        context.node.counts = &process_.node.counts;
-        context.session.changes = &statistics_.counts();
-    }
-    return context;
+    process().client->notice(diagnostic);
 }
 
 std::unique_ptr<ExecContext> Backend::make_exec_context() {
     transaction().advance_command();
-    return std::make_unique<ExecContext>(exec_context(transaction().snapshot()));
-}
-
-Result<Oid> Backend::new_oid() {
-    return static_cast<Oid>(TRY(oids_.next(storage(), eval_.statement_time())));
-}
-
-double Backend::stored_bytes(const RelationDescriptor& table) {
-    return static_cast<double>(parts().table_sizes->bytes(table.storage));
-}
-
-double Backend::segment_bytes() {
-    return static_cast<double>(storage().store().segments().max_bytes());
-}
-
-JobOrigin Backend::job_origin() {
-    JobOrigin origin{
-        database(), session_role(), current_role(), {}, std::string(frame_.utility_text)};
-    // Even the default is recorded: the owner of the database can store another path before the job resumes.
-    origin.settings.push_back({"search_path", settings_.value("search_path")});
-    for (const SettingSpec* spec : settings_.chosen())
-        if (spec->context == SettingContext::kUser && is_session_scoped(*spec))
-            origin.settings.push_back({std::string(spec->name), settings_.value(spec->name)});
-    return origin;
-}
-
-int Backend::sessions_in(Oid database) {
-    return static_cast<int>(std::ranges::count(process_.node.cluster_sessions.list(cancel_token()),
-                                               database, &ActivityRecord::database));
-}
-
-Status Backend::terminate_sessions_in(Oid database) {
-    ClusterSessions& nodes = process_.node.cluster_sessions;
-    std::vector<ActivityRecord> sessions = nodes.list(cancel_token());
-    std::erase_if(sessions, [&](const ActivityRecord& it) { return it.database != database; });
-    for (const ActivityRecord& session : sessions)
-        TRY(check_may_stop(*this, session.role, CancelReason::kAdministrator));
-    for (const ActivityRecord& session : sessions)
-        nodes.stop(session.process_id, CancelReason::kAdministrator, cancel_token());
-    return {};
-}
-
-Status Backend::commit_separately(const CatalogChange& change, CancelToken* cancel) {
-    constexpr std::chrono::seconds kMaxTimeout{10};
-    TransactionManager& transactions = process_.transactions();
-    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(process_.id, cancel);
-    eval_.return_home();
-    const CancelTimer timer(process_.executor, slot->cancel(),
-                            cancel ? std::chrono::seconds() : kMaxTimeout);
-    const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
-    TRY(transaction->begin_statement());
-    CatalogStore store(*transaction, process_.database);
-    const std::shared_ptr<Catalog> now = TRY(store.load(transactions.visible()));
-    store.set_read_at(now->read_at());
-    TRY(change(*now, store, *transaction));
-    return transaction->commit();
-}
-
-Status Backend::run_script(std::string_view sql) {
-    return run_extension_script(sql, *this);
+    return std::make_unique<ExecContext>(runner_.exec_context(transaction().snapshot()));
 }
 
 Status Backend::check_routine(const FunctionDescriptor& function) {
-    return settings_.boolean("check_function_bodies") ? routines_->check(function) : Status();
+    return settings().boolean("check_function_bodies") ? routines_.check(function) : Status();
+}
+
+Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
+    SettingChange change;
+    change.value = TRY(value_to_keep(statement, settings()));
+    change.name = TRY(try_setting(statement.name, change.value, may_set(statement.name)));
+    if (change.value)
+        features_.notify(&SessionHooks::on_stored_setting, change.name, *change.value);
+    if (change.name == "role" && change.value && *change.value != "none" &&
+        !catalog().find_role(*change.value))
+        notice(Severity::kNotice, fmt::format("role \"{}\" does not exist", *change.value));
+    return change;
 }
 
 }  // namespace aerolith

@@ -1,156 +1,121 @@
 #pragma once
 
-#include <memory>
+#include <tuple>
 
-#include "ddl/statement_context.h"
-#include "portal/statement_frame.h"
 #include "session/backend/constraint_queries.h"
-#include "session/backend/oid_allocation.h"
 #include "session/backend/portals.h"
 #include "session/backend/replay_state.h"
-#include "session/backend/session_catalog.h"
+#include "session/backend/session_context.h"
 #include "session/backend/session_hooks.h"
 #include "session/backend/session_log.h"
 #include "session/backend/session_notifications.h"
-#include "session/backend/session_roles.h"
-#include "session/backend/session_settings.h"
 #include "session/backend/session_statistics.h"
 #include "session/backend/session_transaction.h"
+#include "session/routines/concealment.h"
+#include "session/routines/routine_calls.h"
+#include "session/run/queries.h"
 #include "session/run/query_cache.h"
-#include "session/session_eval.h"
+#include "session/run/statement_runner.h"
+#include "session/run/utility.h"
 #include "session/system_view_context.h"
-#include "session/tables_in_use.h"
 
 namespace aerolith {
 
-class RoutineCalls;
-
-/// The protocol-independent part of a session. Owns the session's components (settings, catalog, roles, transaction,
-/// portals and others) and uses them to implement StatementContext for DDL. Must be used by one fiber at a time.
-class Backend final : public StatementContext {
+/// The protocol-independent part of a session. Creates and connects the session's components, and completes
+/// StatementContext with them. Other code takes the components that it uses; see components.h. Must be used by one
+/// fiber at a time.
+class Backend final : public SessionContext {
   public:
     Backend(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
             FiberExecutor& executor, std::int32_t process_id);
     /// Rolls back the open transaction and drops the session's temporary objects.
     ~Backend() override;
 
-    BackendProcess& process() { return process_; }
-    Instance::Parts& parts() { return process_.node; }
-    SessionSettings& settings() { return settings_; }
-    SessionCatalog& catalog_state() { return catalog_; }
-    SessionRoles& roles() { return roles_; }
     SessionTransaction& transaction_state() { return transaction_; }
     SessionNotifications& notifications() { return notifications_; }
     SessionStatistics& statistics() { return statistics_; }
     SessionLog& log() { return log_; }
     SessionFeatures& features() { return features_; }
     ReplayState& replay() { return replay_; }
-    ConstraintQueries& constraints() { return constraints_; }
-    PreparedStatements& prepared_statements() { return statements_; }
-    QueryCache& query_cache() { return query_cache_; }
-    Portals& portals() { return portals_; }
-    RoutineCalls& routines() { return *routines_; }
-    StatementFrame& frame() { return frame_; }
-    TablesInUse& tables_in_use() { return tables_in_use_; }
+    Concealment& concealment() { return concealment_; }
     SequenceCache& sequence_cache() { return sequence_cache_; }
+    PreparedStatements& prepared_statements() { return statements_; }
+    Portals& portals() { return portals_; }
+    StatementPlanner& planner() { return planner_; }
+    QueryCache& query_cache() { return query_cache_; }
+    StatementRunner& runner() { return runner_; }
+    PortalRunner& portal_runner() { return portal_runner_; }
+    UtilityRunner& utilities() { return utilities_; }
+    RoutineCalls& routines() { return routines_; }
 
-    /// Returns a scope in which the statement may run on the worker pool. See SessionEval::Away.
-    SessionEval::Away away() { return {eval_, *process_.node.workers}; }
-    ExecContext exec_context(const Snapshot& snapshot);
-    std::unique_ptr<CursorRows> new_cursor_rows() {
-        return std::make_unique<CursorRows>(temp_, settings_.hot().work_mem_bytes);
+    /// Returns the components that a feature or a statement handler can name by their type.
+    auto components() {
+        return std::tie(process(), parts(), settings(), roles(), transaction_, notifications_,
+                        statistics_, log_, features_, replay_, sequence_cache_, statements_,
+                        portals_, query_cache_, runner_, portal_runner_, utilities(), routines_);
     }
 
     // CatalogView
-    const Catalog& catalog() override { return *catalog_.current(); }
-    const std::vector<Oid>& search_path() override { return catalog_.search_path(); }
-    std::string temporary_schema_name() override { return catalog_.temporary_schema_name(); }
-    Oid database() override { return process_.database; }
-    std::string database_name() override { return process_.options.database; }
-    Oid current_role() override { return process_.role; }
     Transaction& transaction() override { return transaction_.current(); }
-    NodeStorage& storage() override { return *process_.node.storage; }
     SessionEval& eval() override { return eval_; }
-    CancelToken& cancel_token() override { return process_.cancel_token(); }
-    double stored_bytes(const RelationDescriptor& table) override;
-    double segment_bytes() override;
-    Variables* variables() override { return frame_.embedding.names; }
 
     // StatementContext
-    RowIdSource& row_ids() override { return *process_.node.row_ids; }
-    WorkerPool& workers() override { return *process_.node.workers; }
-    CatalogStore& store() override { return catalog_.store(); }
     TransactionCounts& counts() override { return statistics_.counts(); }
-    Status catalog_changed() override;
-    Status refresh_catalog() override { return catalog_.load(); }
-    const std::string& data_directory() override { return process_.node.options.data_directory; }
-    Oid session_role() override { return roles_.session_role(); }
-    void become(Oid role) override { roles_.borrow(role); }
-    std::string_view& role_restriction() override { return role_pinned_by_; }
     std::vector<Oid> history_readers(Timestamp snapshot) override {
         return transaction_.history_readers(snapshot);
     }
-    std::size_t setting_changes() override { return settings_.savepoint_depth(); }
-    void undo_settings(std::size_t kept) override;
-    Result<Oid> new_oid() override;
     void notice(Diagnostic diagnostic) override;
     using StatementContext::notice;
     bool in_transaction_block() override {
-        return transaction_.state() == TransactionState::kBlock || frame_.is_multi_statement;
+        return transaction_.state() == TransactionState::kBlock || frame().is_multi_statement;
     }
-    bool is_sole_statement() override { return frame_.is_sole_statement; }
     Status dry_run(const std::function<Status()>& work) override {
         return transaction_.dry_run(work);
     }
-    Status commit_separately(const CatalogChange& change, CancelToken* cancel) override;
     Status next_transaction() override;
     Status restart_transaction() override { return transaction_.restart(); }
-    Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) override;
+    Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) override {
+        return runner_.run_plan(plan, target);
+    }
     std::unique_ptr<ExecContext> make_exec_context() override;
     InternalQueries& internal_queries() override { return constraints_; }
-    Result<Oid> temporary_schema() override;
     void discard_sequence_on_commit(Oid sequence, std::uint32_t generation) override {
         transaction_.discard_on_commit({sequence, generation});
     }
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
-    bool is_setting(std::string_view name) override;
-    /// Returns whether the current role may change a superuser-only setting.
-    bool may_set(std::string_view setting);
-    JobOrigin job_origin() override;
-    int sessions_in(Oid database) override;
-    Status terminate_sessions_in(Oid database) override;
     Status check_routine(const FunctionDescriptor& function) override;
-    Status run_script(std::string_view sql) override;
-    bool claim_table_for_ddl(Oid table) override { return tables_in_use_.take(table); }
+    Status run_script(std::string_view sql) override { return runner_.run_script(sql); }
+    bool claim_table_for_ddl(Oid table) override { return runner_.tables_in_use().take(table); }
     Status report_access(std::span<const RelationAccess> accesses, Status allowed) override;
     Status before_drop_database(const DatabaseDescriptor& database) override;
 
   private:
     Status setting_changed(const SettingSpec& spec, const std::string& value);
 
-    BackendProcess process_;
-    std::string_view role_pinned_by_;
-    SessionSettings settings_{process_};
-    SessionCatalog catalog_{process_, settings_};
-    SessionRoles roles_{process_, settings_, catalog_};
-    SessionNotifications notifications_{process_};
+    // Statements, routines and constraints call each other, so some members refer to later ones. Their constructors
+    // only store these references.
+    SessionNotifications notifications_{process()};
     SessionEval eval_{*this};
-    TempSpace temp_{*process_.node.temp};
-    SessionStatistics statistics_{process_, settings_, temp_};
-    TablesInUse tables_in_use_;
-    SystemViewContext view_context_{*this, *this};
+    SessionStatistics statistics_{process(), settings(), temp()};
     SequenceCache sequence_cache_;
-    OidAllocator oids_;
-    StatementFrame frame_;
-    SessionTransaction transaction_{*this};
-    std::unique_ptr<RoutineCalls> routines_;
-    PreparedStatements statements_;
-    SessionLog log_{process_, settings_, statements_};
-    QueryCache query_cache_{*this};
-    Portals portals_;
-    ConstraintQueries constraints_{*this, temp_};
     ReplayState replay_;
-    SessionFeatures features_{*this};
+    UtilityDispatcher utilities_{*this};
+    ConstraintQueries constraints_{*this, transaction_, replay_, concealment_, runner_, routines_};
+    SessionTransaction transaction_{*this,          portals_,  statistics_,
+                                    notifications_, features_, constraints_};
+    SessionLog log_{process(), settings(), statements_};
+    Concealment concealment_{*this, transaction_, log_, portals_};
+    SystemViewContext view_context_{*this, transaction_, statements_, portals_};
+    StatementPlanner planner_{*this, statistics_, concealment_};
+    StatementRunner runner_{*this,        transaction_, statistics_, features_,
+                            concealment_, planner_,     utilities_,  view_context_};
+    PortalRunner portal_runner_{*this, runner_, portals_, log_, constraints_};
+    RoutineCalls routines_{*this,        transaction_, statistics_,   features_,
+                           concealment_, runner_,      portal_runner_};
+    PreparedStatements statements_;
+    QueryCache query_cache_{*this, planner_};
+    Portals portals_;
+    SessionFeatures features_;
 };
 
 }  // namespace aerolith

@@ -8,11 +8,11 @@
 #include "executor/foreign_keys/referenced_rows.h"
 #include "executor/triggers/row_triggers.h"
 #include "replication/subscriber/write_stamps.h"
-#include "session/backend/backend.h"
 #include "session/backend/replay_state.h"
+#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
-#include "session/run/prepare.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 
@@ -51,25 +51,25 @@ class GuardedReads {
 /// trigger changes meanwhile last, as in PostgreSQL, except those of another role in a background job.
 class AsTableOwner {
   public:
-    AsTableOwner(const RelationDescriptor& table, Backend& backend)
-        : backend_(backend),
-          caller_(backend.current_role()),
-          viewer_(backend.roles().keep_as_viewer()),
-          pinned_(backend.role_restriction()) {
-        if (backend.role_restriction().empty()) backend.role_restriction() = kDefinerFunction;
-        if (table.owner != caller_) backend.become(table.owner);
+    AsTableOwner(const RelationDescriptor& table, SessionContext& session)
+        : session_(session),
+          caller_(session.current_role()),
+          viewer_(session.roles().keep_as_viewer()),
+          pinned_(session.role_restriction()) {
+        if (session.role_restriction().empty()) session.role_restriction() = kDefinerFunction;
+        if (table.owner != caller_) session.become(table.owner);
     }
     ~AsTableOwner() {
-        if (backend_.current_role() == caller_) return;
-        if (backend_.routines().is_unattended()) backend_.undo_settings(setting_changes_);
-        backend_.become(caller_);
+        if (session_.current_role() == caller_) return;
+        if (session_.call_stack().is_unattended) session_.undo_settings(setting_changes_);
+        session_.become(caller_);
     }
     AsTableOwner(const AsTableOwner&) = delete;
 
   private:
-    Backend& backend_;
+    SessionContext& session_;
     const Oid caller_;
-    const std::size_t setting_changes_ = backend_.setting_changes();
+    const std::size_t setting_changes_ = session_.setting_changes();
     const ScopedValue<Oid> viewer_;
     const ScopedValue<std::string_view> pinned_;
 };
@@ -90,18 +90,18 @@ bool has_key_with_user_class(const RelationDescriptor& table, const Catalog& cat
 
 /// Returns whether the caller could gain the current role's privileges, or hidden keys of `tables`, by choosing the
 /// functions that an operator class calls.
-bool must_guard_user_classes(std::span<const Oid> tables, Backend& backend) {
-    const Catalog& catalog = backend.catalog();
+bool must_guard_user_classes(std::span<const Oid> tables, SessionContext& session) {
+    const Catalog& catalog = session.catalog();
     const auto& classes = catalog.objects<OperatorClassDescriptor>();
     if (classes.begin() == classes.end()) return false;
     return std::ranges::any_of(tables, [&](Oid oid) {
         const RelationPtr table = catalog.relation(oid);
         if (!table || !has_key_with_user_class(*table, catalog)) return false;
         constexpr std::int16_t kWholeRow[] = {0};
-        const Oid caller = backend.roles().viewer();
-        return !backend.roles().may_show(oid, kWholeRow) ||
+        const Oid caller = session.roles().viewer();
+        return !session.roles().may_show(oid, kWholeRow) ||
                (caller != kInvalidOid &&
-                !authority_of(backend).owns(caller, backend.current_role()));
+                !authority_of(session).owns(caller, session.current_role()));
     });
 }
 
@@ -136,49 +136,32 @@ std::optional<DeferredEvent> with_present_definitions(DeferredEvent event, const
 
 }  // namespace
 
-Result<PreparedPtr> ConstraintQueries::cached_statement(std::string_view sql,
-                                                        const std::vector<Value>& parameters,
-                                                        GeneratedFor generated) {
-    std::vector<Oid> types;
-    std::string key = std::string(sql) + generated.embedded.cache_key();
-    for (Oid table : generated.tables)
-        key += fmt::format(" {}{}", generated.only_inspects ? 'i' : 'o', table);
-    for (const Value& value : parameters) {
-        types.push_back(value.type().oid);
-        key += fmt::format(" {}", value.type().oid);
-    }
-    if (auto found = internal_statements_.find(key); found != internal_statements_.end())
-        return found->second;
-    std::vector<RawStatement> statements = TRY(Parser().parse(sql));
-    auto prepared = std::make_shared<Prepared>();
-    prepared->raw = statements.front();
-    prepared->text = sql;
-    prepared->kind = statements.front().kind;
-    prepared->parameters = std::move(types);
-    prepared->is_query = true;
-    prepared->generated = std::move(generated);
-    TRY(plan_prepared(*prepared, backend_));
-    constexpr std::size_t kMax = 256;
-    if (internal_statements_.size() >= kMax) internal_statements_.clear();
-    internal_statements_[key] = prepared;
-    return prepared;
-}
+ConstraintQueries::ConstraintQueries(SessionContext& session, const SessionTransaction& transaction,
+                                     const ReplayState& replay, Concealment& concealment,
+                                     StatementRunner& runner, RoutineCalls& routines)
+    : session_(session),
+      transaction_(transaction),
+      replay_(replay),
+      concealment_(concealment),
+      runner_(runner),
+      routines_(routines),
+      deferred_(session.temp()) {}
 
 Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
     const Transaction::RelationToLock tables[] = {
         {use.referenced->oid, RelationLockMode::kRowShare},
         {use.table->oid, RelationLockMode::kRowShare}};
-    TRY(backend_.transaction().hold_relations(tables));
-    if (backend_.catalog_state().is_newest()) return true;
-    TRY(backend_.catalog_state().load());
-    const RelationPtr table = backend_.catalog().relation(use.table->oid);
+    TRY(session_.transaction().hold_relations(tables));
+    if (session_.catalog_state().is_newest()) return true;
+    TRY(session_.catalog_state().load());
+    const RelationPtr table = session_.catalog().relation(use.table->oid);
     if (!table) return false;
     const Oid constraint = use.constraint().oid;
     const auto found =
         std::ranges::find(table->constraints, constraint, &ConstraintDescriptor::oid);
     if (found == table->constraints.end()) return false;
     use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
-                          backend_.catalog());
+                          session_.catalog());
     return true;
 }
 
@@ -186,7 +169,7 @@ Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
 Result<std::uint64_t> ConstraintQueries::run_as_owner(const RelationDescriptor& table,
                                                       std::string_view sql,
                                                       std::vector<Value> parameters) {
-    const AsTableOwner owner(table, backend_);
+    const AsTableOwner owner(table, session_);
     return run_at(std::nullopt, {{table.oid}}, sql, std::move(parameters), nullptr);
 }
 
@@ -195,7 +178,7 @@ Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::s
                                                  std::vector<Value>* first_row,
                                                  const EmbeddedExpressions& embedded) {
     const RelationPtr table =
-        backend_.routines().is_unattended() ? catalog().relation(tables.front()) : nullptr;
+        session_.call_stack().is_unattended ? catalog().relation(tables.front()) : nullptr;
     std::uint64_t rows = 0;
     const auto query = [&]() -> Status {
         rows = TRY(run_at(std::nullopt, {std::move(tables), true, embedded}, sql,
@@ -207,7 +190,7 @@ Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::s
         return rows;
     }
     // A job's foreign key action can reach another role's table, whose index expressions must not run as the job's role.
-    const AsTableOwner owner(*table, backend_);
+    const AsTableOwner owner(*table, session_);
     TRY(with_safe_search_path(query));
     return rows;
 }
@@ -215,7 +198,7 @@ Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::s
 Result<bool> ConstraintQueries::finds_in_snapshot(Oid table, std::string_view sql,
                                                   std::vector<Value> parameters,
                                                   const EmbeddedExpressions& embedded) {
-    const Timestamp timestamp = backend_.transaction().snapshot().timestamp;
+    const Timestamp timestamp = session_.transaction().snapshot().timestamp;
     return TRY(run_at(timestamp, {{table}, true, embedded}, sql, std::move(parameters), nullptr)) >
            0;
 }
@@ -224,14 +207,14 @@ Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
                                                 std::string_view sql, std::vector<Value> parameters,
                                                 bool is_by_row_key) {
     std::optional<Timestamp> timestamp;
-    if (backend_.transaction().isolation() != IsolationLevel::kReadCommitted)
-        timestamp = backend_.transaction().snapshot().timestamp;
-    const AsTableOwner owner(table, backend_);
-    GuardedReads reads(backend_.transaction());
+    if (session_.transaction().isolation() != IsolationLevel::kReadCommitted)
+        timestamp = session_.transaction().snapshot().timestamp;
+    const AsTableOwner owner(table, session_);
+    GuardedReads reads(session_.transaction());
     if (!timestamp && is_by_row_key && !table.partition_key && !table.partition_bound) {
         // Remote rows that were locked in a batch are cached for the statement's snapshot. The locking clause
         // rechecks a row that has changed since then, so only a miss needs a newer snapshot.
-        Result<std::uint64_t> rows = run_at(backend_.transaction().snapshot().timestamp,
+        Result<std::uint64_t> rows = run_at(session_.transaction().snapshot().timestamp,
                                             {{table.oid}}, sql, parameters, nullptr);
         if (rows.ok() && *rows > 0) return true;
         if (!rows.ok() && rows.error().state() != SqlState::kSnapshotTooOld)
@@ -246,18 +229,19 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
                                                 GeneratedFor generated, std::string_view sql,
                                                 std::vector<Value> parameters,
                                                 std::vector<Value>* first_row) {
-    const bool is_guarded = must_guard_user_classes(generated.tables, backend_);
+    const bool is_guarded = must_guard_user_classes(generated.tables, session_);
     const ScopedValue muted(notices_muted(), notices_muted() || is_guarded);
     const auto restricted =
-        is_guarded ? std::make_unique<ScopedRoleSwitch>(backend_.current_role(), backend_)
+        is_guarded ? std::make_unique<ScopedRoleSwitch>(session_.current_role(), session_)
                    : nullptr;
     if (restricted) TRY(restricted->use_safe_search_path());
-    PreparedPtr prepared = TRY(cached_statement(sql, parameters, std::move(generated)));
-    if (PreparedPtr narrow = plan_for_values(*prepared, parameters, backend_))
+    PreparedPtr prepared =
+        TRY(runner_.planner().prepare_generated(sql, parameters, std::move(generated)));
+    if (PreparedPtr narrow = runner_.planner().plan_for_values(*prepared, parameters))
         prepared = std::move(narrow);
-    StatementRun run = TRY(StatementRun::begin(*prepared, backend_));
-    Snapshot snapshot = backend_.transaction().advance_command();
-    snapshot.timestamp = timestamp ? *timestamp : TRY(backend_.transaction().current_timestamp());
+    StatementRun run = TRY(StatementRun::begin(*prepared, runner_));
+    Snapshot snapshot = session_.transaction().advance_command();
+    snapshot.timestamp = timestamp ? *timestamp : TRY(session_.transaction().current_timestamp());
     ExecContext& context = run.open_at(snapshot);
     context.statement.parameters = std::move(parameters);
     context.statement.trigger_state = trigger_state;
@@ -268,10 +252,9 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
         return internal_events_.append(std::move(events), context.temp,
                                        context.settings.work_mem_bytes);
     };
-    Concealment& concealment = backend_.routines().concealment();
-    concealment.note_plan(*run.plan());
-    TRY(concealment.is_active() && !prepared->tables.empty()
-            ? concealment.with_trusted_path(*prepared->tables.front().table, execute)
+    concealment_.note_plan(*run.plan());
+    TRY(concealment_.is_active() && !prepared->tables.empty()
+            ? concealment_.with_trusted_path(*prepared->tables.front().table, execute)
             : execute());
     return prepared->kind == ast::StatementKind::kSelect ? rows.rows
                                                          : context.statement.rows_affected;
@@ -291,14 +274,14 @@ Status ConstraintQueries::run_past(const HistoricalQuery& query, const ExecConte
     for (const OutputColumn& column : query.columns)
         prepared.fields.emplace_back().type = column.type;
     prepared.fixed_result = true;
-    TRY(plan_prepared(prepared, backend_));
-    return TRY(StatementRun::begin(prepared, backend_)).run_within(outer, target);
+    TRY(runner_.planner().plan(prepared));
+    return TRY(StatementRun::begin(prepared, runner_)).run_within(outer, target);
 }
 
 bool ConstraintQueries::is_deferred(const ConstraintDescriptor& constraint) {
     if (!constraint.deferrable) return false;
     // The rows of one statement of the publisher arrive separately.
-    if (backend_.replay().is_apply_worker) return true;
+    if (replay_.is_apply_worker) return true;
     return deferred_.is_deferred(constraint.oid, constraint.deferred);
 }
 
@@ -308,20 +291,19 @@ bool ConstraintQueries::is_deferred(const TriggerDescriptor& trigger) {
 }
 
 Status ConstraintQueries::stamp_writes(const RelationDescriptor& table, const Chunk& rows) {
-    if (backend_.replay().origin.id != 0 || !table.primary_key() || table.temporary) return {};
-    return WriteStamps(backend_.transaction(), backend_.database(), table).stamp(rows);
+    if (replay_.origin.id != 0 || !table.primary_key() || table.temporary) return {};
+    return WriteStamps(session_.transaction(), session_.database(), table).stamp(rows);
 }
 
 Result<TriggerOutcome> ConstraintQueries::fire(const TriggerCall& call) {
     // A subscription replicates rows, not statements.
-    if (!call.trigger->each_row && backend_.replay().is_apply_worker &&
-        !backend_.routines().is_running() && call.operation != "TRUNCATE")
+    if (!call.trigger->each_row && replay_.is_apply_worker && !session_.call_stack().is_running() &&
+        call.operation != "TRUNCATE")
         return TriggerOutcome();
-    RoutineCalls& routines = backend_.routines();
-    if (!routines.concealment().is_active()) return routines.fire(call);
+    if (!concealment_.is_active()) return routines_.fire(call);
     TriggerOutcome outcome;
-    TRY(routines.concealment().with_trusted_path(*call.table, [&]() -> Status {
-        outcome = TRY(routines.fire(call));
+    TRY(concealment_.with_trusted_path(*call.table, [&]() -> Status {
+        outcome = TRY(routines_.fire(call));
         return {};
     }));
     return outcome;
@@ -329,12 +311,12 @@ Result<TriggerOutcome> ConstraintQueries::fire(const TriggerCall& call) {
 
 Chunk ConstraintQueries::fire_batched(const TriggerCall& call, const Chunk* before,
                                       const Chunk& after) {
-    if (backend_.routines().concealment().is_active()) return {};  // fire() sets the search path
-    return backend_.routines().fire_batched(call, before, after);
+    if (concealment_.is_active()) return {};  // fire() sets the search path
+    return routines_.fire_batched(call, before, after);
 }
 
 bool& ConstraintQueries::notices_muted() {
-    return backend_.routines().concealment().muted();
+    return concealment_.muted();
 }
 
 bool ConstraintQueries::has_deferred_events(Oid table) {
@@ -345,10 +327,9 @@ bool ConstraintQueries::has_deferred_events(Oid table) {
 Status ConstraintQueries::defer(DeferredEvent event) {
     // In an apply worker, inspect() checks a deferred key as the owner of its table.
     const auto* check = std::get_if<ConstraintEvent>(&event);
-    if (!check || check->kind != ConstraintEvent::Kind::kUnique ||
-        !backend_.replay().is_apply_worker)
-        TRY(check_unrestricted("fire deferred trigger", backend_));
-    backend_.routines().concealment().note_deferred();
+    if (!check || check->kind != ConstraintEvent::Kind::kUnique || !replay_.is_apply_worker)
+        TRY(check_unrestricted("fire deferred trigger", session_));
+    concealment_.note_deferred();
     return deferred_.add(std::move(event));
 }
 
@@ -359,30 +340,30 @@ Status ConstraintQueries::settle_deferred(bool all) {
                                 : is_deferred(std::get<ConstraintEvent>(event).use.constraint()));
     };
     {
-        ReferencedRowLocks locks(backend_.transaction());
+        ReferencedRowLocks locks(session_.transaction());
         std::ignore = deferred_.has_unsettled([&](const DeferredEvent& event) {
             if (!as_trigger(event) && is_due(event)) locks.add(std::get<ConstraintEvent>(event));
-            return backend_.cancel_token().is_cancelled();
+            return session_.cancel_token().is_cancelled();
         });
         locks.flush();
     }
     TRY(deferred_.settle_due(is_due, [&](const DeferredEvent& queued) -> Status {
-        TRY(backend_.cancel_token().check());
+        TRY(session_.cancel_token().check());
         const std::optional<DeferredEvent> event =
-            with_present_definitions(queued, backend_.catalog());
+            with_present_definitions(queued, session_.catalog());
         if (!event) return {};
-        TRY(backend_.routines().concealment().run_deferred(
-            [&] { return process_deferred_event(*event, *this, backend_.format(), true); }));
+        TRY(concealment_.run_deferred(
+            [&] { return process_deferred_event(*event, *this, session_.format(), true); }));
         return deferred_.add(take_events());
     }));
-    if (backend_.transaction_state().savepoint_depth() == 0) TRY(deferred_.discard_settled());
+    if (transaction_.savepoint_depth() == 0) TRY(deferred_.discard_settled());
     return {};
 }
 
 Status ConstraintQueries::with_safe_search_path(const std::function<Status()>& work) {
-    const Oid caller = backend_.roles().viewer(), owner = backend_.current_role();
-    if (caller == kInvalidOid || authority_of(backend_).owns(caller, owner)) return work();
-    const ScopedRoleSwitch restricted(owner, backend_);
+    const Oid caller = session_.roles().viewer(), owner = session_.current_role();
+    if (caller == kInvalidOid || authority_of(session_).owns(caller, owner)) return work();
+    const ScopedRoleSwitch restricted(owner, session_);
     TRY(restricted.use_safe_search_path());
     return work();
 }
@@ -396,13 +377,13 @@ Status ConstraintQueries::with_hidden_keys(const RelationDescriptor& table,
     for (const IndexColumn& column : index.columns) columns.push_back(column.number);
     if (may_show(table.oid, columns)) return work();
     const ScopedValue muted(notices_muted(), true);
-    const ScopedRoleSwitch restricted(backend_.current_role(), backend_);
+    const ScopedRoleSwitch restricted(session_.current_role(), session_);
     TRY(restricted.use_safe_search_path());
     return work();
 }
 
 Status ConstraintQueries::claim(std::string_view key) {
-    TRY(backend_.transaction().lock_row(key, RowLockMode::kUpdate));
+    TRY(session_.transaction().lock_row(key, RowLockMode::kUpdate));
     return {};
 }
 
@@ -412,15 +393,15 @@ EventQueue ConstraintQueries::take_events() {
 
 Result<std::string> ConstraintQueries::describe_key(const IndexColumn& key,
                                                     const RelationDescriptor& table) {
-    return print_key(key, table, portable_sql(backend_));
+    return print_key(key, table, portable_sql(session_));
 }
 
 const Catalog& ConstraintQueries::catalog() {
-    return backend_.catalog();
+    return session_.catalog();
 }
 
 bool ConstraintQueries::may_show(Oid relation, std::span<const std::int16_t> columns) {
-    return backend_.roles().may_show(relation, columns);
+    return session_.roles().may_show(relation, columns);
 }
 
 }  // namespace aerolith

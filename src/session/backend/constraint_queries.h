@@ -5,20 +5,25 @@
 #include <string>
 #include <vector>
 
-#include "executor/foreign_keys/foreign_keys.h"
 #include "portal/portal.h"
-#include "session/deferred_checks.h"
+#include "session/backend/session_constraints.h"
 
 namespace aerolith {
 
-class Backend;
+class Concealment;
+class RoutineCalls;
+class SessionContext;
+class SessionTransaction;
+class StatementRunner;
+struct ReplayState;
 
 /// Implements InternalQueries for a session. Runs the server-generated statements of foreign keys, deferrable keys and
 /// triggers, and queues the checks that are deferred until the end of the transaction.
-class ConstraintQueries final : public InternalQueries {
+class ConstraintQueries final : public SessionConstraints {
   public:
-    /// Deferred events that do not fit in memory spill to `temp`, which must outlive this object.
-    ConstraintQueries(Backend& backend, TempSpace& temp) : backend_(backend), deferred_(temp) {}
+    ConstraintQueries(SessionContext& session, const SessionTransaction& transaction,
+                      const ReplayState& replay, Concealment& concealment, StatementRunner& runner,
+                      RoutineCalls& routines);
 
     const Catalog& catalog() override;
     Result<std::string> describe_key(const IndexColumn& key,
@@ -50,16 +55,9 @@ class ConstraintQueries final : public InternalQueries {
     Status stamp_writes(const RelationDescriptor& table, const Chunk& rows) override;
     bool& notices_muted() override;
 
-    /// Parses and plans server-generated SQL, and caches the result by text, `generated` and parameter types.
-    Result<PreparedPtr> cached_statement(std::string_view sql, const std::vector<Value>& parameters,
-                                         GeneratedFor generated = {});
-    void clear_statement_cache() { internal_statements_.clear(); }
-
-    DeferredChecks& deferred() { return deferred_; }
-    /// Runs the queued checks of constraints that are no longer deferred. With `all`, at the end of the transaction,
-    /// runs every queued check.
-    Status settle_deferred(bool all);
-    void end_transaction() {
+    DeferredChecks& deferred() override { return deferred_; }
+    Status settle_deferred(bool all) override;
+    void end_transaction() override {
         internal_events_ = {};
         deferred_.clear();
     }
@@ -69,8 +67,12 @@ class ConstraintQueries final : public InternalQueries {
                                  std::string_view sql, std::vector<Value> parameters,
                                  std::vector<Value>* first_row);
 
-    Backend& backend_;
-    std::map<std::string, PreparedPtr, std::less<>> internal_statements_;
+    SessionContext& session_;
+    const SessionTransaction& transaction_;
+    const ReplayState& replay_;
+    Concealment& concealment_;
+    StatementRunner& runner_;
+    RoutineCalls& routines_;
     EventQueue internal_events_;
     DeferredChecks deferred_;
 };

@@ -5,7 +5,7 @@
 #include "ddl/access/mask_invariants.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/dependency_lock.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -57,16 +57,16 @@ Error reference_dropped(Oid object, const Catalog& known) {
 }  // namespace
 
 std::vector<Oid> DependencyGuard::changed_objects() const {
-    return backend_.store().objects_at(backend_.store().changes().subspan(first_change_));
+    return session_.store().objects_at(session_.store().changes().subspan(first_change_));
 }
 
 Status DependencyGuard::read_newest_catalog() {
-    TRY(backend_.storage().transactions().catch_up(backend_.cancel_token()));
-    return backend_.catalog_state().load();
+    TRY(session_.storage().transactions().catch_up(session_.cancel_token()));
+    return session_.catalog_state().load();
 }
 
 Result<bool> DependencyGuard::hold_references() {
-    const CatalogPtr catalog = backend_.catalog_state().current();
+    const CatalogPtr catalog = session_.catalog_state().current();
     std::set<Oid> held;
     for (const Oid object : changed_objects()) {
         const References had = references_of(object, *before_),
@@ -83,9 +83,9 @@ Result<bool> DependencyGuard::hold_references() {
         }
     }
     if (held.empty()) return true;
-    for (const Oid object : held) TRY(lock_for_dependency(object, false, backend_));
+    for (const Oid object : held) TRY(lock_for_dependency(object, false, session_));
     TRY(read_newest_catalog());
-    const Catalog& newest = backend_.catalog();
+    const Catalog& newest = session_.catalog();
     for (const Oid object : held)
         if (descriptor_for(object, newest) == kInvalidOid)
             return reference_dropped(object, *before_);
@@ -98,13 +98,13 @@ Result<bool> DependencyGuard::hold_changed() {
     std::set<Oid> changed;
     for (const Oid object : changed_objects())
         if (descriptor_for(object, *before_) == object &&
-            (descriptor_for(object, backend_.catalog()) == kInvalidOid ||
-             structure_of(object, *before_) != structure_of(object, backend_.catalog())))
+            (descriptor_for(object, session_.catalog()) == kInvalidOid ||
+             structure_of(object, *before_) != structure_of(object, session_.catalog())))
             changed.insert(object);
     if (changed.empty()) return true;
-    for (const Oid object : changed) TRY(lock_for_dependency(object, true, backend_));
+    for (const Oid object : changed) TRY(lock_for_dependency(object, true, session_));
     TRY(read_newest_catalog());
-    const Catalog& catalog = backend_.catalog();
+    const Catalog& catalog = session_.catalog();
     const std::vector<Oid> own = changed_objects();
     const auto has_new_reference = [&](Oid object) {
         if (std::ranges::binary_search(own, object)) return false;
@@ -132,10 +132,10 @@ Result<bool> DependencyGuard::hold_changed() {
 Status DependencyGuard::hold_roles_and_tablespaces() {
     const std::vector<Oid> changed = changed_objects();
     if (changed.empty()) return {};
-    const CatalogPtr catalog = backend_.catalog_state().current();
+    const CatalogPtr catalog = session_.catalog_state().current();
     std::uint64_t generation = 0;
     // A reference that is already committed needs no lock, because DROP finds it.
-    const CatalogPtr committed = TRY(backend_.catalog_state().committed(generation));
+    const CatalogPtr committed = TRY(session_.catalog_state().committed(generation));
     std::set<Oid> held;
     for (const Oid object : changed) {
         std::ranges::set_difference(shared_references_of(object, *catalog),
@@ -146,13 +146,13 @@ Status DependencyGuard::hold_roles_and_tablespaces() {
     }
     for (const Oid object : held) {
         const bool was_known = before_->role(object) || before_->catalog_of(object) != kInvalidOid;
-        TRY(hold_shared_object(object, was_known ? *before_ : *catalog, backend_));
+        TRY(hold_shared_object(object, was_known ? *before_ : *catalog, session_));
     }
     return {};
 }
 
 Result<bool> DependencyGuard::hold() {
-    TRY(check_mask_invariants(changed_objects(), *before_, backend_));
+    TRY(check_mask_invariants(changed_objects(), *before_, session_));
     TRY(hold_roles_and_tablespaces());
     return TRY(hold_references()) && TRY(hold_changed());
 }
@@ -163,10 +163,10 @@ Error dependency_conflict() {
         .detail("Another transaction has changed a definition that this statement depends on.");
 }
 
-Status hold_all_dependencies(Backend& backend) {
-    if (!backend.catalog_state().has_own_changes()) return {};
+Status hold_all_dependencies(SessionContext& session) {
+    if (!session.catalog_state().has_own_changes()) return {};
     std::uint64_t generation = 0;
-    DependencyGuard guard(backend, TRY(backend.catalog_state().committed(generation)), 0);
+    DependencyGuard guard(session, TRY(session.catalog_state().committed(generation)), 0);
     if (!TRY(guard.hold())) return dependency_conflict();
     return {};
 }

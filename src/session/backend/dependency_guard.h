@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// Keeps concurrent DDL from leaving a definition that refers to a dropped object or to an outdated row type, and from
 /// forming a cycle of row types or of inheritance. A statement takes a shared lock on each object that its definitions
@@ -15,8 +15,8 @@ class DependencyGuard {
   public:
     /// `before` is the catalog that the statement began with. `first_change` is the size that CatalogStore::changes()
     /// had then.
-    DependencyGuard(Backend& backend, CatalogPtr before, std::size_t first_change)
-        : backend_(backend), before_(std::move(before)), first_change_(first_change) {}
+    DependencyGuard(SessionContext& session, CatalogPtr before, std::size_t first_change)
+        : session_(session), before_(std::move(before)), first_change_(first_change) {}
 
     /// Locks the objects that the statement has changed or newly refers to. Returns false if another transaction has
     /// changed a referenced object, or has given a changed object a new dependent; the caller must then undo the
@@ -31,7 +31,7 @@ class DependencyGuard {
     std::vector<Oid> changed_objects() const;
     Status read_newest_catalog();
 
-    Backend& backend_;
+    SessionContext& session_;
     const CatalogPtr before_;
     const std::size_t first_change_;
 };
@@ -41,6 +41,6 @@ Error dependency_conflict();
 
 /// Calls DependencyGuard::hold() for all catalog changes of the transaction. For statements that commit midway and so
 /// cannot be retried. Fails with dependency_conflict() if hold() returns false.
-Status hold_all_dependencies(Backend& backend);
+Status hold_all_dependencies(SessionContext& session);
 
 }  // namespace aerolith

@@ -1,4 +1,5 @@
 #include "session/backend/portals.h"
+#include "session/backend/session_context.h"
 
 namespace aerolith {
 namespace {
@@ -61,6 +62,21 @@ void Portals::close_after(std::uint64_t number) {
 void Portals::close_unholdable() {
     std::erase_if(portals_,
                   [](const auto& entry) { return !entry.second->held && !entry.second->holdable; });
+}
+
+Status Portals::hold_cursors(SessionContext& session) {
+    // The query of a cursor can declare and close others.
+    const auto is_waiting = [](const auto& entry) {
+        return entry.second->holdable && !entry.second->held;
+    };
+    for (;;) {
+        const auto next = std::ranges::find_if(portals_, is_waiting);
+        if (next == portals_.end()) return {};
+        const PortalPtr portal = next->second;
+        if (!portal->rows) portal->rows = session.new_cursor_rows();
+        TRY(portal->materialize());
+        portal->held = true;
+    }
 }
 
 }  // namespace aerolith

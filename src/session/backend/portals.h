@@ -8,6 +8,8 @@
 
 namespace aerolith {
 
+class SessionContext;
+
 /// A session's prepared statements by name, from both Parse messages and PREPARE.
 class PreparedStatements {
   public:
@@ -53,6 +55,8 @@ class Portals {
     void close_after(std::uint64_t number);
     /// Closes the portals that do not survive a commit: all except WITH HOLD cursors.
     void close_unholdable();
+    /// Materializes the remaining rows of all WITH HOLD cursors. Call it before the transaction ends.
+    Status hold_cursors(SessionContext& session);
     void close_all() { portals_.clear(); }
 
   private:

@@ -1,13 +1,6 @@
 #include "session/backend/session_hooks.h"
 
-#include "session/feature.h"
-
 namespace aerolith {
-
-SessionFeatures::SessionFeatures(Backend& session) {
-    for (const Feature& feature : installed_features())
-        if (feature.session_hooks) all_.push_back(feature.session_hooks(session));
-}
 
 Result<std::string> SessionFeatures::wrap(decltype(&SessionHooks::around_ddl) hook,
                                           const ast::Statement& statement, std::string_view text,

@@ -11,7 +11,6 @@
 
 namespace aerolith {
 
-class Backend;
 struct DatabaseDescriptor;
 struct FinishedDefinition;
 struct Prepared;
@@ -77,7 +76,8 @@ class SessionHooks {
 /// The SessionHooks of all features, which are called in the order of the features' list.
 class SessionFeatures {
   public:
-    explicit SessionFeatures(Backend& session);
+    explicit SessionFeatures(std::vector<std::unique_ptr<SessionHooks>> all)
+        : all_(std::move(all)) {}
 
     /// Calls a hook of each feature, up to the first error.
     template <class... Parameters>

@@ -1,7 +1,5 @@
 #include "session/backend/session_statistics.h"
 
-#include "session/run/queries.h"
-
 namespace aerolith {
 
 void SessionStatistics::end_transaction(bool committed) {

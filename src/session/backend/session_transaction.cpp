@@ -4,11 +4,14 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "common/scoped_value.h"
-#include "session/backend/backend.h"
+#include "session/backend/portals.h"
 #include "session/backend/replay_state.h"
+#include "session/backend/session_constraints.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_notifications.h"
+#include "session/backend/session_statistics.h"
 #include "session/backend/temporary_tables.h"
-#include "session/routines/routine_calls.h"
-#include "session/run/queries.h"
 #include "txn/commit/xid_registry.h"
 #include "txn/node/commit_groups.h"
 #include "txn/node/find_xid_source.h"
@@ -17,9 +20,15 @@
 namespace aerolith {
 namespace {
 
+Error cannot_prepare(std::string_view transaction) {
+    return error(SqlState::kFeatureNotSupported, "cannot PREPARE a transaction that has {}",
+                 transaction);
+}
+
 /// Commits on this thread. If the disk stalls, another thread takes over this thread's event loop.
-Status commit_away(Transaction& transaction, const CommitOptions& options, Backend& backend) {
-    const SessionEval::Away away = backend.away();
+Status commit_away(Transaction& transaction, const CommitOptions& options,
+                   SessionContext& session) {
+    const SessionEval::Away away = session.away();
     return transaction.commit(options);
 }
 
@@ -27,12 +36,12 @@ Status commit_away(Transaction& transaction, const CommitOptions& options, Backe
 
 Status SessionTransaction::ensure() {
     if (transaction_) return {};
-    BackendProcess& process = backend_.process();
-    SessionSettings& settings = backend_.settings();
+    BackendProcess& process = session_.process();
+    SessionSettings& settings = session_.settings();
     settings.apply_reloaded_files();
     transaction_ = process.transactions().begin(*process.slot, settings.hot().default_options);
     settings.show_transaction(settings.hot().default_options, settings.hot().default_uncommitted);
-    backend_.catalog_state().begin_transaction(*transaction_);
+    session_.catalog_state().begin_transaction(*transaction_);
     state_ = TransactionState::kImplicit;
     ++count_;
     durable_id_ = 0;
@@ -42,17 +51,17 @@ Status SessionTransaction::ensure() {
     settings.begin_transaction();
     settings.transaction_timer.set_in_transaction(true);
     settings.format().now = transaction_->start_wall_micros() - kUnixMicrosAt2000;
-    return backend_.catalog_state().load();
+    return session_.catalog_state().load();
 }
 
 Result<std::int64_t> SessionTransaction::durable_id() {
     if (durable_id_ != 0) return durable_id_;
-    if (XidSource* xids = find_xid_source(backend_.storage())) {
+    if (XidSource* xids = find_xid_source(session_.storage())) {
         durable_id_ =
-            static_cast<std::int64_t>(TRY(xids->allocate(backend_.process().slot->locks())));
+            static_cast<std::int64_t>(TRY(xids->allocate(session_.process().slot->locks())));
     } else {
         SequenceCache cache;  // not the session's, which lastval() reads
-        durable_id_ = TRY(backend_.storage().sequences().nextval(
+        durable_id_ = TRY(session_.storage().sequences().nextval(
             cache, kTransactionIdSequence, kTransactionIdOptions, "transaction IDs"));
     }
     (void)transaction_->transaction_id();  // for pg_current_xact_id_if_assigned()
@@ -63,11 +72,11 @@ Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> ne
                                                      bool is_nested) {
     // A function that polls for the commit of another session sees it at most this much, and a round trip, later.
     constexpr std::int64_t kMaxAgeNanos = 20'000'000;
-    if (!backend_.storage().cluster()) return transaction_->begin_statement(newest);
+    if (!session_.storage().cluster()) return transaction_->begin_statement(newest);
     const std::int64_t now = system_clock().monotonic_nanos();
     if (is_nested && !newest && leader_asked_at_ && leader_asked_at_->first == count_ &&
         now - leader_asked_at_->second < kMaxAgeNanos)
-        return transaction_->begin_statement(backend_.storage().transactions().visible());
+        return transaction_->begin_statement(session_.storage().transactions().visible());
     const Snapshot snapshot = TRY(transaction_->begin_statement(newest));
     leader_asked_at_ = {count_, system_clock().monotonic_nanos()};
     return snapshot;
@@ -83,22 +92,22 @@ Status SessionTransaction::begin_block() {
 Status SessionTransaction::set_options(const TransactionOptions& options,
                                        std::optional<bool> uncommitted) {
     TRY(transaction_->set_options(options));
-    backend_.settings().show_transaction(options, uncommitted);
+    session_.settings().show_transaction(options, uncommitted);
     return {};
 }
 
 void SessionTransaction::release_durable_id(bool committed) {
-    if (XidSource* xids = durable_id_ != 0 ? find_xid_source(backend_.storage()) : nullptr)
-        xids->release(backend_.process().slot->locks(), committed);
+    if (XidSource* xids = durable_id_ != 0 ? find_xid_source(session_.storage()) : nullptr)
+        xids->release(session_.process().slot->locks(), committed);
 }
 
 void SessionTransaction::finish(bool committed) noexcept {
-    BackendProcess& process = backend_.process();
+    BackendProcess& process = session_.process();
     release_durable_id(committed);
-    backend_.settings().transaction_timer.set_in_transaction(false);
-    backend_.settings().end_transaction(committed);
+    session_.settings().transaction_timer.set_in_transaction(false);
+    session_.settings().end_transaction(committed);
     savepoints_.clear();
-    backend_.features().notify(&SessionHooks::end_transaction);
+    features_.notify(&SessionHooks::end_transaction);
     history_readers_.clear();
     if (std::exchange(has_exported_, false)) {
         const std::lock_guard lock(process.activity->mutex);
@@ -106,14 +115,14 @@ void SessionTransaction::finish(bool committed) noexcept {
     }
     large_objects_.clear();
     forgotten_sequences_.clear();
-    backend_.constraints().end_transaction();
-    backend_.notifications().end_transaction(committed, backend_.cancel_token());
-    backend_.catalog_state().end_transaction();
+    constraints_.end_transaction();
+    notifications_.end_transaction(committed, session_.cancel_token());
+    session_.catalog_state().end_transaction();
     transaction_.reset();
     state_ = TransactionState::kIdle;
     process.meter.restart();
     process.meter.disarm();
-    backend_.statistics().end_transaction(committed);
+    statistics_.end_transaction(committed);
 }
 
 std::vector<Oid> SessionTransaction::history_readers(Timestamp snapshot) const {
@@ -125,7 +134,7 @@ std::vector<Oid> SessionTransaction::history_readers(Timestamp snapshot) const {
 }
 
 Status SessionTransaction::check_not_in_past(std::string_view action) const {
-    const AccessChecker authority(backend_.catalog(), backend_.database());
+    const AccessChecker authority(session_.catalog(), session_.database());
     for (Oid reader : history_readers(transaction_->snapshot().timestamp))
         if (!authority.is_superuser(reader))
             return error(SqlState::kInsufficientPrivilege,
@@ -135,20 +144,20 @@ Status SessionTransaction::check_not_in_past(std::string_view action) const {
 
 void SessionTransaction::note_export(std::string snapshot) {
     has_exported_ = true;
-    Activity& activity = *backend_.process().activity;
+    Activity& activity = *session_.process().activity;
     const std::lock_guard lock(activity.mutex);
     activity.exported_snapshots.insert(std::move(snapshot));
 }
 
 Status SessionTransaction::ready_to_commit() {
-    TRY(hold_cursors(backend_));
-    backend_.portals().close_unholdable();
-    TRY(backend_.constraints().settle_deferred(true));
-    TRY(end_temporary_tables(backend_));
+    TRY(portals_.hold_cursors(session_));
+    portals_.close_unholdable();
+    TRY(constraints_.settle_deferred(true));
+    TRY(end_temporary_tables(session_));
     // With follower reads, LISTEN needs no leader, and can yield notifications from shortly before it.
-    if (!backend_.settings().hot().reads_from_follower)
-        TRY(backend_.notifications().before_commit(backend_.cancel_token()));
-    return backend_.features().check(&SessionHooks::before_commit, false);
+    if (!session_.settings().hot().reads_from_follower)
+        TRY(notifications_.before_commit(session_.cancel_token()));
+    return features_.check(&SessionHooks::before_commit, false);
 }
 
 Status SessionTransaction::commit() {
@@ -158,40 +167,68 @@ Status SessionTransaction::commit() {
         rollback();
         return ready;
     }
-    const Span span(transaction_->has_writes() ? backend_.process().trace() : TraceContext(),
+    const Span span(transaction_->has_writes() ? session_.process().trace() : TraceContext(),
                     "commit");
     return commit_written();
 }
 
 Status SessionTransaction::commit_written() noexcept {
     CommitOptions options;
-    options.synchronous = backend_.settings().hot().synchronous_commit;
-    options.notifications = backend_.notifications().begin_commit();
+    options.synchronous = session_.settings().hot().synchronous_commit;
+    options.notifications = notifications_.begin_commit();
     const bool has_writes = transaction_->has_writes();
     const Waiting waiting(has_writes ? WaitEvent::kCommit : WaitEvent::kNone);
-    options.lends_thread = has_writes && backend_.process().executor.has_one_client() &&
+    options.lends_thread = has_writes && session_.process().executor.has_one_client() &&
                            is_enabled(FastPath::kInlineCommit);
-    Status committed = options.lends_thread ? commit_away(*transaction_, options, backend_)
+    Status committed = options.lends_thread ? commit_away(*transaction_, options, session_)
                                             : transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)
         last_log_index_ = transaction_->log_index();
     std::vector<SequenceId> forgotten = forgotten_sequences_;
     finish(committed.ok());
     // The session's next reads then need no leader.
-    if (committed.ok() && has_writes && backend_.settings().hot().reads_from_follower)
-        if (CommitGroups* groups = backend_.storage().transactions().rows().groups())
-            (void)groups->rows().follower_snapshot(backend_.cancel_token());
+    if (committed.ok() && has_writes && session_.settings().hot().reads_from_follower)
+        if (CommitGroups* groups = session_.storage().transactions().rows().groups())
+            (void)groups->rows().follower_snapshot(session_.cancel_token());
     if (committed.ok()) {
-        for (const SequenceId& id : forgotten) backend_.storage().sequences().discard(id).ok();
+        for (const SequenceId& id : forgotten) session_.storage().sequences().discard(id).ok();
     }
     return committed;
 }
 
-Status SessionTransaction::prepare(std::string_view id) noexcept {
+Status SessionTransaction::ready_to_prepare(std::string_view id) {
+    constexpr std::size_t kMaxIdBytes = 200;
+    TRY(constraints_.settle_deferred(true));
+    for (const auto& [name, portal] : portals_.all()) {
+        if (portal->holdable && !portal->held) return cannot_prepare("created a cursor WITH HOLD");
+    }
+    portals_.close_unholdable();
+    if (TRY(uses_temporary_objects(session_)))
+        return cannot_prepare("operated on temporary objects");
+    if (id.size() >= kMaxIdBytes)
+        return error(SqlState::kInvalidParameterValue, "transaction identifier \"{}\" is too long",
+                     id);
+    if (notifications_.pending().position() > 0)
+        return cannot_prepare("executed LISTEN, UNLISTEN, or NOTIFY");
+    if (session_.process().slot->locks().holds_lock_at_both_levels())
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot PREPARE while holding both session-level and transaction-level locks "
+                     "on the same object");
+    return features_.check(&SessionHooks::before_commit, true);
+}
+
+Status SessionTransaction::prepare(std::string_view id) {
+    Status ready = ready_to_prepare(id);
+    if (ready.ok()) return prepare_written(id);
+    rollback();
+    return ready;
+}
+
+Status SessionTransaction::prepare_written(std::string_view id) noexcept {
     PreparedTransaction prepared;
     prepared.hold.id = id;
-    prepared.hold.database = backend_.database();
-    prepared.owner = backend_.current_role();
+    prepared.hold.database = session_.database();
+    prepared.owner = session_.current_role();
     prepared.prepared_at = system_clock().wall_micros();
     for (const SequenceId& sequence : forgotten_sequences_)
         prepared.forgotten.push_back({sequence.oid, sequence.generation});
@@ -201,7 +238,7 @@ Status SessionTransaction::prepare(std::string_view id) noexcept {
             LockTag{LockClass::kObject, kXidLocks, static_cast<Xid>(durable_id_)},
             static_cast<std::uint8_t>(RelationLockMode::kAccessShare));
     Status kept = transaction_->prepare(std::move(prepared));
-    if (kept.ok()) backend_.statistics().prepare_transaction(std::move(key));
+    if (kept.ok()) statistics_.prepare_transaction(std::move(key));
     finish(kept.ok());
     return kept;
 }
@@ -211,7 +248,7 @@ void SessionTransaction::rollback() noexcept {
         state_ = TransactionState::kIdle;
         return;
     }
-    backend_.portals().close_after(0);
+    portals_.close_after(0);
     transaction_->rollback();
     finish(false);
 }
@@ -223,12 +260,12 @@ void SessionTransaction::abort_statement() noexcept {
         return;
     }
     if (state_ != TransactionState::kBlock) return;
-    backend_.portals().close_after(savepoints_.empty() ? 0 : savepoints_.back().last_portal);
+    portals_.close_after(savepoints_.empty() ? 0 : savepoints_.back().last_portal);
     // Keep the options for AND CHAIN. PostgreSQL loses them (findings/postgresql-chain-after-error.sh).
     const TransactionOptions options = transaction_->options();
     transaction_->rollback_to(savepoints_.empty() ? base_savepoint_ : savepoints_.back().id);
     transaction_->set_options(options).value();
-    SessionCatalog& catalog = backend_.catalog_state();
+    SessionCatalog& catalog = session_.catalog_state();
     catalog.own_changes_undone(catalog.has_own_changes());
     state_ = TransactionState::kFailed;
     if (!savepoints_.empty()) return;
@@ -238,40 +275,73 @@ void SessionTransaction::abort_statement() noexcept {
 }
 
 Status SessionTransaction::next() {
-    ASSERT(!backend_.in_transaction_block());
+    ASSERT(!session_.in_transaction_block());
     if (transaction_)
-        std::ranges::copy(backend_.store().changes(), std::back_inserter(committed_steps));
+        std::ranges::copy(session_.store().changes(), std::back_inserter(committed_steps));
     TRY(commit());
     return restart();
 }
 
 Status SessionTransaction::restart() {
-    ASSERT(!backend_.in_transaction_block());
+    ASSERT(!session_.in_transaction_block());
     rollback();
     TRY(ensure());
     TransactionOptions options = transaction_->options();
     options.isolation = IsolationLevel::kReadCommitted;
     TRY(transaction_->set_options(options));
     // The statement's original snapshot is no longer protected from garbage collection.
-    backend_.frame().snapshot = TRY(transaction_->begin_statement());
+    session_.frame().snapshot = TRY(transaction_->begin_statement());
     has_queried = true;
     return {};
+}
+
+Status SessionTransaction::restart_in_job() {
+    TRY(session_.cancel_token().check());
+    TRY(restart());
+    session_.eval().set_statement_time(session_.eval().clock_time());
+    constraints_.deferred().modes().all = false;
+    return {};
+}
+
+Status SessionTransaction::end_in_procedure(bool commits, bool chain) {
+    if (session_.in_transaction_block())
+        return Error(SqlState::kInvalidTransactionTermination, "invalid transaction termination");
+    if (savepoint_depth() > 0)
+        return error(SqlState::kInvalidTransactionTermination,
+                     "cannot {} while a subtransaction is active",
+                     commits ? "commit" : "roll back");
+    for (const auto& [name, portal] : portals_.all()) {
+        if (!portal->is_read_by_loop) continue;
+        if (portal->statement->kind != ast::StatementKind::kSelect)
+            return Error(SqlState::kInvalidTransactionTermination,
+                         "cannot perform transaction commands inside a cursor loop that is not "
+                         "read-only");
+        portal->holdable = true;
+    }
+    TRY(portals_.hold_cursors(session_));
+    const TransactionOptions options = transaction_->options();
+    if (commits)
+        TRY(commit());
+    else
+        rollback();
+    TRY(ensure());
+    return chain ? set_options(options) : Status();
 }
 
 Status SessionTransaction::roll_back_to(std::size_t position) {
     if (state_ == TransactionState::kFailed) state_ = TransactionState::kBlock;
     const NamedSavepoint& savepoint = savepoints_[position];
-    backend_.portals().close_after(savepoint.last_portal);
-    backend_.counts().roll_back_to(position);
-    backend_.features().notify(&SessionHooks::end_savepoint, position, false);
+    portals_.close_after(savepoint.last_portal);
+    statistics_.counts().roll_back_to(position);
+    features_.notify(&SessionHooks::end_savepoint, position, false);
     large_objects_.roll_back(position, *transaction_);
     transaction_->rollback_to(savepoint.id);
-    SessionCatalog& catalog = backend_.catalog_state();
+    SessionCatalog& catalog = session_.catalog_state();
     catalog.own_changes_undone(catalog.has_own_changes());
-    backend_.settings().rollback_to(savepoint.settings_depth);
-    backend_.settings().show_transaction(transaction_->options());
-    backend_.notifications().pending().drop_after(savepoint.notifications);
-    backend_.constraints().deferred().roll_back_to(savepoint.deferred);
+    session_.settings().rollback_to(savepoint.settings_depth);
+    session_.settings().show_transaction(transaction_->options());
+    notifications_.pending().drop_after(savepoint.notifications);
+    constraints_.deferred().roll_back_to(savepoint.deferred);
     forgotten_sequences_.resize(savepoint.forgotten_sequences);
     savepoints_.resize(position + 1);
     return catalog.has_own_changes() ? catalog.load() : Status();
@@ -279,19 +349,19 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
 
 void SessionTransaction::release(std::size_t position) {
     transaction_->release(savepoints_[position].id);
-    backend_.settings().show_transaction(transaction_->options());
+    session_.settings().show_transaction(transaction_->options());
     large_objects_.release(position);
-    backend_.counts().release(position);
-    backend_.features().notify(&SessionHooks::end_savepoint, position, true);
+    statistics_.counts().release(position);
+    features_.notify(&SessionHooks::end_savepoint, position, true);
     savepoints_.resize(position);
 }
 
 std::size_t SessionTransaction::add_savepoint(std::string_view name) {
-    savepoints_.push_back(
-        {std::string(name), transaction_->savepoint(), backend_.settings().savepoint_depth(),
-         backend_.notifications().pending().position(), forgotten_sequences_.size(),
-         backend_.portals().last_number(), backend_.constraints().deferred().mark()});
-    backend_.counts().add_savepoint();
+    savepoints_.push_back({std::string(name), transaction_->savepoint(),
+                           session_.settings().savepoint_depth(),
+                           notifications_.pending().position(), forgotten_sequences_.size(),
+                           portals_.last_number(), constraints_.deferred().mark()});
+    statistics_.counts().add_savepoint();
     return savepoints_.size() - 1;
 }
 
@@ -302,12 +372,12 @@ Result<std::size_t> SessionTransaction::find_savepoint(std::string_view name) co
 }
 
 Status SessionTransaction::dry_run(const std::function<Status()>& work) {
-    const ScopedValue<Client*> nobody(backend_.process().client, nullptr);
+    const ScopedValue<Client*> nobody(session_.process().client, nullptr);
     return attempt(work, false);
 }
 
 Status SessionTransaction::attempt(const std::function<Status()>& work, bool keeps) {
-    SessionCatalog& catalog = backend_.catalog_state();
+    SessionCatalog& catalog = session_.catalog_state();
     const SavepointId before = transaction_->savepoint();
     const std::size_t forgotten_sequences = forgotten_sequences_.size();
     const bool had_changes = catalog.has_own_changes();

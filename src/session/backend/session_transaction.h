@@ -14,7 +14,12 @@
 
 namespace aerolith {
 
-class Backend;
+class Portals;
+class SessionConstraints;
+class SessionContext;
+class SessionFeatures;
+class SessionNotifications;
+class SessionStatistics;
 
 enum class TransactionState : std::uint8_t {
     kIdle,
@@ -27,7 +32,15 @@ enum class TransactionState : std::uint8_t {
 /// rolls back to a savepoint, or ends.
 class SessionTransaction {
   public:
-    explicit SessionTransaction(Backend& backend) : backend_(backend) {}
+    SessionTransaction(SessionContext& session, Portals& portals, SessionStatistics& statistics,
+                       SessionNotifications& notifications, SessionFeatures& features,
+                       SessionConstraints& constraints)
+        : session_(session),
+          portals_(portals),
+          statistics_(statistics),
+          notifications_(notifications),
+          features_(features),
+          constraints_(constraints) {}
 
     TransactionState state() const { return state_; }
     bool is_open() const { return transaction_ != nullptr; }
@@ -51,7 +64,7 @@ class SessionTransaction {
     /// Commits the transaction. It has ended afterwards, even if the commit fails.
     Status commit();
     /// Executes PREPARE TRANSACTION. The session has no transaction afterwards, even on failure.
-    Status prepare(std::string_view id) noexcept;
+    Status prepare(std::string_view id);
     void rollback() noexcept;
     /// Handles a failed statement: rolls back an implicit transaction, or marks a block as failed.
     void abort_statement() noexcept;
@@ -59,6 +72,12 @@ class SessionTransaction {
     Status next();
     /// Implements StatementContext::restart_transaction(): rolls back and continues in a new transaction.
     Status restart();
+    /// Begins the next transaction of a background job, like restart(). Its deferrable constraints and triggers are
+    /// immediate, because at commit they would run outside the job's restrictions, and as the session's role.
+    Status restart_in_job();
+    /// Executes COMMIT or ROLLBACK inside a procedure and begins the next transaction. Fails with 2D000 inside a
+    /// transaction block or a subtransaction.
+    Status end_in_procedure(bool commits, bool chain);
     /// Implements StatementContext::dry_run(): runs `work` and then undoes it.
     Status dry_run(const std::function<Status()>& work);
     /// Runs `work` in a savepoint. Undoes its catalog changes unless it succeeds and `keeps` is true.
@@ -94,6 +113,7 @@ class SessionTransaction {
     /// Lets other sessions import the exported snapshot named `snapshot` until the transaction ends.
     void note_export(std::string snapshot);
 
+    SessionConstraints& constraints() { return constraints_; }
     OpenLargeObjects& large_objects() { return large_objects_; }
     void discard_on_commit(SequenceId sequence) { forgotten_sequences_.push_back(sequence); }
     /// Returns the Raft log index of the session's last committed write transaction, or 0 if there is none or it is
@@ -118,12 +138,19 @@ class SessionTransaction {
     };
 
     Status ready_to_commit();
+    Status ready_to_prepare(std::string_view id);
+    Status prepare_written(std::string_view id) noexcept;
     /// Performs the commit itself, which cannot be undone.
     Status commit_written() noexcept;
     void finish(bool committed) noexcept;
     void release_durable_id(bool committed);
 
-    Backend& backend_;
+    SessionContext& session_;
+    Portals& portals_;
+    SessionStatistics& statistics_;
+    SessionNotifications& notifications_;
+    SessionFeatures& features_;
+    SessionConstraints& constraints_;
     TransactionState state_ = TransactionState::kIdle;
     bool has_exported_ = false;
     /// The count() and the monotonic time at which begin_statement() last made a round trip to the leader.

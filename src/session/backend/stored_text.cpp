@@ -1,6 +1,5 @@
 #include "session/backend/stored_text.h"
-
-#include "session/system_view_context.h"
+#include "ddl/catalog/catalog_view.h"
 
 namespace aerolith {
 

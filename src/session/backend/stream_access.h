@@ -1,18 +1,18 @@
 #pragma once
 
 #include "replication/stream/change_stream.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {
 
 /// Returns the change stream of the session's node.
-inline ChangeStream& change_stream(Backend& session) {
+inline ChangeStream& change_stream(SessionContext& session) {
     return *session.process().node.changes;
 }
 
 /// Returns the identity under which the session acquires slots.
-inline SlotUser slot_user(Backend& session) {
+inline SlotUser slot_user(SessionContext& session) {
     return {session.process().id, session.database(), session.cancel_token()};
 }
 

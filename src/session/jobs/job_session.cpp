@@ -4,6 +4,7 @@
 #include "common/scoped_value.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
+#include "session/feature.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -46,8 +47,13 @@ Status resume_in(Backend& session, DurableJob& job) {
     session.become(origin.role);
     session.eval().set_statement_time(job.stored().record.started - kUnixMicrosAt2000);
     const SessionEval::Away away = session.away();
-    const TablesInUse::DdlScope statement(session.tables_in_use());
-    return resume_job(job, session);
+    const TablesInUse::DdlScope statement(session.runner().tables_in_use());
+    const std::string& name = job.stored().record.kind;
+    const JobKind* kind = find_job_kind(name);
+    if (!kind)
+        return error(SqlState::kFeatureNotSupported,
+                     "job kind \"{}\" is not supported by this server version", name);
+    return kind->resume(session, job);
 }
 
 Status run(DurableJob& job, Instance::Parts& node) {
@@ -65,7 +71,7 @@ bool may_pass(const Error& failure) {
 }  // namespace
 
 Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescriptor& role,
-                           std::uint64_t job, Backend& caller,
+                           std::uint64_t job, SessionContext& caller,
                            const std::function<Status(Backend&)>& work) {
     Instance::Parts& node = caller.parts();
     const std::unique_ptr<Backend> session = TRY(connect_job(database, role, job, node));

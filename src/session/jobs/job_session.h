@@ -7,6 +7,7 @@
 namespace aerolith {
 
 class Backend;
+class SessionContext;
 struct JobKind;
 
 /// Opens a session without a client for the job with the number `job`. Privileges and connection limits are not checked:
@@ -17,10 +18,6 @@ Result<std::unique_ptr<Backend>> connect_job(const DatabaseDescriptor& database,
 
 /// Returns a kind of list.cpp or of a feature, or nullptr.
 const JobKind* find_job_kind(std::string_view name);
-/// Calls JobKind::resume.
-/// REQUIRES: `session` has the database, role and settings of the session that started the job, and a transaction is
-/// open.
-Status resume_job(DurableJob& job, Backend& session);
 
 /// Resumes `job` in a new session that has no client, and logs the outcome. Blocks the calling thread until the job
 /// stops.
@@ -31,7 +28,7 @@ void run_in_session(DurableJob& job, Instance::Parts& node);
 /// rolled back. `database` need not be committed yet.
 /// REQUIRES: the caller holds no lock that the work needs; deadlock detection cannot see the wait.
 Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescriptor& role,
-                           std::uint64_t job, Backend& caller,
+                           std::uint64_t job, SessionContext& caller,
                            const std::function<Status(Backend&)>& work);
 
 }  // namespace aerolith

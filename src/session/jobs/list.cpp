@@ -3,14 +3,13 @@
 #include "ddl/maintenance/analyze.h"
 #include "ddl/maintenance/sampled_expressions.h"
 #include "runtime/blocking.h"
-#include "session/backend/backend.h"
 #include "session/feature.h"
 #include "session/jobs/job_session.h"
 
 namespace aerolith {
 namespace {
 
-Status resume_alteration(DurableJob& job, Backend& session) {
+Status resume_alteration(DurableJob& job, SessionContext& session) {
     Parser parser;
     const std::vector<RawStatement> parsed = TRY(
         parser.parse(job.stored().origin.statement, session.settings().hot().strings_have_escapes));
@@ -22,7 +21,7 @@ Status resume_alteration(DurableJob& job, Backend& session) {
         .resume(job);
 }
 
-Status resume_analysis(DurableJob& job, Backend& session) {
+Status resume_analysis(DurableJob& job, SessionContext& session) {
     Oid table = kInvalidOid;
     TRY(job.read_task(table));
     if (has_statistics_expressions(table, session.catalog()))
@@ -36,10 +35,9 @@ Status resume_analysis(DurableJob& job, Backend& session) {
 }
 
 constexpr JobKind kJobKinds[] = {
-    {kIndexBuildJob,
-     [](DurableJob& job, Backend& session) { return resume_index_build(job, session); }},
-    {OnlineAlterTable::kJob, resume_alteration},
-    {AutoAnalyzer::kJob, resume_analysis},
+    {kIndexBuildJob, with_components<resume_index_build>},
+    {OnlineAlterTable::kJob, with_components<resume_alteration>},
+    {AutoAnalyzer::kJob, with_components<resume_analysis>},
 };
 
 }  // namespace
@@ -51,15 +49,6 @@ const JobKind* find_job_kind(std::string_view name) {
         for (const JobKind& kind : feature.jobs)
             if (kind.name == name) return &kind;
     return nullptr;
-}
-
-Status resume_job(DurableJob& job, Backend& session) {
-    const std::string& name = job.stored().record.kind;
-    const JobKind* kind = find_job_kind(name);
-    if (!kind)
-        return error(SqlState::kFeatureNotSupported,
-                     "job kind \"{}\" is not supported by this server version", name);
-    return kind->resume(job, session);
 }
 
 }  // namespace aerolith

@@ -1,6 +1,5 @@
 #include "session/jobs/stream_jobs.h"
 
-#include "session/backend/backend.h"
 #include "session/backend/stream_access.h"
 
 namespace aerolith {
@@ -9,7 +8,7 @@ SlotDefinition job_slot(std::uint64_t job, Oid database) {
     return {fmt::format("aerolith_job_{}", job), std::string(kJobSlotPlugin), database};
 }
 
-void drop_job_slot(std::uint64_t job, Backend& session) {
+void drop_job_slot(std::uint64_t job, SessionContext& session) {
     if (session.cancel_token().reason() == CancelReason::kShutdown) return;
     CancelToken never;
     (void)change_stream(session).drop_slot(job_slot(job, session.database()).name,
@@ -24,7 +23,7 @@ Result<std::unique_ptr<ChangeReader>> read_changes_after(AcquiredSlot& slot, Tim
     return reader;
 }
 
-Status update_running_job(DurableJob& job, Backend& session, CancelToken* cancel,
+Status update_running_job(DurableJob& job, CatalogView& session, CancelToken* cancel,
                           const std::function<void(StoredJob&)>& change) {
     const std::uint64_t number = job.stored().record.number;
     const auto update = [&](std::optional<StoredJob>& found) -> Status {
@@ -37,7 +36,7 @@ Status update_running_job(DurableJob& job, Backend& session, CancelToken* cancel
     return JobTable(session.storage().transactions()).change(number, update, cancel);
 }
 
-Status save_stream_progress(DurableJob& job, Backend& session, std::string progress) {
+Status save_stream_progress(DurableJob& job, CatalogView& session, std::string progress) {
     return update_running_job(job, session, &session.cancel_token(), [&](StoredJob& stored) {
         stored.progress = progress;
         stored.record.done = job.shown().record().done;
@@ -45,7 +44,7 @@ Status save_stream_progress(DurableJob& job, Backend& session, std::string progr
     });
 }
 
-Status check_job_runs(const DurableJob& job, Backend& session) {
+Status check_job_runs(const DurableJob& job, CatalogView& session) {
     Transaction& transaction = session.transaction();
     const SavepointId before = transaction.mark_statement();
     Status runs = job.guard(transaction);
@@ -60,7 +59,7 @@ bool is_transient_stream_error(const Error& failure) {
     });
 }
 
-Status rest_job(std::chrono::milliseconds duration, Backend& session) {
+Status rest_job(std::chrono::milliseconds duration, CatalogView& session) {
     Event never;
     (void)wait(never, Deadline::after(duration), &session.cancel_token());
     return session.cancel_token().check();

@@ -2,7 +2,6 @@
 
 #include <fmt/ranges.h>
 
-#include "session/backend/backend_process.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -61,9 +60,8 @@ std::unique_ptr<Service> start_lock_wait_logger(Instance::Parts& node) {
     });
 }
 
-void log_ended_lock_waits(BackendProcess& process) {
-    if (process.slot->locks().wait_timer)
-        log_session_lock_waits(process.id, *process.activity, false, process.node);
+void log_ended_lock_waits(std::int32_t process_id, Activity& activity, Instance::Parts& node) {
+    log_session_lock_waits(process_id, activity, false, node);
 }
 
 }  // namespace aerolith

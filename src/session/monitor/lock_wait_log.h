@@ -9,6 +9,6 @@ namespace aerolith {
 std::unique_ptr<Service> start_lock_wait_logger(Instance::Parts& node);
 
 /// Logs the long lock waits of a session that have not been logged yet. Called by the session after each request.
-void log_ended_lock_waits(BackendProcess& process);
+void log_ended_lock_waits(std::int32_t process_id, Activity& activity, Instance::Parts& node);
 
 }  // namespace aerolith

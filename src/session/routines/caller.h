@@ -1,7 +1,6 @@
 #pragma once
 
 #include "ddl/access/scoped_role_switch.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 
 namespace aerolith {
@@ -9,7 +8,7 @@ namespace aerolith {
 /// A scope that applies a function's SECURITY DEFINER and SET clauses while it runs.
 class RoutineCalls::Caller {
   public:
-    Caller(Backend& session, const FunctionDescriptor& function)
+    Caller(SessionContext& session, const FunctionDescriptor& function)
         : session_(session),
           function_(function),
           role_(session.current_role()),
@@ -46,7 +45,7 @@ class RoutineCalls::Caller {
     Caller& operator=(const Caller&) = delete;
 
   private:
-    Backend& session_;
+    SessionContext& session_;
     const FunctionDescriptor& function_;
     const Oid role_;
     const std::size_t depth_;

@@ -5,7 +5,8 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "planner/bind/coerce.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_transaction.h"
 #include "types/text/collation.h"
 #include "types/user_defined/collation_tag.h"
 #include "types/user_defined/user_defined_type.h"
@@ -16,7 +17,8 @@ namespace {
 
 class SessionClassCalls final : public ClassCalls {
   public:
-    explicit SessionClassCalls(Backend& session) : session_(session) {}
+    SessionClassCalls(SessionContext& session, SessionTransaction& transaction)
+        : session_(session), transaction_(transaction) {}
 
     Oid default_class(Oid type, ClassMethod method) override {
         const CatalogPtr& catalog = session_.catalog_state().current();
@@ -140,26 +142,27 @@ class SessionClassCalls final : public ClassCalls {
     /// The function can make the session load a newer catalog while a binder, which is parsing a literal, uses this one.
     Result<const Catalog*> retained_catalog() {
         // Parameters are decoded before their statement begins.
-        SessionTransaction& transaction = session_.transaction_state();
-        if (transaction.state() == TransactionState::kFailed)
+        if (transaction_.state() == TransactionState::kFailed)
             return Error(
                 SqlState::kInFailedSqlTransaction,
                 "current transaction is aborted, commands ignored until end of transaction block");
-        TRY(transaction.ensure());
+        TRY(transaction_.ensure());
         const std::int64_t now = session_.eval().transaction_time();
         if (std::exchange(transaction_time_, now) != now) catalogs_.clear();
         return catalogs_.insert(session_.catalog_state().current()).first->get();
     }
 
-    Backend& session_;
+    SessionContext& session_;
+    SessionTransaction& transaction_;
     std::int64_t transaction_time_ = 0;
     std::set<CatalogPtr> catalogs_;
 };
 
 }  // namespace
 
-std::shared_ptr<ClassCalls> make_class_calls(Backend& session) {
-    return std::make_shared<SessionClassCalls>(session);
+std::shared_ptr<ClassCalls> make_class_calls(SessionContext& session,
+                                             SessionTransaction& transaction) {
+    return std::make_shared<SessionClassCalls>(session, transaction);
 }
 
 }  // namespace aerolith

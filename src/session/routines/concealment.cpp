@@ -5,7 +5,10 @@
 #include "ddl/access/maintenance_access.h"
 #include "executor/expression/concealed_errors.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/backend.h"
+#include "session/backend/portals.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_log.h"
+#include "session/backend/session_transaction.h"
 
 namespace aerolith {
 namespace {
@@ -13,7 +16,7 @@ namespace {
 /// Restores the search path after Concealment::with_trusted_path().
 class TrustedPathScope {
   public:
-    TrustedPathScope(Backend& session, Oid role)
+    TrustedPathScope(SessionContext& session, Oid role)
         : session_(session), outer_role_(session.catalog_state().distrust(role)) {}
     TrustedPathScope(const TrustedPathScope&) = delete;
 
@@ -34,7 +37,7 @@ class TrustedPathScope {
     }
 
   private:
-    Backend& session_;
+    SessionContext& session_;
     const SettingSpec& spec_ = *find_setting("search_path");
     std::string outer_path_ = session_.settings().value("search_path");
     const std::size_t changes_ = session_.setting_changes();
@@ -78,7 +81,7 @@ Status Concealment::run(const Work& work) {
 
 Error Concealment::conceal(const Error& failure) {
     if (std::optional<Error> plain = without_values(failure)) return *std::move(plain);
-    session_.log().report(failure.diagnostic(), session_.process().use.text);
+    log_.report(failure.diagnostic(), session_.process().use.text);
     return error(failure.state(), "error message is hidden because table \"{}\" has masked columns",
                  subject_->table->name)
         .severity(failure.diagnostic().severity)
@@ -120,7 +123,7 @@ void Concealment::note_plan(const PhysicalPlan& plan) {
 
 void Concealment::note_deferred() {
     if (!subject_) return;
-    const std::uint64_t transaction = session_.transaction_state().count();
+    const std::uint64_t transaction = transaction_.count();
     if (std::exchange(deferred_in_, transaction) != transaction) deferred_.reset();
     keep_nearest(deferred_, *subject_);
 }
@@ -135,8 +138,7 @@ Status Concealment::run_change(const PhysicalPlan& plan, const Work& work) {
 
 Status Concealment::run_deferred(const Work& work) {
     return run([&] {
-        if (deferred_ && deferred_in_ == session_.transaction_state().count())
-            keep_nearest(subject_, *deferred_);
+        if (deferred_ && deferred_in_ == transaction_.count()) keep_nearest(subject_, *deferred_);
         return work();
     });
 }
@@ -167,9 +169,9 @@ Status Concealment::with_trusted_path(const RelationDescriptor& table, const Wor
     const SchemaDescriptor* schema = session_.catalog().schema(table.schema);
     TrustedPathScope scope(session_, subject_->role);
     TRY(scope.set(schema ? quoted_name(schema->name) + ", public" : "public"));
-    const std::uint64_t last_portal = session_.portals().last_number();
+    const std::uint64_t last_portal = portals_.last_number();
     Status done = work();
-    session_.portals().close_after(last_portal);
+    portals_.close_after(last_portal);
     return done;
 }
 

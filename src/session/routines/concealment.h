@@ -9,7 +9,10 @@
 
 namespace aerolith {
 
-class Backend;
+class Portals;
+class SessionContext;
+class SessionLog;
+class SessionTransaction;
 
 /// Keeps stored values from a masked role while its statement passes them to constraints, triggers and other functions
 /// (docs/guides/masking.md). From the moment that a statement reaches a table with a mask for the role until its end:
@@ -20,7 +23,9 @@ class Concealment {
   public:
     using Work = std::function<Status()>;
 
-    explicit Concealment(Backend& session) : session_(session) {}
+    Concealment(SessionContext& session, const SessionTransaction& transaction, SessionLog& log,
+                Portals& portals)
+        : session_(session), transaction_(transaction), log_(log), portals_(portals) {}
 
     bool is_active() const { return subject_.has_value(); }
     /// Returns whether notices and statement texts must be kept from the client.
@@ -65,7 +70,10 @@ class Concealment {
     void note_table(const RelationPtr& table, std::span<const Oid> others);
     Error conceal(const Error& failure);
 
-    Backend& session_;
+    SessionContext& session_;
+    const SessionTransaction& transaction_;
+    SessionLog& log_;
+    Portals& portals_;
     std::optional<Subject> subject_, deferred_;
     std::uint64_t deferred_in_ = 0;  // the SessionTransaction::count() of `deferred_`
     bool is_running_ = false, muted_ = false;

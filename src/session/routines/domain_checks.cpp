@@ -1,5 +1,4 @@
 #include "planner/bind/stored/stored_trees.h"
-#include "session/backend/backend.h"
 #include "session/backend/stored_text.h"
 #include "session/routines/routine_calls.h"
 #include "types/array/array.h"

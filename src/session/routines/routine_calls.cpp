@@ -9,9 +9,11 @@
 #include "plpgsql/call_frame.h"
 #include "plpgsql/compile.h"
 #include "runtime/stack_depth.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_statistics.h"
 #include "session/routines/caller.h"
-#include "session/statements/session_statements.h"
+#include "session/run/prepare.h"
+#include "session/run/statement_runner.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
 
@@ -172,16 +174,16 @@ Status RoutineCalls::assign_arguments(Activation& function, std::span<Value> arg
 Status RoutineCalls::run(Program& program, const Routine& routine, Activation& function) {
     TRY(check_stack_depth());
     TRY(sql_.check_not_speculative());
-    TRY(session_.features().check(&SessionHooks::before_call, routine.descriptor.oid));
+    TRY(features_.check(&SessionHooks::before_call, routine.descriptor.oid));
     Caller caller(session_, routine.descriptor);
     TRY(caller.enter());
     function.reads_as_caller = routine.descriptor.volatility != 'v';
-    const ScopedValue depth(depth_, depth_ + 1);
+    const ScopedValue depth(stack_.depth, stack_.depth + 1);
     const ScopedValue may_end(may_end_transaction_, function.in_procedure);
     const plpgsql::CallFrame frame(function);
-    const auto start = session_.statistics().begin_call(routine.descriptor.oid, program.is_plpgsql);
+    const auto start = statistics_.begin_call(routine.descriptor.oid, program.is_plpgsql);
     Result<plpgsql::Flow> flow = program.body->run(function);
-    if (start.function != kInvalidOid && flow.ok()) session_.statistics().end_call(start);
+    if (start.function != kInvalidOid && flow.ok()) statistics_.end_call(start);
     if (!flow.ok()) {
         Error failure = flow.take_error();
         Diagnostic& diagnostic = failure.diagnostic();
@@ -241,14 +243,14 @@ Status RoutineCalls::call(const Routine& routine, std::span<const Vector> argume
     std::vector<Value> values(arguments.size());
     // The statements of such a function share the caller's snapshot, and usually depend on its arguments.
     const auto assign = [&](std::size_t row, std::vector<Value>& variables) {
-        const Program& program = *later_calls_.program;
+        const Program& program = *stack_.later.program;
         for (std::size_t i = 0; i < arguments.size(); ++i)
             if (program.argument_slots[i] < variables.size())
                 variables[program.argument_slots[i]] = arguments[i].value(row);
     };
     LaterRuns runs{std::ref(assign), 0, count};
     const bool is_repeated = count > 1 && routine.descriptor.volatility != 'v';
-    const ScopedValue later(later_calls_, {is_repeated ? &runs : nullptr, depth_ + 1});
+    const ScopedValue later(stack_.later, {is_repeated ? &runs : nullptr, stack_.depth + 1});
     for (std::size_t row = 0; row < count; ++row) {
         runs.current = row;
         for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
@@ -275,7 +277,7 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
                      "trigger functions can only be called as triggers");
     if (routine.descriptor.strict && std::ranges::any_of(arguments, &Value::is_null))
         return Value::null(result);
-    if (later_calls_.depth == depth_ + 1) later_calls_.program = program.get();
+    if (stack_.later.depth == stack_.depth + 1) stack_.later.program = program.get();
     Activation function(*program, sql_);
     function.result_type = result;
     TRY(assign_arguments(function, arguments));
@@ -392,7 +394,7 @@ Result<std::vector<Value>> RoutineCalls::call_procedure(const Routine& routine,
                                     routine.descriptor.outputs().empty()
                                 ? type_oid::kVoid
                                 : type_oid::kRecord};
-    function.in_procedure = (depth_ == 0 || may_end_transaction_) &&
+    function.in_procedure = (stack_.depth == 0 || may_end_transaction_) &&
                             !routine.descriptor.security_definer &&
                             routine.descriptor.settings.empty();
     TRY(assign_arguments(function, arguments));
@@ -427,7 +429,7 @@ Status RoutineCalls::run_block(std::string_view language, std::string_view body)
     (*program)->name = "inline_code_block";
     Activation function(**program, sql_);
     function.result_type = {type_oid::kVoid};
-    function.in_procedure = depth_ == 0 || may_end_transaction_;
+    function.in_procedure = stack_.depth == 0 || may_end_transaction_;
     TRY(assign_arguments(function, {}));
     return run(**program, *routine, function);
 }

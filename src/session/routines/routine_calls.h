@@ -11,12 +11,13 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
+#include "session/backend/session_context.h"
 #include "session/routines/concealment.h"
 #include "session/routines/session_sql.h"
 
 namespace aerolith {
 
-struct LaterRuns;
+class SessionStatistics;
 
 /// The event for which an event trigger function is called.
 struct DdlEvent {
@@ -28,9 +29,16 @@ struct DdlEvent {
 /// Executes the SQL and PL/pgSQL routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
   public:
-    /// `catalog` is a reference to the session's pointer to its current catalog.
-    RoutineCalls(Backend& session, const CatalogPtr& catalog)
-        : session_(session), sql_(session, *this, catalog) {}
+    RoutineCalls(SessionContext& session, SessionTransaction& transaction,
+                 SessionStatistics& statistics, SessionFeatures& features, Concealment& concealment,
+                 StatementRunner& runner, PortalRunner& cursors)
+        : session_(session),
+          stack_(session.call_stack()),
+          statistics_(statistics),
+          features_(features),
+          concealment_(concealment),
+          runner_(runner),
+          sql_(session, *this, transaction, features, runner, cursors) {}
 
     /// Implements EvalContext::call_routine().
     Status call(const Routine& routine, std::span<const Vector> arguments, std::size_t count,
@@ -48,13 +56,6 @@ class RoutineCalls {
     Result<TriggerOutcome> fire(const TriggerCall& call);
     /// Fires a BEFORE ROW trigger for a batch of rows. Implements InternalQueries::fire_batched().
     Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after);
-    /// While the result lives, fire() fails for a trigger that require_trusted_trigger() rejects. For background jobs,
-    /// whose statements no user has chosen to run.
-    [[nodiscard]] ScopedValue<bool> allow_only_trusted_triggers() {
-        return {only_trusted_triggers_, true};
-    }
-    /// Returns whether allow_only_trusted_triggers() is in effect.
-    bool is_unattended() const { return only_trusted_triggers_; }
     /// Calls the function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
     /// Returns the innermost event whose trigger is running, or nullptr.
@@ -67,13 +68,7 @@ class RoutineCalls {
                         Oid outermost = kInvalidOid);
     /// Returns the current nesting depth of triggers, for pg_trigger_depth().
     int trigger_depth() const { return trigger_depth_; }
-    bool is_running() const { return depth_ > 0; }
-    /// Returns the later calls of the function that is running, or nullptr if they are not known.
-    LaterRuns* later_calls() const {
-        return later_calls_.depth == depth_ && later_calls_.program ? later_calls_.runs : nullptr;
-    }
     FunctionSql& sql() { return sql_; }
-    Concealment& concealment() { return concealment_; }
 
   private:
     using ProgramPtr = std::shared_ptr<plpgsql::Program>;
@@ -113,13 +108,13 @@ class RoutineCalls {
     Result<bool> holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
                        std::size_t row);
 
-    Backend& session_;
+    SessionContext& session_;
+    CallStack& stack_;
+    SessionStatistics& statistics_;
+    SessionFeatures& features_;
+    Concealment& concealment_;
+    StatementRunner& runner_;
     SessionSql sql_;
-    struct LaterCalls {
-        LaterRuns* runs = nullptr;
-        int depth = 0;  ///< the value of depth_ within the function
-        const plpgsql::Program* program = nullptr;
-    } later_calls_;
     // The last part of the key is Concealment::is_silent().
     std::map<std::tuple<Oid, ArgumentTypes, const Collation*, bool>, Compiled> compiled_;
     RoutinePtr called_last_;  // the routine called most recently
@@ -135,11 +130,8 @@ class RoutineCalls {
     };
     std::map<Oid, Condition> conditions_;  // by trigger OID
     int trigger_depth_ = 0;
-    bool only_trusted_triggers_ = false;
     const DdlEvent* event_ = nullptr;
-    int depth_ = 0;
     bool may_end_transaction_ = false;
-    Concealment concealment_{session_};
 };
 
 }  // namespace aerolith

@@ -7,21 +7,29 @@
 #include "planner/physical/plan.h"
 #include "planner/planner.h"
 #include "plpgsql/capturing_client.h"
-#include "session/backend/backend.h"
+#include "session/backend/portals.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
-#include "session/run/embedded_statements.h"
 #include "session/run/queries.h"
-#include "session/statements/session_statements.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 
-SessionSql::SessionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog)
-    : FunctionSql(session, catalog), session_(session), calls_(calls) {}
+SessionSql::SessionSql(SessionContext& session, RoutineCalls& calls,
+                       SessionTransaction& transaction, SessionFeatures& features,
+                       StatementRunner& runner, PortalRunner& cursors)
+    : FunctionSql(session, session.catalog_state().current()),
+      session_(session),
+      calls_(calls),
+      transaction_(transaction),
+      features_(features),
+      runner_(runner),
+      cursors_(cursors) {}
 
 std::optional<Snapshot> SessionSql::take_own_snapshot() {
     const std::optional<Snapshot> before = session_.frame().snapshot;
-    if (const Result<Snapshot> now = session_.transaction_state().begin_statement({}, true);
-        now.ok())
+    if (const Result<Snapshot> now = transaction_.begin_statement({}, true); now.ok())
         session_.frame().snapshot = *now;
     return before;
 }
@@ -31,7 +39,7 @@ void SessionSql::restore_snapshot(const std::optional<Snapshot>& before) {
 }
 
 void SessionSql::audit_error(const Error& failure) {
-    session_.features().notify(&SessionHooks::on_error, failure);
+    features_.notify(&SessionHooks::on_error, failure);
 }
 
 Result<Value> SessionSql::call(const Routine& routine, std::span<Value> arguments, Type result) {
@@ -43,7 +51,7 @@ plpgsql::ExtraChecks SessionSql::extra_checks() const {
 }
 
 std::uint64_t SessionSql::epoch() const {
-    return session_.transaction_state().count();
+    return transaction_.count();
 }
 
 Result<PreparedPtr> SessionSql::prepare(const std::string& text, Variables& variables,
@@ -54,11 +62,11 @@ Result<PreparedPtr> SessionSql::prepare(const std::string& text, Variables& vari
                      statements.empty() ? "missing expression"
                                         : "cannot insert multiple commands into a statement");
     PreparedPtr prepared =
-        TRY(make_embedded(statements.front(), text, variables, wanted, session_));
+        TRY(runner_.planner().prepare_embedded(statements.front(), text, variables, wanted));
     if (prepared->kind == ast::StatementKind::kExplain ||
         prepared->kind == ast::StatementKind::kShow) {
         Session::StatementDescription description;
-        describe_session_statement(*statements.front().statement, session_, description);
+        runner_.utilities().describe(*statements.front().statement, description);
         prepared->returns_rows = true;
         prepared->fields = std::move(description.fields);
     }
@@ -67,7 +75,7 @@ Result<PreparedPtr> SessionSql::prepare(const std::string& text, Variables& vari
 
 Result<PreparedPtr> SessionSql::prepare(const StoredTree& statement, Variables& variables) {
     const std::shared_ptr<const ast::Statement> root = TRY(decode_statement(statement->nodes));
-    return make_embedded({root, root->kind}, {}, variables, {}, session_, statement);
+    return runner_.planner().prepare_embedded({root, root->kind}, {}, variables, {}, statement);
 }
 
 Result<FunctionSql::Condition> SessionSql::prepare_condition(const BoundTree& tree,
@@ -86,7 +94,7 @@ Result<FunctionSql::Condition> SessionSql::prepare_condition(const BoundTree& tr
 }
 
 std::unique_ptr<ExecContext> SessionSql::expression_context() {
-    return std::make_unique<ExecContext>(session_.exec_context(session_.transaction().snapshot()));
+    return std::make_unique<ExecContext>(runner_.exec_context(session_.transaction().snapshot()));
 }
 
 Result<std::uint64_t> SessionSql::run(Prepared& prepared, const std::vector<Value>& variables,
@@ -95,22 +103,22 @@ Result<std::uint64_t> SessionSql::run(Prepared& prepared, const std::vector<Valu
     TRY(check_not_speculative());
     if (!prepared.is_query && prepared.returns_rows)
         return push_utility_rows(prepared, variables, target);
-    return run_embedded(prepared, variables, reads_as_caller, target, rows, session_);
+    return runner_.run_embedded(prepared, variables, reads_as_caller, target, rows);
 }
 
 Result<std::string> SessionSql::run_utility_statement(Prepared& prepared, Variables& names,
                                                       const std::vector<Value>& variables,
                                                       Client& client) {
     TRY(check_not_speculative());
-    return run_embedded_utility(prepared, {&names, &variables}, client, session_);
+    return runner_.run_embedded_utility(prepared, {&names, &variables}, client);
 }
 
 Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> variables,
                                      std::string name, std::optional<bool> scroll,
                                      bool is_positioned, const RowsByNumber& transition_tables) {
     TRY(check_not_speculative());
-    if (name.empty()) name = session_.portals().new_name();
-    if (session_.portals().contains(name))
+    if (name.empty()) name = cursors_.portals().new_name();
+    if (cursors_.portals().contains(name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already in use", name);
     auto portal = std::make_shared<Portal>();
     portal->name = name;
@@ -122,10 +130,10 @@ Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> va
     portal->no_scroll = scroll && !*scroll;
     portal->creation_time = session_.eval().clock_time();
     if (portal->statement->is_query)
-        TRY(open_cursor(*portal, session_, &transition_tables));
+        TRY(cursors_.open_cursor(*portal, &transition_tables));
     else
         TRY(materialize_utility_rows(*portal));
-    session_.portals().add(std::move(portal));
+    cursors_.portals().add(std::move(portal));
     return name;
 }
 
@@ -138,18 +146,18 @@ Status SessionSql::materialize_utility_rows(Portal& portal) {
 }
 
 void SessionSql::keep_beyond_transaction(const std::string& cursor) {
-    session_.portals().all().at(cursor)->is_read_by_loop = true;
+    cursors_.portals().all().at(cursor)->is_read_by_loop = true;
 }
 
 Result<Chunk> SessionSql::fetch(const std::string& cursor, std::uint64_t rows) {
     TRY(check_not_speculative());
-    const PortalPtr portal = TRY(session_.portals().find(cursor));  // it may be closed meanwhile
-    return fetch_rows(*portal, rows, session_);
+    const PortalPtr portal = TRY(cursors_.portals().find(cursor));  // it may be closed meanwhile
+    return cursors_.fetch_rows(*portal, rows);
 }
 
 Status SessionSql::close(const std::string& cursor) {
     TRY(check_not_speculative());
-    return session_.portals().close_cursor(cursor);
+    return cursors_.portals().close_cursor(cursor);
 }
 
 Result<FunctionSql::Fetched> SessionSql::move(const std::string& cursor, std::string_view verb,
@@ -162,7 +170,7 @@ Result<FunctionSql::Fetched> SessionSql::move(const std::string& cursor, std::st
     prepared.raw = parsed.front();
     prepared.text = text;
     CapturingClient kept;
-    const std::string tag = TRY(run_embedded_utility(prepared, {}, kept, session_));
+    const std::string tag = TRY(runner_.run_embedded_utility(prepared, {}, kept));
     Fetched fetched;
     fetched.fields = std::move(kept.fields);
     fetched.count = std::stoull(tag.substr(tag.rfind(' ') + 1));
@@ -171,18 +179,18 @@ Result<FunctionSql::Fetched> SessionSql::move(const std::string& cursor, std::st
 }
 
 std::size_t SessionSql::begin_subtransaction() {
-    return session_.transaction_state().add_savepoint("");
+    return transaction_.add_savepoint("");
 }
 
 Status SessionSql::end_subtransaction(std::size_t subtransaction, bool undo) {
-    Status undone = undo ? session_.transaction_state().roll_back_to(subtransaction) : Status();
-    session_.transaction_state().release(subtransaction);
+    Status undone = undo ? transaction_.roll_back_to(subtransaction) : Status();
+    transaction_.release(subtransaction);
     return undone;
 }
 
 Status SessionSql::end_transaction(bool commit, bool chain) {
     TRY(check_not_speculative());
-    return end_transaction_of_procedure(commit, chain, session_);
+    return transaction_.end_in_procedure(commit, chain);
 }
 
 }  // namespace aerolith

@@ -4,16 +4,19 @@
 
 namespace aerolith {
 
-class Backend;
+class PortalRunner;
 class RoutineCalls;
+class SessionContext;
+class SessionFeatures;
+class SessionTransaction;
+class StatementRunner;
 
 /// Implements FunctionSql for a session: runs the statements, cursors and subtransactions of
 /// user-defined functions in the session's transaction. Not thread-safe.
 class SessionSql final : public FunctionSql {
   public:
-    /// `catalog` is the session's pointer to its current catalog. All three arguments must outlive
-    /// this object.
-    SessionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog);
+    SessionSql(SessionContext& session, RoutineCalls& calls, SessionTransaction& transaction,
+               SessionFeatures& features, StatementRunner& runner, PortalRunner& cursors);
 
     std::uint64_t epoch() const override;
     plpgsql::ExtraChecks extra_checks() const override;
@@ -49,8 +52,12 @@ class SessionSql final : public FunctionSql {
     /// Runs the EXPLAIN or SHOW of `portal` to its end and stores the rows in the portal.
     Status materialize_utility_rows(Portal& portal);
 
-    Backend& session_;
+    SessionContext& session_;
     RoutineCalls& calls_;
+    SessionTransaction& transaction_;
+    SessionFeatures& features_;
+    StatementRunner& runner_;
+    PortalRunner& cursors_;
 };
 
 }  // namespace aerolith

@@ -3,9 +3,11 @@
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/stored/row_system_columns.h"
 #include "plpgsql/compiler.h"
+#include "session/backend/session_statistics.h"
 #include "session/routines/built_in_triggers.h"
 #include "session/routines/caller.h"
 #include "session/routines/trigger_trust.h"
+#include "session/run/statement_runner.h"
 #include "types/array/array.h"
 
 /// Calls the functions of table triggers.
@@ -71,7 +73,7 @@ Result<bool> RoutineCalls::holds(const TriggerCall& call) {
         std::ranges::all_of(call.trigger->when->uses, is_column))
         return evaluate_condition(call);
     bool truth = false;
-    TRY(session_.constraints().with_safe_search_path([&]() -> Status {
+    TRY(session_.internal_queries().with_safe_search_path([&]() -> Status {
         truth = TRY(evaluate_condition(call));
         return {};
     }));
@@ -168,7 +170,7 @@ Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function
 }
 
 Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
-    if (only_trusted_triggers_)
+    if (stack_.is_unattended)
         TRY(require_trusted_trigger(*call.trigger, *call.table, session_.current_role(),
                                     session_.catalog(), session_.database()));
     TriggerOutcome outcome;
@@ -190,14 +192,14 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
     // Converting the result can run casts and domain checks, and the function can change search_path. Neither may give
     // its author the privileges of a job.
     std::optional<ScopedRoleSwitch> definer;
-    if (only_trusted_triggers_ && routine.descriptor.security_definer)
+    if (stack_.is_unattended && routine.descriptor.security_definer)
         definer.emplace(routine.descriptor.owner, session_, kRestrictedOperation,
                         ScopedRoleSwitch::SearchPath::kKept);
     const ProgramPtr program = TRY(trigger_program(routine, *call.table));
     Activation function(*program, sql_);
     TRY(begin_trigger(call, function));
     {
-        const TablesInUse::Hold table(session_.tables_in_use(), call.table->oid);
+        const TablesInUse::Hold table(runner_.tables_in_use(), call.table->oid);
         const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
         TRY(run(*program, routine, function));
     }
@@ -229,7 +231,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
 Chunk RoutineCalls::fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) {
     Chunk rows;
     const RoutinePtr routine = session_.catalog().routines().find(call.trigger->function);
-    if (only_trusted_triggers_ || !routine || !routine->descriptor.settings.empty()) return rows;
+    if (stack_.is_unattended || !routine || !routine->descriptor.settings.empty()) return rows;
     const Result<ProgramPtr> program = trigger_program(*routine, *call.table);
     if (!program.ok()) return rows;
     Activation function(**program, sql_);
@@ -256,11 +258,11 @@ Chunk RoutineCalls::fire_batched(const TriggerCall& call, const Chunk* before, c
             Caller caller(session_, routine->descriptor);
             TRY(caller.enter());
             const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
-            const auto start = session_.statistics().begin_call(routine->descriptor.oid, true);
+            const auto start = statistics_.begin_call(routine->descriptor.oid, true);
             TRY(function.program.body->run(function));
             // Any result other than NEW needs the normal path.
             if (function.result_fields != result) return false;
-            if (start.function != kInvalidOid) session_.statistics().end_call(start);
+            if (start.function != kInvalidOid) statistics_.end_call(start);
         }
         for (std::size_t i = 0; i < rows.columns.size(); ++i)
             rows.columns[i].set_value(row, function.values[result->first + i]);

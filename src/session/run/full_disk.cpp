@@ -4,7 +4,7 @@
 #include "parser/ast/maintenance.h"
 #include "runtime/blocking.h"
 #include "runtime/timeout_scale.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/cleanup/history_floor.h"
 #include "txn/node/disk_space_guard.h"
@@ -25,15 +25,15 @@ Status wait_briefly_for(const std::function<bool()>& condition, CancelToken& can
 }
 
 /// Raises the history floor to the oldest snapshot that is open on any node, and returns it.
-Result<Timestamp> discard_history(Backend& backend) {
+Result<Timestamp> discard_history(SessionContext& session) {
     constexpr std::uint32_t kHistoryFloorLock = 15101;  // the class of this object
-    NodeStorage& storage = backend.storage();
-    CancelToken& cancel = backend.cancel_token();
-    TRY(backend.transaction().lock_object(LockClass::kObject, kHistoryFloorLock, 0,
+    NodeStorage& storage = session.storage();
+    CancelToken& cancel = session.cancel_token();
+    TRY(session.transaction().lock_object(LockClass::kObject, kHistoryFloorLock, 0,
                                           RelationLockMode::kExclusive));
     TRY(storage.transactions().catch_up(cancel));
     Timestamp floor = storage.transactions().visible();
-    for (const auto& [node, open] : backend.parts().cluster_sessions.all_transactions(cancel))
+    for (const auto& [node, open] : session.parts().cluster_sessions.all_transactions(cancel))
         for (const TransactionRecord& transaction : open)
             if (transaction.oldest_snapshot != Timestamp())
                 floor = std::min(floor, transaction.oldest_snapshot);
@@ -48,20 +48,20 @@ Result<Timestamp> discard_history(Backend& backend) {
     notice.detail =
         "AS OF SYSTEM TIME and UNDROP TABLE can no longer access data from before this VACUUM. "
         "Open transactions and tables with their own retention keep their history.";
-    backend.notice(std::move(notice));
+    session.notice(std::move(notice));
     return floor;
 }
 
 /// Compacts dropped tables before anything else: that needs little space, whereas compacting a
 /// live table needs space for a second copy of its rows.
-Status reclaim_dropped_tables(Backend& backend) {
-    NodeStorage& storage = backend.storage();
+Status reclaim_dropped_tables(SessionContext& session) {
+    NodeStorage& storage = session.storage();
     MvccStore& store = storage.store();
-    CancelToken& cancel = backend.cancel_token();
+    CancelToken& cancel = session.cancel_token();
     std::vector<std::string> prefixes;
     for (const auto& [index, dropped_at] : TRY(read_dropped_indexes(store)))
         prefixes.push_back(index_prefix(index));
-    const Timestamp floor = TRY(discard_history(backend));
+    const Timestamp floor = TRY(discard_history(session));
     // Only the leader can remove dropped tables, which its background maintenance does.
     const auto are_removed = [&] {
         if (read_history_floor(store) < floor) return false;
@@ -91,20 +91,20 @@ Status reclaim_dropped_tables(Backend& backend) {
 
 }  // namespace
 
-Status prepare_on_full_disk(const ast::Statement& statement, Backend& backend) {
+Status prepare_on_full_disk(const ast::Statement& statement, SessionContext& session) {
     using enum ast::StatementKind;
     const auto* vacuum = statement.try_as<ast::VacuumStatement>();
-    const bool is_vacuum = vacuum && vacuum->is_vacuum && !backend.in_transaction_block();
+    const bool is_vacuum = vacuum && vacuum->is_vacuum && !session.in_transaction_block();
     const bool frees_space = is_vacuum || statement.kind == kDrop ||
                              statement.kind == kDropDatabase || statement.kind == kTruncate ||
                              statement.kind == kCheckpoint;
-    DiskSpaceGuard& disk = backend.storage().disk_space();
-    if (!frees_space || backend.transaction().read_only() || !disk.is_full()) return {};
+    DiskSpaceGuard& disk = session.storage().disk_space();
+    if (!frees_space || session.transaction().read_only() || !disk.is_full()) return {};
     disk.release_reserve();
-    TRY(wait_briefly_for([&] { return !disk.store_lacks_space(); }, backend.cancel_token()));
+    TRY(wait_briefly_for([&] { return !disk.store_lacks_space(); }, session.cancel_token()));
     // The history belongs to all roles, so owning a table is not enough to discard it.
-    if (!is_vacuum || !backend.roles().is_superuser() || !disk.is_full()) return {};
-    return reclaim_dropped_tables(backend);
+    if (!is_vacuum || !session.roles().is_superuser() || !disk.is_full()) return {};
+    return reclaim_dropped_tables(session);
 }
 
 }  // namespace aerolith

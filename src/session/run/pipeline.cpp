@@ -3,8 +3,8 @@
 #include "common/scoped_value.h"
 #include "executor/operators/key_range.h"
 #include "planner/physical/plan.h"
-#include "session/backend/backend.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 
@@ -44,11 +44,11 @@ bool Pipeline::expects(const Portal& portal) const {
                               &Value::type);
 }
 
-void Pipeline::lock_point_rows(const Prepared& prepared, Backend& backend) {
+void Pipeline::lock_point_rows(const Prepared& prepared, Transaction& transaction,
+                               StatementRunner& runner) {
     const std::optional<PointStatement> point = as_point_statement(*prepared.plan);
     if (!point || !point->lock || checks_keys(*prepared.plan->root)) return;
-    Transaction& transaction = backend.transaction();
-    ExecContext context = backend.exec_context(transaction.snapshot());
+    ExecContext context = runner.exec_context(transaction.snapshot());
     std::vector<std::string> keys;
     for (const std::vector<Value>& parameters : parameters_) {
         context.statement.variables = &parameters;
@@ -62,7 +62,7 @@ void Pipeline::lock_point_rows(const Prepared& prepared, Backend& backend) {
 }
 
 Status Pipeline::run(const Prepared& prepared, const std::vector<Value>& parameters,
-                     StatementRun& run, Backend& backend,
+                     StatementRun& run, Transaction& transaction, StatementRunner& runner,
                      const std::function<Status(ExecContext&)>& execute) {
     const PhysicalPlanPtr plan = prepared.plan;
     // Functions and triggers could do anything between two executions.
@@ -73,7 +73,7 @@ Status Pipeline::run(const Prepared& prepared, const std::vector<Value>& paramet
         is_plain && plan->read_only && !plan->snapshot_use.has_lasting_effects;
     const bool is_first = runs_.current == 0;
     if (shares_snapshot) run.use_snapshot(snapshot_);
-    if (is_plain && is_first) lock_point_rows(prepared, backend);
+    if (is_plain && is_first) lock_point_rows(prepared, transaction, runner);
     ExecContext& context = *TRY(run.open(parameters));
     std::optional<LaterRunsLoop> loop;
     if (shares_snapshot) {
@@ -84,7 +84,8 @@ Status Pipeline::run(const Prepared& prepared, const std::vector<Value>& paramet
         is_plain && plan->root->kind == PlanKind::kInsert && plan->snapshot_use.scans == 0;
     if (inserts) context.statement.pipeline = &runs_;
     sequences_.events_left = static_cast<std::int64_t>(runs_.count - runs_.current);
-    const ScopedValue batch(backend.constraints().trigger_batch, inserts ? &sequences_ : nullptr);
+    const ScopedValue batch(context.session.internal->trigger_batch,
+                            inserts ? &sequences_ : nullptr);
     return execute(context);
 }
 

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-class Backend;
+class StatementRunner;
 class StatementRun;
 
 /// Executions of one statement that a client has sent together, without a Sync between them. The first takes the row
@@ -21,12 +21,14 @@ class Pipeline {
     bool expects(const Portal& portal) const;
     /// Opens and runs the current execution; `execute` must run it in the context that it gets.
     Status run(const Prepared& prepared, const std::vector<Value>& parameters, StatementRun& run,
-               Backend& backend, const std::function<Status(ExecContext&)>& execute);
+               Transaction& transaction, StatementRunner& runner,
+               const std::function<Status(ExecContext&)>& execute);
     /// Ends the current execution, and returns whether another follows.
     bool advance() { return ++runs_.current < runs_.count; }
 
   private:
-    void lock_point_rows(const Prepared& prepared, Backend& backend);
+    void lock_point_rows(const Prepared& prepared, Transaction& transaction,
+                         StatementRunner& runner);
 
     const std::string text_;
     const std::vector<std::vector<Value>> parameters_;

@@ -3,15 +3,18 @@
 #include "ddl/access/check_access.h"
 #include "ddl/catalog/past_catalog.h"
 #include "executor/rows/table_format.h"
+#include "parser/ast/call.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/literal_parameters.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/choose_partitions.h"
 #include "planner/logical/parameters.h"
-#include "session/routines/routine_calls.h"
-#include "session/statements/session_statements.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_statistics.h"
+#include "session/routines/concealment.h"
 
 namespace aerolith {
 
@@ -72,44 +75,17 @@ bool same_types(const std::vector<ResultField>& a, const std::vector<ResultField
         [](const ResultField& field) { return field.type.oid; });
 }
 
-Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
-                                std::vector<Oid> parameter_types, bool more_parameters,
-                                LiteralParameters* literals, Backend& backend) {
-    auto prepared = std::make_shared<Prepared>();
-    if (literals)
-        prepared->parameter_origin =
-            more_parameters ? ParameterOrigin::kUnnamed : ParameterOrigin::kLiterals;
-    prepared->raw = raw;
-    prepared->text = sql;
-    prepared->kind = raw.kind;
-    prepared->is_query = is_query_kind(raw.kind);
-    prepared->parameters = std::move(parameter_types);
-    prepared->more_parameters = more_parameters;
-    if (prepared->is_query && !(raw.kind == ast::StatementKind::kSelect &&
-                                raw.statement->as<ast::SelectStatement>().into)) {
-        TRY(plan_prepared(*prepared, backend, literals));
-    } else {
-        prepared->is_query = false;
-        if (const ast::Statement* inner = query_inside(*raw.statement, more_parameters)) {
-            BindEnvironment environment = backend.bind_environment();
-            environment.as_of_mode = AsOfMode::kQueries;
-            BoundStatement bound =
-                TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));
-            prepared->parameters = bound.parameters;
-        } else if (raw.kind == ast::StatementKind::kCall && more_parameters) {
-            TRY(prepare_call(*prepared, backend));
-        }
-    }
-    return prepared;
-}
-
-/// Retries after catching up, because another node may just have created a missing object.
-Result<PreparedPtr> prepare_twice(const RawStatement& raw, std::string_view sql,
-                                  const std::vector<Oid>& types, bool more_parameters,
-                                  LiteralParameters* literals, Backend& backend) {
-    Result<PreparedPtr> prepared = try_prepare(raw, sql, types, more_parameters, literals, backend);
-    if (prepared.ok() || !backend.catalog_state().was_behind()) return prepared;
-    return try_prepare(raw, sql, types, more_parameters, literals, backend);
+/// Determines the parameter types and result columns of a CALL in a Parse message.
+Status prepare_call(Prepared& prepared, CatalogView& session) {
+    BindEnvironment environment = session.bind_environment();
+    ParameterTypes parameters(prepared.parameters, true);
+    const Binder::BoundCall call =
+        TRY(Binder(environment, parameters)
+                .bind_call(*prepared.raw->statement->as<ast::CallStatement>().call));
+    prepared.parameters = TRY(parameters.finish());
+    prepared.fields = call_fields(call.routine->descriptor, call.arguments);
+    prepared.returns_rows = !prepared.fields.empty();
+    return {};
 }
 
 /// Replaces the syntax tree of a cached query by that of its present text, without parameters.
@@ -124,7 +100,7 @@ Status parse_again(Prepared& prepared, Parser& parser) {
 
 /// Binds the statement, and binds it again if that can leave out partitions.
 Result<BoundStatement> bind_pruned(const Prepared& prepared, BindEnvironment& environment,
-                                   Backend& backend) {
+                                   StatementContext& session) {
     const auto bind = [&] {
         return prepared.stored ? bind_stored_statement(*prepared.stored, environment)
                                : bind_statement(*prepared.raw->statement, environment,
@@ -135,7 +111,7 @@ Result<BoundStatement> bind_pruned(const Prepared& prepared, BindEnvironment& en
     if (!choice.has_deferred()) return first;
     choice.is_first_pass = false;
     if (prepared.generated.only_inspects ||
-        check_privileges(first.accesses, first.objects, backend).ok())
+        check_privileges(first.accesses, first.objects, session).ok())
         choose_partitions(std::move(first.plan), prepared.known_values, environment.catalog,
                           environment.eval, choice);
     return bind();
@@ -156,41 +132,129 @@ void reserve_variable_numbers(const LogicalOp& plan, StatementShape& shape) {
     });
 }
 
-/// Records in pg_stat_statements that the planning which started at `begin` has succeeded.
-void count_planning(const Prepared& prepared, std::int64_t begin, Backend& backend) {
+}  // namespace
+
+std::vector<ResultField> call_fields(const FunctionDescriptor& procedure,
+                                     std::span<const ExprPtr> arguments) {
+    std::vector<Oid> actual;
+    for (std::size_t i = 0; i < procedure.parameters.size(); ++i)
+        if (procedure.parameters[i].is_input()) actual.push_back(arguments[i]->type.oid);
+    std::vector<ResultField> fields;
+    for (const FunctionParameter& parameter : procedure.parameters) {
+        if (parameter.is_output())
+            fields.push_back(
+                {parameter.name,
+                 {resolved_polymorphic_type(parameter.type, procedure.input_types(), actual)}});
+    }
+    return fields;
+}
+
+Result<PreparedPtr> StatementPlanner::try_prepare(const RawStatement& raw, std::string_view sql,
+                                                  std::vector<Oid> parameter_types,
+                                                  bool more_parameters,
+                                                  LiteralParameters* literals) {
+    auto prepared = std::make_shared<Prepared>();
+    if (literals)
+        prepared->parameter_origin =
+            more_parameters ? ParameterOrigin::kUnnamed : ParameterOrigin::kLiterals;
+    prepared->raw = raw;
+    prepared->text = sql;
+    prepared->kind = raw.kind;
+    prepared->is_query = is_query_kind(raw.kind);
+    prepared->parameters = std::move(parameter_types);
+    prepared->more_parameters = more_parameters;
+    if (prepared->is_query && !(raw.kind == ast::StatementKind::kSelect &&
+                                raw.statement->as<ast::SelectStatement>().into)) {
+        TRY(plan(*prepared, literals));
+    } else {
+        prepared->is_query = false;
+        if (const ast::Statement* inner = query_inside(*raw.statement, more_parameters)) {
+            BindEnvironment environment = session_.bind_environment();
+            environment.as_of_mode = AsOfMode::kQueries;
+            BoundStatement bound =
+                TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));
+            prepared->parameters = bound.parameters;
+        } else if (raw.kind == ast::StatementKind::kCall && more_parameters) {
+            TRY(prepare_call(*prepared, session_));
+        }
+    }
+    return prepared;
+}
+
+Result<PreparedPtr> StatementPlanner::prepare(const RawStatement& raw, std::string_view sql,
+                                              const std::vector<Oid>& parameter_types,
+                                              bool more_parameters, LiteralParameters* literals) {
+    Result<PreparedPtr> prepared =
+        try_prepare(raw, sql, parameter_types, more_parameters, literals);
+    // Another node may just have created a missing object.
+    if (prepared.ok() || !session_.catalog_state().was_behind()) return prepared;
+    return try_prepare(raw, sql, parameter_types, more_parameters, literals);
+}
+
+Result<PreparedPtr> StatementPlanner::prepare_embedded(const RawStatement& raw,
+                                                       std::string_view sql, Variables& variables,
+                                                       Type wanted, StoredTree stored) {
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = raw;
+    prepared->stored = std::move(stored);
+    prepared->text = sql;
+    prepared->kind = raw.kind;
+    prepared->is_query = is_query_kind(raw.kind);
+    prepared->parameters = variables.parameter_types();
+    prepared->variables = &variables;
+    prepared->wanted = wanted;
+    prepared->as_of_mode = AsOfMode::kQueries;
+    TRY(session_.catalog_state().load());
+    if (prepared->is_query) TRY(plan(*prepared));
+    return prepared;
+}
+
+Result<PreparedPtr> StatementPlanner::prepare_generated(std::string_view sql,
+                                                        const std::vector<Value>& parameters,
+                                                        GeneratedFor generated) {
+    std::vector<Oid> types;
+    std::string key = std::string(sql) + generated.embedded.cache_key();
+    for (Oid table : generated.tables)
+        key += fmt::format(" {}{}", generated.only_inspects ? 'i' : 'o', table);
+    for (const Value& value : parameters) {
+        types.push_back(value.type().oid);
+        key += fmt::format(" {}", value.type().oid);
+    }
+    if (auto found = generated_.find(key); found != generated_.end()) return found->second;
+    std::vector<RawStatement> statements = TRY(Parser().parse(sql));
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = statements.front();
+    prepared->text = sql;
+    prepared->kind = statements.front().kind;
+    prepared->parameters = std::move(types);
+    prepared->is_query = true;
+    prepared->generated = std::move(generated);
+    TRY(plan(*prepared));
+    constexpr std::size_t kMax = 256;
+    if (generated_.size() >= kMax) generated_.clear();
+    generated_[key] = prepared;
+    return prepared;
+}
+
+void StatementPlanner::count_planning(const Prepared& prepared, std::int64_t begin) {
     if (!prepared.raw || prepared.text.empty() || prepared.denial ||
         !prepared.known_values.empty() || !prepared.generated.tables.empty() ||
-        backend.routines().concealment().is_silent())
+        concealment_.is_silent())
         return;
     // Neither the validation of a function's body nor a PL/pgSQL expression is counted as a statement.
     if (prepared.variables &&
-        (!backend.routines().is_running() || prepared.wanted.oid != kInvalidOid))
+        (!session_.call_stack().is_running() || prepared.wanted.oid != kInvalidOid))
         return;
-    backend.statistics().end_statement(*prepared.raw, prepared.text,
-                                       {.nanos = system_clock().monotonic_nanos() - begin,
-                                        .is_nested = backend.routines().is_running(),
-                                        .is_planning = true});
+    statistics_.end_statement(*prepared.raw, prepared.text,
+                              {.nanos = system_clock().monotonic_nanos() - begin,
+                               .is_nested = session_.call_stack().is_running(),
+                               .is_planning = true});
 }
 
-}  // namespace
-
-Result<PreparedPtr> make_prepared(const RawStatement& raw, std::string_view sql,
-                                  std::vector<Oid> parameter_types, bool more_parameters,
-                                  Backend& backend) {
-    return prepare_twice(raw, sql, parameter_types, more_parameters, nullptr, backend);
-}
-
-Result<PreparedPtr> make_reusable(const RawStatement& raw, std::string_view sql,
-                                  std::optional<std::vector<Oid>> client_types,
-                                  LiteralParameters& literals, Backend& backend) {
-    return prepare_twice(raw, sql, client_types.value_or(literals.types()),
-                         client_types.has_value(), &literals, backend);
-}
-
-PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values,
-                            Backend& backend) {
+PreparedPtr StatementPlanner::plan_for_values(Prepared& prepared,
+                                              const std::vector<Value>& values) {
     if (!prepared.prunes_by_values || values.empty() ||
-        backend.settings().value("plan_cache_mode") == "force_generic_plan")
+        session_.settings().value("plan_cache_mode") == "force_generic_plan")
         return nullptr;
     auto narrow = std::make_shared<Prepared>(Prepared{.text = prepared.text,
                                                       .raw = prepared.raw,
@@ -207,7 +271,7 @@ PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values
                                                       .variables = prepared.variables,
                                                       .wanted = prepared.wanted});
     // The statement itself reports any error when it runs.
-    if (!backend.catalog_state().load().ok() || !plan_prepared(*narrow, backend).ok() ||
+    if (!session_.catalog_state().load().ok() || !plan(*narrow).ok() ||
         narrow->plan->constant_error)
         return nullptr;
     constexpr std::int64_t kTrialRuns = 5;
@@ -217,15 +281,15 @@ PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values
     return narrow;
 }
 
-Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* literals) {
-    const SessionEval::Away away = backend.away();
-    const bool is_counted = backend.settings().hot().counts_planning;
+Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
+    const SessionEval::Away away = session_.away();
+    const bool is_counted = session_.settings().hot().counts_planning;
     const std::int64_t begin = is_counted ? system_clock().monotonic_nanos() : 0;
     prepared.is_reusable = false;
-    BindEnvironment environment = backend.bind_environment();
+    BindEnvironment environment = session_.bind_environment();
     // Parsing a range literal can call a function, which may load a newer catalog.
-    const std::uint64_t catalog_number = backend.catalog().number(),
-                        catalog_version = backend.catalog().version();
+    const std::uint64_t catalog_number = session_.catalog().number(),
+                        catalog_version = session_.catalog().version();
     if (prepared.parse_again_at) TRY(parse_again(prepared, environment.parser));
     environment.variables = prepared.variables;
     if (!prepared.generated.tables.empty()) {
@@ -239,8 +303,8 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     environment.literals = literals;
     PartitionChoice partitions;
     environment.partitions = &partitions;
-    BoundStatement bound = TRY(bind_pruned(prepared, environment, backend));
-    if (prepared.variables && prepared.raw && backend.settings().hot().counts_nested_statements)
+    BoundStatement bound = TRY(bind_pruned(prepared, environment, session_));
+    if (prepared.variables && prepared.raw && session_.settings().hot().counts_nested_statements)
         reserve_variable_numbers(*bound.plan, prepared.raw->shape);
     // A partition key that is a parameter would keep every partition in the plan.
     const bool is_reusable =
@@ -269,7 +333,7 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
         });
     prepared.routines = std::move(bound.routines);
     prepared.as_of = std::shared_ptr<const Expr>(std::move(bound.as_of));
-    Status allowed = check_privileges(prepared.accesses, prepared.objects, backend);
+    Status allowed = check_privileges(prepared.accesses, prepared.objects, session_);
     const bool has_parameters =
         !prepared.parameters.empty() || prepared.variables || prepared.stored;
     const bool is_generic = has_parameters && prepared.known_values.empty();
@@ -280,27 +344,28 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
         allowed.ok() && is_generic ? CustomPlans::make(bound, prepared.parameter_origin) : nullptr;
     if (!prepared.known_values.empty()) substitute_parameters(*bound.plan, prepared.known_values);
     // Planning evaluates immutable functions, so a statement that is denied is not planned.
-    prepared.plan = allowed.ok() ? plan_statement(bound, backend.eval())
-                                 : plan_query(std::make_unique<LogicalEmpty>(), {}, backend.eval());
+    prepared.plan = allowed.ok()
+                        ? plan_statement(bound, session_.eval())
+                        : plan_query(std::make_unique<LogicalEmpty>(), {}, session_.eval());
     prepared.denial.reset();
     if (!allowed.ok()) prepared.denial = allowed.take_error();
     prepared.is_reusable = is_reusable && !prepared.denial && !prepared.plan->constant_error &&
                            (!prepared.plan->depends_on_setting || prepared.custom_plans);
     prepared.catalog_number = catalog_number;
-    prepared.catalog_version = backend.catalog_state().has_own_changes() ? 0 : catalog_version;
-    prepared.search_path = backend.search_path();
-    prepared.role = backend.current_role();
-    prepared.row_security = backend.settings().hot().row_security;
-    if (is_counted) count_planning(prepared, begin, backend);
+    prepared.catalog_version = session_.catalog_state().has_own_changes() ? 0 : catalog_version;
+    prepared.search_path = session_.search_path();
+    prepared.role = session_.current_role();
+    prepared.row_security = session_.settings().hot().row_security;
+    if (is_counted) count_planning(prepared, begin);
     return {};
 }
 
-Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
-    SessionCatalog& catalog = backend.catalog_state();
+Status StatementPlanner::plan_for_past(Prepared& prepared, Timestamp moment) {
+    SessionCatalog& catalog = session_.catalog_state();
     const bool hides_own_changes = prepared.as_of && catalog.has_own_changes();
-    if (moment.value >= backend.catalog().read_at() && !hides_own_changes) return {};
+    if (moment.value >= session_.catalog().read_at() && !hides_own_changes) return {};
     auto has_written = [&](const RelationDescriptor& table) {
-        return !prepared.as_of && backend.transaction().has_written_in(
+        return !prepared.as_of && session_.transaction().has_written_in(
                                       KeySpan::of_prefix(index_prefix(table.storage)));
     };
     const CatalogPtr then = TRY(catalog.at(moment));
@@ -312,22 +377,28 @@ Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
     const std::vector<ResultField> told = prepared.fields;
     const ScopedValue may_change(prepared.fixed_result, false);
     const ScopedValue<CatalogPtr> newest = catalog.replaced_by(std::move(past));
-    TRY(plan_prepared(prepared, backend));
+    TRY(plan(prepared));
     if (prepared.denial) return prepared.denial->clone();
     if (same_types(told, prepared.fields)) return {};
     return Error(prepared.as_of ? SqlState::kFeatureNotSupported : SqlState::kSerializationFailure,
                  "cannot read a column as of an earlier time: its type has changed since then");
 }
 
-bool is_plan_stale(const Prepared& prepared, Backend& backend) {
-    const Catalog& catalog = backend.catalog();
+bool StatementPlanner::is_stale(const Prepared& prepared) {
+    const Catalog& catalog = session_.catalog();
     const bool same_catalog =
-        backend.catalog_state().has_own_changes() || prepared.catalog_version == 0
+        session_.catalog_state().has_own_changes() || prepared.catalog_version == 0
             ? prepared.catalog_number == catalog.number()
             : prepared.catalog_version == catalog.version();
-    return !same_catalog || prepared.search_path != backend.search_path() ||
-           prepared.role != backend.current_role() ||
-           prepared.row_security != backend.settings().hot().row_security;
+    return !same_catalog || prepared.search_path != session_.search_path() ||
+           prepared.role != session_.current_role() ||
+           prepared.row_security != session_.settings().hot().row_security;
+}
+
+std::vector<Oid> types_of(std::span<const Value> values) {
+    std::vector<Oid> types;
+    for (const Value& value : values) types.push_back(value.type().oid);
+    return types;
 }
 
 }  // namespace aerolith

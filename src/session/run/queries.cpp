@@ -3,11 +3,14 @@
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
 #include "planner/physical/explain_format.h"
-#include "session/backend/backend.h"
+#include "session/backend/portals.h"
+#include "session/backend/session_constraints.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_log.h"
 #include "session/run/measured_plan.h"
 #include "session/run/pipeline.h"
-#include "session/run/prepare.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 
@@ -34,26 +37,25 @@ class ClientTarget final : public RowSink {
 
 /// Runs the statement and logs its plan if it is slow (PostgreSQL manual, F.4 auto_explain).
 Status run_explained(StatementRun& run, ExecContext& context, const Prepared& prepared,
-                     PushTarget& target, Backend& backend) {
-    const std::int64_t min_millis = backend.settings().hot().logged_plan_ms;
+                     PushTarget& target, const SessionSettings& settings, SessionLog& log) {
+    const std::int64_t min_millis = settings.hot().logged_plan_ms;
     const PhysicalPlanPtr plan = run.plan();
     PlanStatistics statistics;
     const ScopedValue measured(
         context.worker.statistics,
-        backend.settings().boolean("auto_explain.log_analyze") ? &statistics : nullptr);
+        settings.boolean("auto_explain.log_analyze") ? &statistics : nullptr);
     const std::int64_t begin = system_clock().monotonic_nanos();
     TRY(run.run(target));
     const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
     if (milliseconds(nanos) >= static_cast<double>(min_millis))
-        backend.log().plan(prepared.text,
-                           format_plan(measured_plan(*plan, false, context.worker.statistics), {}),
-                           nanos);
+        log.plan(prepared.text,
+                 format_plan(measured_plan(*plan, false, context.worker.statistics), {}), nanos);
     return {};
 }
 
 /// Runs a statement that changes rows to its end, with its foreign keys and AFTER triggers, before the
 /// first row is sent. The reader of a portal may stop at any row.
-Status run_before_sending(StatementRun& run, PushTarget& target, Backend& backend) {
+Status run_before_sending(StatementRun& run, PushTarget& target, SessionContext& session) {
     struct Spool final : RowSink {
         Result<bool> push(Chunk& chunk) override {
             TRY(rows->add(chunk));
@@ -61,7 +63,7 @@ Status run_before_sending(StatementRun& run, PushTarget& target, Backend& backen
         }
         std::unique_ptr<CursorRows> rows;
     } spool;
-    spool.rows = backend.new_cursor_rows();
+    spool.rows = session.new_cursor_rows();
     TRY(run.run(spool));
     TRY(spool.rows->finish());
     return spool.rows->send(1, 1, spool.rows->size(), [&](Chunk& rows) -> Status {
@@ -85,28 +87,28 @@ Status check_cursor_count(Portals& open) {
 
 std::unique_ptr<CursorRun> make_cursor_run(const Portal& portal,
                                            const std::shared_ptr<StatementRun>& run,
-                                           const Snapshot& snapshot, Backend& backend) {
+                                           const Snapshot& snapshot, SessionContext& session) {
     return std::make_unique<CursorRun>(
-        backend.process().executor, backend.process().use, portal.name, backend.frame(), snapshot,
-        [run, &backend, statement = portal.statement](PushTarget& target) -> Status {
+        session.process().executor, session.process().use, portal.name, session.frame(), snapshot,
+        [run, &session, statement = portal.statement](PushTarget& target) -> Status {
             if (!changes_rows(*statement)) return run->run(target);
             // The changes are made as the role that fetches, which may not be the one that opened.
-            TRY(check_privileges(statement->accesses, statement->objects, backend));
-            return run_before_sending(*run, target, backend);
+            TRY(check_privileges(statement->accesses, statement->objects, session));
+            return run_before_sending(*run, target, session);
         });
 }
 
 /// Makes the cursor scrollable if it was declared so, or if its plan allows it.
 void prepare_rewind(Portal& portal, const PhysicalPlanPtr& plan, const Snapshot& snapshot,
-                    Backend& backend) {
+                    SessionContext& session, StatementRunner& runner) {
     portal.scrollable |= portal.is_cursor && plan->rewind != CursorRewind::kNone;
     if (!portal.scrollable) return;
-    portal.rows = backend.new_cursor_rows();
+    portal.rows = session.new_cursor_rows();
     if (plan->rewind != CursorRewind::kRerun || !portal.statement->routines.empty()) return;
-    portal.rerun = [&portal, &backend, plan, snapshot] {
-        const auto run = std::make_shared<StatementRun>(plan, backend);
+    portal.rerun = [&portal, &session, &runner, plan, snapshot] {
+        const auto run = std::make_shared<StatementRun>(plan, runner);
         run->open_at(snapshot).statement.parameters = portal.parameters;
-        return make_cursor_run(portal, run, snapshot, backend);
+        return make_cursor_run(portal, run, snapshot, session);
     };
 }
 
@@ -116,28 +118,29 @@ bool changes_rows(const Prepared& prepared) {
     return std::ranges::count(prepared.tables, TableAccess::kWrite, &TableUse::access) > 0;
 }
 
-Status run_query(Portal& portal, bool describes, Client& client, Backend& backend) {
-    const PreparedPtr narrow = plan_for_values(*portal.statement, portal.parameters, backend);
+Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
+    const PreparedPtr narrow =
+        runner_.planner().plan_for_values(*portal.statement, portal.parameters);
     Prepared& prepared = narrow ? *narrow : *portal.statement;
-    StatementRun run = TRY(StatementRun::begin(prepared, backend, StatementRun::Start::kAtOnce));
+    StatementRun run = TRY(StatementRun::begin(prepared, runner_, StatementRun::Start::kAtOnce));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
-    ClientTarget target(client, portal.formats, backend.eval());
+    ClientTarget target(client, portal.formats, session_.eval());
     ExecContext* context = nullptr;
     const auto execute = [&](ExecContext& opened) -> Status {
         context = &opened;
         if (run.plan()->constant_error) return run.plan()->constant_error->clone();
         run.allow_workers();
-        const SessionEval::Away away = backend.away();
-        return backend.settings().hot().logged_plan_ms < 0
+        const SessionEval::Away away = session_.away();
+        return session_.settings().hot().logged_plan_ms < 0
                    ? run.run(target)
-                   : run_explained(run, opened, prepared, target, backend);
+                   : run_explained(run, opened, prepared, target, session_.settings(), log_);
     };
-    TRY(portal.pipeline && !narrow
-            ? portal.pipeline->run(prepared, portal.parameters, run, backend, execute)
-            : execute(*TRY(run.open(portal.parameters))));
-    TRY(backend.transaction().precheck_commit());
+    TRY(portal.pipeline && !narrow ? portal.pipeline->run(prepared, portal.parameters, run,
+                                                          session_.transaction(), runner_, execute)
+                                   : execute(*TRY(run.open(portal.parameters))));
+    TRY(session_.transaction().precheck_commit());
     // Outside a transaction block, run the deferred checks before success is reported to the client.
-    if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));
+    if (!session_.in_transaction_block()) TRY(constraints_.settle_deferred(true));
     portal.done = true;
     std::uint64_t rows = prepared.kind == ast::StatementKind::kSelect
                              ? target.rows
@@ -145,37 +148,36 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
     return client.complete(query_tag(prepared.kind, rows));
 }
 
-Status open_cursor(Portal& portal, Backend& backend,
-                   const std::map<std::uint32_t, CteSource*>* transition_tables) {
-    TRY(check_cursor_count(backend.portals()));
+Status PortalRunner::open_cursor(Portal& portal,
+                                 const std::map<std::uint32_t, CteSource*>* transition_tables) {
+    TRY(check_cursor_count(portals_));
     Prepared& prepared = *portal.statement;
     if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
         prepared.catalog_number = prepared.catalog_version = 0;  // forces replanning
-    const auto run = std::make_shared<StatementRun>(TRY(StatementRun::begin(prepared, backend)));
+    const auto run = std::make_shared<StatementRun>(TRY(StatementRun::begin(prepared, runner_)));
     ExecContext& context = *TRY(run->open(portal.parameters));
     const Snapshot snapshot = context.snapshot;
-    backend.transaction().pin(snapshot);
-    portal.run = make_cursor_run(portal, run, snapshot, backend);
-    if (!portal.no_scroll) prepare_rewind(portal, run->plan(), snapshot, backend);
+    session_.transaction().pin(snapshot);
+    portal.run = make_cursor_run(portal, run, snapshot, session_);
+    if (!portal.no_scroll) prepare_rewind(portal, run->plan(), snapshot, session_, runner_);
     if (!prepared.reads_transition_table || !transition_tables) return {};
     context.statement.ctes = *transition_tables;
-    portal.rows = backend.new_cursor_rows();
-    const SessionEval::Away away = backend.away();
+    portal.rows = session_.new_cursor_rows();
+    const SessionEval::Away away = session_.away();
     return portal.materialize();
 }
 
-Result<Chunk> fetch_rows(Portal& portal, std::uint64_t max_rows, Backend& backend) {
-    const SessionEval::Away away = backend.away();
+Result<Chunk> PortalRunner::fetch_rows(Portal& portal, std::uint64_t max_rows) {
+    const SessionEval::Away away = session_.away();
     return portal.fetch(max_rows);
 }
 
-Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, Backend& backend) {
+Result<bool> PortalRunner::run_portal(Portal& portal, std::uint64_t max_rows, Client& client) {
     Prepared& prepared = *portal.statement;
-    if (!portal.run && !portal.rows) TRY(open_cursor(portal, backend));
+    if (!portal.run && !portal.rows) TRY(open_cursor(portal));
     std::uint64_t sent = 0;
     while (max_rows == 0 || sent < max_rows) {
-        Chunk rows =
-            TRY(fetch_rows(portal, max_rows == 0 ? kVectorSize : max_rows - sent, backend));
+        Chunk rows = TRY(fetch_rows(portal, max_rows == 0 ? kVectorSize : max_rows - sent));
         if (rows.size == 0) {
             portal.done = true;
             TRY(client.complete(query_tag(prepared.kind, sent)));
@@ -186,21 +188,6 @@ Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, 
     }
     portal.rows_sent += sent;
     return true;
-}
-
-Status hold_cursors(Backend& backend) {
-    // The query of a cursor can declare and close others.
-    const auto is_waiting = [](const auto& entry) {
-        return entry.second->holdable && !entry.second->held;
-    };
-    for (;;) {
-        const auto next = std::ranges::find_if(backend.portals().all(), is_waiting);
-        if (next == backend.portals().all().end()) return {};
-        const PortalPtr portal = next->second;
-        if (!portal->rows) portal->rows = backend.new_cursor_rows();
-        TRY(portal->materialize());
-        portal->held = true;
-    }
 }
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@
 #include "parser/backslash_quote.h"
 #include "parser/literals.h"
 #include "planner/bind/literal_parameters.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
 #include "session/run/prepare.h"
 #include "types/type_info.h"
 
@@ -94,9 +94,9 @@ std::shared_ptr<QueryCache::Entry> QueryCache::touch(const std::string& key) {
 bool QueryCache::is_current(const Entry& entry) {
     constexpr double kMaxGrowth = 2, kNegligibleBytes = 16384;
     return entry.prepared && entry.prepared->is_reusable &&
-           entry.settings_version == backend_.settings().planning_version() &&
+           entry.settings_version == session_.settings().planning_version() &&
            std::ranges::all_of(entry.table_bytes, [&](const auto& known) {
-               return backend_.stored_bytes(*known.first) <=
+               return session_.stored_bytes(*known.first) <=
                       known.second * kMaxGrowth + kNegligibleBytes;
            });
 }
@@ -105,18 +105,18 @@ void QueryCache::keep(Entry& entry, const PreparedPtr& prepared) {
     entry.prepared = prepared;
     entry.raw = *prepared->raw;
     entry.text = prepared->text;
-    entry.settings_version = backend_.settings().planning_version();
+    entry.settings_version = session_.settings().planning_version();
     entry.table_bytes.clear();
     const bool only_inserts =
         prepared->kind == ast::StatementKind::kInsert && prepared->tables.size() == 1;
     for (const TableUse& use : prepared->tables)
         if (!only_inserts && use.table->has_rows() &&
-            !backend_.catalog().statistics(use.table->oid))
-            entry.table_bytes.emplace_back(use.table, backend_.stored_bytes(*use.table));
+            !session_.catalog().statistics(use.table->oid))
+            entry.table_bytes.emplace_back(use.table, session_.stored_bytes(*use.table));
 }
 
 std::optional<QueryCache::Lookup> QueryCache::look_up(std::string_view statement, Parser& parser) {
-    const HotSettings& hot = backend_.settings().hot();
+    const HotSettings& hot = session_.settings().hot();
     if (statement.size() > kMaxTextBytes || hot.strings_have_escapes || !hot.caches_queries ||
         may_have_backslash_quote(statement))
         return std::nullopt;
@@ -141,10 +141,10 @@ std::optional<QueryCache::Lookup> QueryCache::look_up(std::string_view statement
 Result<std::vector<Value>> QueryCache::parameter_values(const Lookup& lookup) {
     std::vector<Value> values;
     values.reserve(lookup.entry->parameters.size());
-    const SessionEval::Away away = backend_.away();
+    const SessionEval::Away away = session_.away();
     for (const auto& [literal, is_negated, type] : lookup.entry->parameters) {
         values.push_back(TRY(
-            literal_value(lookup.pattern.literals[literal], is_negated, type, backend_.format())));
+            literal_value(lookup.pattern.literals[literal], is_negated, type, session_.format())));
         if (values.back().type().oid != type)
             return Error(SqlState::kDatatypeMismatch,
                          "the type of a literal differs from that of the cached parameter");
@@ -161,12 +161,12 @@ PreparedPtr QueryCache::prepare_with_parameters(Lookup& lookup, const RawStateme
         const auto begin = lookup.pattern.literals[i].token.data() - sql.data();
         const auto parsed = std::ranges::find(raw.literals, begin, &ParsedLiteral::begin);
         if (parsed == raw.literals.end()) return nullptr;
-        const Result<Value> value = constant_value(*parsed->constant, backend_.format());
+        const Result<Value> value = constant_value(*parsed->constant, session_.format());
         if (!value.ok()) return nullptr;
         literals.add(*parsed->constant, value->type().oid);
         entry.parameters.push_back({i, parsed->is_negated});
     }
-    Result<PreparedPtr> prepared = make_reusable(raw, sql, {}, literals, backend_);
+    Result<PreparedPtr> prepared = planner_.prepare(raw, sql, literals.types(), false, &literals);
     if (!prepared.ok() || !(*prepared)->is_reusable) return nullptr;
     for (std::size_t i = 0; i < entry.parameters.size(); ++i)
         entry.parameters[i].type = (*prepared)->parameters[i];
@@ -193,7 +193,7 @@ Status QueryCache::fill_portal(Lookup& lookup, const RawStatement& raw, std::str
         if (!prepared) {
             entry.parameters.clear();
             LiteralParameters none;
-            portal.statement = TRY(make_reusable(raw, sql, {}, none, backend_));
+            portal.statement = TRY(planner_.prepare(raw, sql, {}, false, &none));
             entry.takes_parameters &= !tries_parameters;
             // A pattern that occurs only once is not worth the memory of a plan.
             if (std::exchange(entry.was_seen, true) && portal.statement->is_reusable)
@@ -206,10 +206,10 @@ Status QueryCache::fill_portal(Lookup& lookup, const RawStatement& raw, std::str
     Prepared& prepared = *portal.statement;
     prepared.text = sql;
     prepared.parse_again_at = &raw == lookup.raw ? 0 : raw.begin;
-    if (prepared.is_reusable && !is_plan_stale(prepared, backend_)) {
+    if (prepared.is_reusable && !planner_.is_stale(prepared)) {
         if (Result<std::vector<Value>> values = parameter_values(lookup); values.ok()) {
             portal.parameters = std::move(*values);
-            if (lookup.raw) NodeCounters::count(backend_.parts().counters.reused_queries);
+            if (lookup.raw) NodeCounters::count(session_.parts().counters.reused_queries);
             return {};
         }
     }
@@ -219,13 +219,13 @@ Status QueryCache::fill_portal(Lookup& lookup, const RawStatement& raw, std::str
 }
 
 PreparedPtr QueryCache::find_unnamed(std::string_view sql, std::span<const Oid> types) {
-    if (sql.size() > kMaxTextBytes || !backend_.settings().hot().caches_queries) return nullptr;
+    if (sql.size() > kMaxTextBytes || !session_.settings().hot().caches_queries) return nullptr;
     const auto found = entries_.find(unnamed_key(sql, types));
     if (found == entries_.end()) return nullptr;
     recency_.splice(recency_.begin(), recency_, found->second);
     const Entry& entry = *recency_.front();
-    if (!is_current(entry) || is_plan_stale(*entry.prepared, backend_)) return nullptr;
-    NodeCounters::count(backend_.parts().counters.reused_queries);
+    if (!is_current(entry) || planner_.is_stale(*entry.prepared)) return nullptr;
+    NodeCounters::count(session_.parts().counters.reused_queries);
     return entry.prepared;
 }
 
@@ -233,9 +233,9 @@ Result<PreparedPtr> QueryCache::prepare_unnamed(const RawStatement& raw, std::st
                                                 std::span<const Oid> types) {
     LiteralParameters none;
     PreparedPtr prepared =
-        TRY(make_reusable(raw, sql, std::vector(types.begin(), types.end()), none, backend_));
+        TRY(planner_.prepare(raw, sql, {types.begin(), types.end()}, true, &none));
     if (!prepared->is_reusable || sql.size() > kMaxTextBytes ||
-        backend_.settings().hot().strings_have_escapes || may_have_backslash_quote(sql))
+        session_.settings().hot().strings_have_escapes || may_have_backslash_quote(sql))
         return prepared;
     const std::shared_ptr<Entry> entry = touch(unnamed_key(sql, types));
     if (std::exchange(entry->was_seen, true)) keep(*entry, prepared);

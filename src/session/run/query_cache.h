@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
+class StatementPlanner;
 
 /// Lets the unprepared queries of a session reuse the parsing, binding and planning of earlier ones with the same
 /// pattern, that is, the same tokens apart from literal values. The literals that have differed between executions
@@ -27,14 +28,15 @@ class QueryCache {
         std::string_view raw_text;
     };
 
-    explicit QueryCache(Backend& backend) : backend_(backend) {}
+    QueryCache(SessionContext& session, StatementPlanner& planner)
+        : session_(session), planner_(planner) {}
 
     /// Looks for a cached query that differs from `statement` only in its literals. Returns nullopt unless `statement`
     /// is a single query that may be cached.
     std::optional<Lookup> look_up(std::string_view statement, Parser& parser);
     /// Sets the statement and the parameters of `portal`. `sql` is the whole query string, which
     /// includes the text of `lookup`. `raw` was parsed from `sql`, or is `lookup.raw`. Fails as
-    /// make_prepared() does. REQUIRES: the catalog is loaded.
+    /// StatementPlanner::prepare() does. REQUIRES: the catalog is loaded.
     Status fill_portal(Lookup& lookup, const RawStatement& raw, std::string_view sql,
                        Portal& portal);
 
@@ -63,7 +65,8 @@ class QueryCache {
                                         std::string_view sql);
     Result<std::vector<Value>> parameter_values(const Lookup& lookup);
 
-    Backend& backend_;
+    SessionContext& session_;
+    StatementPlanner& planner_;
     Recency recency_;  // the most recently used first
     std::unordered_map<std::string_view, Recency::iterator> entries_;
 };

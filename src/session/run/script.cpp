@@ -1,10 +1,8 @@
-#include "session/run/script.h"
-
 #include "common/scoped_value.h"
 #include "ddl/names.h"
 #include "plpgsql/capturing_client.h"
-#include "session/backend/backend.h"
-#include "session/run/embedded_statements.h"
+#include "session/backend/session_context.h"
+#include "session/run/statement_runner.h"
 
 namespace aerolith {
 namespace {
@@ -19,31 +17,31 @@ struct DiscardedScriptRows final : PushTarget {
     Result<bool> push(Chunk&) override { return true; }
 };
 
-Status run_script_statements(std::string_view sql, Backend& backend) {
+}  // namespace
+
+Status StatementRunner::run_script_statements(std::string_view sql) {
     // A procedure or DO block in the script must not end the transaction.
-    const ScopedValue frame(backend.frame(), StatementFrame{.is_multi_statement = true});
+    const ScopedValue frame(session_.frame(), StatementFrame{.is_multi_statement = true});
     ScriptVariables none;
     for (const RawStatement& raw : TRY(Parser().parse(sql))) {
-        TRY(backend.eval().check_interrupts());
+        TRY(session_.eval().check_interrupts());
         if (raw.kind == ast::StatementKind::kTransaction)
             return Error(
                 SqlState::kFeatureNotSupported,
                 "transaction control statements are not allowed within an extension script");
-        const PreparedPtr prepared = TRY(make_embedded(raw, sql, none, {}, backend));
+        const PreparedPtr prepared = TRY(planner_.prepare_embedded(raw, sql, none));
         DiscardedScriptRows rows;
         CapturingClient client;
         if (prepared->is_query)
-            TRY(run_embedded(*prepared, {}, false, rows, nullptr, backend));
+            TRY(run_embedded(*prepared, {}, false, rows, nullptr));
         else
-            TRY(run_embedded_utility(*prepared, {}, client, backend));
+            TRY(run_embedded_utility(*prepared, {}, client));
     }
     return {};
 }
 
-}  // namespace
-
-Status run_extension_script(std::string_view sql, Backend& backend) {
-    Status done = run_script_statements(sql, backend);
+Status StatementRunner::run_script(std::string_view sql) {
+    Status done = run_script_statements(sql);
     if (!done.ok()) return without_position(done.take_error());
     return {};
 }

@@ -7,12 +7,14 @@
 #include "executor/operators/key_range.h"
 #include "planner/custom_plans.h"
 #include "runtime/fiber.h"
-#include "session/backend/backend.h"
-#include "session/routines/routine_calls.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_transaction.h"
+#include "session/routines/concealment.h"
 #include "session/run/local_reads.h"
 #include "session/run/plan_instance.h"
-#include "session/run/prepare.h"
 #include "session/run/provisional_run.h"
+#include "session/run/statement_runner.h"
 #include "session/system_time.h"
 #include "txn/node/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
@@ -38,18 +40,18 @@ std::string_view command_name(ast::StatementKind kind) {
 }
 
 Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>& parameters,
-                              Backend& backend) {
+                              CatalogView& session, StatementRunner& runner) {
     if (!prepared.plan->read_only)
         return Error(SqlState::kFeatureNotSupported,
                      "AS OF SYSTEM TIME can only be used in a read-only query");
-    ExecContext context = backend.exec_context(backend.transaction().snapshot());
+    ExecContext context = runner.exec_context(session.transaction().snapshot());
     context.statement.variables = &parameters;
     const Value value = TRY(evaluate_scalar(*prepared.as_of, context));
     if (value.is_null())
         return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
     std::string text;
-    type_info(value.type().oid).print(value.datum(), backend.format(), text);
-    return parse_system_time(text, backend.format());
+    type_info(value.type().oid).print(value.datum(), session.format(), text);
+    return parse_system_time(text, session.format());
 }
 
 bool writes_only_temporary_tables(const Prepared& prepared) {
@@ -64,34 +66,35 @@ bool writes_only_temporary_tables(const Prepared& prepared) {
 
 }  // namespace
 
-Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend, Start start) {
-    Result<StatementRun> run = begin_without_hooks(prepared, backend, start);
+Result<StatementRun> StatementRun::begin(Prepared& prepared, StatementRunner& runner, Start start) {
+    Result<StatementRun> run = begin_without_hooks(prepared, runner, start);
     const Error* denial = !run.ok() && run.error().state() == SqlState::kInsufficientPrivilege
                               ? &run.error()
                               : nullptr;
     if (run.ok() || denial || run.error().state() == SqlState::kReadOnlySqlTransaction)
-        TRY(backend.features().check(&SessionHooks::before_query, prepared, denial));
+        TRY(runner.features_.check(&SessionHooks::before_query, prepared, denial));
     return run;
 }
 
-Result<StatementRun> StatementRun::begin_without_hooks(Prepared& prepared, Backend& backend,
+Result<StatementRun> StatementRun::begin_without_hooks(Prepared& prepared, StatementRunner& runner,
                                                        Start start) {
-    StatementRun run(nullptr, backend);
+    StatementRun run(nullptr, runner);
+    SessionContext& session = runner.session_;
     run.prepared_ = &prepared;
     run.start_ = start;
     // A deferrable transaction waits for others, so take its snapshot before it holds any lock.
-    if (Transaction& transaction = backend.transaction();
+    if (Transaction& transaction = session.transaction();
         transaction.options().deferrable && transaction.read_only() &&
         transaction.isolation() == IsolationLevel::kSerializable && !transaction.fixed_snapshot())
         TRY(transaction.begin_statement());
     TRY(run.plan_and_hold_tables());
     // Another node may have granted the privilege a moment ago.
-    if (prepared.denial && backend.catalog_state().was_behind()) TRY(run.plan_and_hold_tables());
+    if (prepared.denial && session.catalog_state().was_behind()) TRY(run.plan_and_hold_tables());
     if (prepared.denial) return prepared.denial->clone();
-    if (const std::optional<Timestamp> snapshot = backend.transaction().fixed_snapshot())
-        TRY(check_snapshot_access(prepared.accesses, *snapshot, backend));
+    if (const std::optional<Timestamp> snapshot = session.transaction().fixed_snapshot())
+        TRY(check_snapshot_access(prepared.accesses, *snapshot, session));
     if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
-    if (backend.transaction().read_only() && !prepared.plan->read_only &&
+    if (session.transaction().read_only() && !prepared.plan->read_only &&
         !writes_only_temporary_tables(prepared)) {
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction", command_name(prepared.kind));
@@ -100,20 +103,23 @@ Result<StatementRun> StatementRun::begin_without_hooks(Prepared& prepared, Backe
     if (!prepared.plan->read_only && prepared.kind != ast::StatementKind::kSelect &&
         std::ranges::any_of(prepared.tables,
                             [](const TableUse& use) { return !use.table->temporary; }))
-        TRY(backend.storage().disk_space().check_room(0));
+        TRY(session.storage().disk_space().check_room(0));
     return run;
 }
+
+StatementRun::StatementRun(PhysicalPlanPtr plan, StatementRunner& runner)
+    : runner_(runner), session_(runner.session_), plan_(std::move(plan)) {}
 
 StatementRun::~StatementRun() {
     if (instance_) instance_->close();
 }
 
 Status StatementRun::plan_and_hold_tables() {
-    SessionCatalog& catalog = backend_->catalog_state();
+    SessionCatalog& catalog = session_.catalog_state();
     for (;;) {
         TRY(catalog.load());
-        const bool is_stale = is_plan_stale(*prepared_, *backend_);
-        Status planned = is_stale ? plan_prepared(*prepared_, *backend_) : Status();
+        const bool is_stale = runner_.planner_.is_stale(*prepared_);
+        Status planned = is_stale ? runner_.planner_.plan(*prepared_) : Status();
         if (planned.ok()) {
             TRY(hold_tables());
             // A new plan without tables has waited for no lock, so it need not wait for a schema
@@ -124,7 +130,7 @@ Status StatementRun::plan_and_hold_tables() {
         }
         // Another session is committing DDL. Yield before retrying, because that commit may need this thread.
         if (Fiber* fiber = Fiber::current()) fiber->yield();
-        TRY(backend_->cancel_token().check());
+        TRY(session_.cancel_token().check());
     }
 }
 
@@ -140,7 +146,7 @@ Status StatementRun::hold_tables() {
     relations.reserve(prepared_->tables.size());
     for (const TableUse& use : prepared_->tables)
         relations.push_back({use.table->oid, lock_mode(use.access)});
-    Transaction& transaction = backend_->transaction();
+    Transaction& transaction = session_.transaction();
     // The checks and actions of foreign keys choose their own snapshots.
     if (transaction.fixed_snapshot() ||
         (!prepared_->generated.tables.empty() && !prepared_->generated.only_inspects))
@@ -155,7 +161,7 @@ Status StatementRun::hold_tables() {
 
 StatementRun::SnapshotSource StatementRun::choose_snapshot_source() {
     const PhysicalPlan& plan = *prepared_->plan;
-    if (start_ == Start::kLater || !backend_->storage().cluster() || prepared_->as_of ||
+    if (start_ == Start::kLater || !session_.storage().cluster() || prepared_->as_of ||
         !prepared_->routines.empty() || plan.snapshot_use.is_unknown || plan.constant_error)
         return SnapshotSource::kOracle;
     if (plan.snapshot_use.scans == 0) return SnapshotSource::kNone;
@@ -171,69 +177,68 @@ StatementRun::SnapshotSource StatementRun::choose_snapshot_source() {
 
 /// A transaction that has written, or is serializable, must read through the leader.
 bool StatementRun::reads_from_follower() const {
-    const Transaction& transaction = backend_->transaction();
-    return backend_->settings().hot().reads_from_follower && backend_->storage().cluster() &&
+    const Transaction& transaction = session_.transaction();
+    return session_.settings().hot().reads_from_follower && session_.storage().cluster() &&
            prepared_->plan->read_only && !transaction.has_writes() &&
-           !backend_->catalog_state().has_own_changes() &&
+           !session_.catalog_state().has_own_changes() &&
            transaction.isolation() != IsolationLevel::kSerializable;
 }
 
 Result<Snapshot> StatementRun::take_snapshot() {
-    Transaction& transaction = backend_->transaction();
-    backend_->transaction_state().has_queried = true;
+    Transaction& transaction = session_.transaction();
+    runner_.transaction_.has_queried = true;
     const bool is_from_follower = reads_from_follower();
-    if (!is_from_follower)
-        return backend_->transaction_state().begin_statement(newest_, is_nested_);
-    TransactionManager& transactions = backend_->storage().transactions();
-    if (backend_->settings().hot().reads_without_leader) return begin_local_statement(*backend_);
+    if (!is_from_follower) return runner_.transaction_.begin_statement(newest_, is_nested_);
+    TransactionManager& transactions = session_.storage().transactions();
+    if (session_.settings().hot().reads_without_leader) return begin_local_statement(session_);
     if (!transaction.fixed_snapshot()) {
         const std::chrono::milliseconds limit(
-            backend_->settings().integer("aerolith.max_follower_staleness"));
+            session_.settings().integer("aerolith.max_follower_staleness"));
         if (limit.count() < 0) return transaction.begin_recent_statement();
-        TRY(transactions.catch_up_within(limit, backend_->cancel_token()));
+        TRY(transactions.catch_up_within(limit, session_.cancel_token()));
         if (CommitGroups* groups = transactions.rows().groups())
             return transaction.begin_statement(
-                groups->rows().follower_snapshot(backend_->cancel_token()));
+                groups->rows().follower_snapshot(session_.cancel_token()));
     }
     return transaction.begin_statement(transactions.visible());
 }
 
 Result<Snapshot> StatementRun::take_snapshot_from_source(const std::vector<Value>& parameters) {
     if (source_ == SnapshotSource::kOracle) return take_snapshot();
-    backend_->transaction_state().has_queried = true;
+    runner_.transaction_.has_queried = true;
     if (source_ != SnapshotSource::kPointRead)
-        return backend_->transaction().begin_blind_statement();
-    ExecContext context = backend_->exec_context(backend_->transaction().snapshot());
+        return session_.transaction().begin_blind_statement();
+    ExecContext context = runner_.exec_context(session_.transaction().snapshot());
     context.statement.variables = &parameters;
     const Result<std::string> key = lookup_key(*point_->scan, context);
     if (!key.ok()) return take_snapshot();  // the scan reports the error, if it runs
-    return backend_->transaction().begin_point_statement(*key, point_->lock);
+    return session_.transaction().begin_point_statement(*key, point_->lock);
 }
 
 Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& parameters) {
-    const Timestamp moment = TRY(system_time(*prepared_, parameters, *backend_));
-    TRY(check_history_access(prepared_->accesses, backend_->current_role(), *backend_));
-    backend_->transaction_state().note_history_reader(moment, backend_->current_role());
+    const Timestamp moment = TRY(system_time(*prepared_, parameters, session_, runner_));
+    TRY(check_history_access(prepared_->accesses, session_.current_role(), session_));
+    runner_.transaction_.note_history_reader(moment, session_.current_role());
     return moment;
 }
 
 Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parameters) {
-    SessionCatalog& catalog = backend_->catalog_state();
+    SessionCatalog& catalog = session_.catalog_state();
     Snapshot snapshot =
         follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot_from_source(parameters));
     // The snapshot may have waited for changes of the catalog: system tables show them, and a REVOKE
     // at another node applies.
     if (!follower_snapshot_ && !catalog.is_newest()) {
         TRY(catalog.load());
-        TRY(check_privileges(prepared_->accesses, prepared_->objects, *backend_));
+        TRY(check_privileges(prepared_->accesses, prepared_->objects, session_));
     }
     if (prepared_->as_of)
-        snapshot = TRY(backend_->transaction().snapshot_as_of(TRY(choose_moment(parameters)),
-                                                              HistoryScope::kRetainedTables));
+        snapshot = TRY(session_.transaction().snapshot_as_of(TRY(choose_moment(parameters)),
+                                                             HistoryScope::kRetainedTables));
     if (prepared_->as_of ||
-        (follower_snapshot_ && backend_->settings().hot().reads_without_leader) ||
-        (backend_->transaction().fixed_snapshot() && prepared_->plan->read_only))
-        TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
+        (follower_snapshot_ && session_.settings().hot().reads_without_leader) ||
+        (session_.transaction().fixed_snapshot() && prepared_->plan->read_only))
+        TRY(runner_.planner_.plan_for_past(*prepared_, snapshot.timestamp));
     TRY(check_readable(prepared_->tables));
     return snapshot;
 }
@@ -253,8 +258,8 @@ Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
     const std::vector<Value>& parameters =
         outer.statement.variables ? *outer.statement.variables : outer.statement.parameters;
     const Timestamp moment = TRY(choose_moment(parameters));
-    const PastSnapshot past = TRY(backend_->transaction().past_snapshot_at(moment));
-    TRY(plan_for_past(*prepared_, moment, *backend_));
+    const PastSnapshot past = TRY(session_.transaction().past_snapshot_at(moment));
+    TRY(runner_.planner_.plan_for_past(*prepared_, moment));
     TRY(check_readable(prepared_->tables));
     ExecContext& context = open_at(*past);
     context.statement.variables = &parameters;
@@ -266,7 +271,7 @@ void StatementRun::choose_plan(std::span<const Value> values) {
     // A statement that runs within this one may replace the plan of `prepared_`.
     plan_ = prepared_->plan;
     if (const std::shared_ptr<CustomPlans> plans = prepared_->custom_plans)
-        plan_ = plans->choose(plan_, values, backend_->eval());
+        plan_ = plans->choose(plan_, values, session_.eval());
     ++(plan_ == prepared_->plan ? prepared_->generic_runs : prepared_->custom_runs);
 }
 
@@ -278,18 +283,18 @@ ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Val
         instance_ = std::make_shared<PlanInstance>(plan_);
         if (prepared_ && plan_ == prepared_->plan) prepared_->instance = instance_;
     }
-    ExecContext& context = instance_->open(backend_->exec_context(snapshot));
+    ExecContext& context = instance_->open(runner_.exec_context(snapshot));
     context.worker.correlations.resize(plan_->correlation_count);
     context.statement.in_turn = plan_->in_turn;
-    backend_->tables_in_use().add(context, plan_);
+    runner_.tables_in_use_.add(context, plan_);
     return context;
 }
 
 void StatementRun::allow_workers() {
     // A routine may write, and no other thread may read the transaction's data while it does.
     if (prepared_->routines.empty() &&
-        (backend_->settings().hot().parallel || backend_->storage().cluster()))
-        instance_->context().node.workers = backend_->parts().workers.get();
+        (session_.settings().hot().parallel || session_.storage().cluster()))
+        instance_->context().node.workers = session_.parts().workers.get();
 }
 
 Status StatementRun::run_instance(PushTarget& target) {
@@ -299,23 +304,23 @@ Status StatementRun::run_instance(PushTarget& target) {
         return {};
     }
     prepared_->restarts.note_restart();
-    backend_->frame().snapshot = instance_->context().snapshot = TRY(take_snapshot());
+    session_.frame().snapshot = instance_->context().snapshot = TRY(take_snapshot());
     return instance_->run(target);
 }
 
 Status StatementRun::run(PushTarget& target) {
-    const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
+    const ScopedValue<std::optional<Snapshot>> innermost(session_.frame().snapshot,
                                                          instance_->context().snapshot);
     const auto execute = [&]() -> Status {
         TRY(run_instance(target));
         return process_statement_events(instance_->context());
     };
     if (!plan_->changes_stored_rows) return execute();
-    return backend_->routines().concealment().run_change(*plan_, execute);
+    return runner_.concealment_.run_change(*plan_, execute);
 }
 
 Result<EventQueue> StatementRun::run_operators(PushTarget& target) {
-    const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
+    const ScopedValue<std::optional<Snapshot>> innermost(session_.frame().snapshot,
                                                          instance_->context().snapshot);
     TRY(instance_->run(target));
     return std::move(instance_->context().statement.events);

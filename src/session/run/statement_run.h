@@ -11,7 +11,8 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
+class StatementRunner;
 
 /// One execution of a planned statement, from taking its locks to its final checks. Used for client queries, cursors,
 /// COPY, and the statements of functions and of the server itself. Runs may be nested.
@@ -30,15 +31,14 @@ class StatementRun {
 
     /// Replans the statement if needed, locks its tables, checks privileges and audits it. Describe the result columns
     /// only afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
-    static Result<StatementRun> begin(Prepared& prepared, Backend& backend,
+    static Result<StatementRun> begin(Prepared& prepared, StatementRunner& runner,
                                       Start start = Start::kLater);
     /// Like begin(), but writes no audit records. For a plan that is only explained.
-    static Result<StatementRun> begin_without_hooks(Prepared& prepared, Backend& backend,
+    static Result<StatementRun> begin_without_hooks(Prepared& prepared, StatementRunner& runner,
                                                     Start start = Start::kLater);
     /// Creates a run that can be opened only with open_at().
     /// REQUIRES: the plan's tables are locked and its privileges are checked.
-    StatementRun(PhysicalPlanPtr plan, Backend& backend)
-        : backend_(&backend), plan_(std::move(plan)) {}
+    StatementRun(PhysicalPlanPtr plan, StatementRunner& runner);
     StatementRun(StatementRun&&) = default;
     ~StatementRun();
 
@@ -92,7 +92,8 @@ class StatementRun {
     /// Evaluates AS OF SYSTEM TIME. Fails with 42501 unless the current role may read historical data.
     Result<Timestamp> choose_moment(const std::vector<Value>& parameters);
 
-    Backend* backend_;
+    StatementRunner& runner_;
+    SessionContext& session_;
     Prepared* prepared_ = nullptr;
     PhysicalPlanPtr plan_;
     /// The snapshot of a read from the local replica. Such a read needs no table locks, because later DDL does not

@@ -12,7 +12,7 @@
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
-#include "session/routines/routine_calls.h"
+#include "session/backend/statement_list.h"
 #include "session/run/full_disk.h"
 #include "session/run/local_reads.h"
 #include "session/statements/session_statements.h"
@@ -75,7 +75,7 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
     SessionTransaction& transactions = backend.transaction_state();
     const std::uint64_t first = transactions.count();
     for (;;) {
-        const TablesInUse::DdlScope reshaping(backend.tables_in_use());
+        const TablesInUse::DdlScope reshaping(backend.runner().tables_in_use());
         const ScopedValue<std::optional<Snapshot>> snapshot(
             backend.frame().snapshot, TRY(backend.transaction().begin_statement()));
         const bool had_changes = backend.catalog_state().has_own_changes();
@@ -141,7 +141,7 @@ Result<std::string> maintain_tables(const ast::Statement& statement, UtilityHand
                                     Backend& backend) {
     std::string tag;
     const std::vector<std::string_view> names = maintained_names(statement);
-    TRY(backend.routines().concealment().run_maintenance(names, [&]() -> Status {
+    TRY(backend.concealment().run_maintenance(names, [&]() -> Status {
         tag = TRY(define(statement, handler, {}, backend));
         return {};
     }));
@@ -168,11 +168,11 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
     const ScopedValue utility(backend.frame().utility, &raw);
     const ScopedValue utility_text(backend.frame().utility_text, text);
     if (statement.kind == ast::StatementKind::kTransaction)
-        return execute_transaction(statement, backend);
+        return execute_transaction(statement, backend, backend.transaction_state());
     if (statement.kind == ast::StatementKind::kUnsupported)
         return not_supported(statement.as<ast::UnsupportedStatement>().name);
     TRY(prepare_on_full_disk(statement, backend));
-    if (needs_newest_catalog(statement, backend) && !only_reads_locally(backend))
+    if (needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend))
         TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
@@ -180,7 +180,7 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
         // Otherwise that code could make a read-only transaction writable.
         if (can_run_user_code(statement.kind)) backend.transaction_state().has_queried = true;
         const SessionEval::Away away = backend.away();
-        return handler(statement, text, backend, client);
+        return handler(backend, statement, text, client);
     }
     UtilityHandler handler = find_utility(statement.kind);
     if (!handler) return not_supported(command_words(statement.kind));
@@ -213,21 +213,46 @@ std::string command_words(ast::StatementKind kind) {
     return words;
 }
 
-Status record_utility_step(Backend& backend) {
+Status UtilityDispatcher::record_step() {
     using enum ast::StatementKind;
-    const RawStatement* raw = backend.frame().utility;
-    if (!raw || !backend.transaction_state().is_open() ||
+    const RawStatement* raw = backend_.frame().utility;
+    if (!raw || !backend_.transaction_state().is_open() ||
         (raw->kind != kCreateIndex && raw->kind != kDrop && raw->kind != kReindex &&
          raw->kind != kCluster))
         return {};
-    return backend.features().check(&SessionHooks::after_definition,
-                                    {raw->kind, own_utility_text(backend)});
+    return backend_.features().check(&SessionHooks::after_definition,
+                                     {raw->kind, own_utility_text(backend_)});
 }
 
-Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
-                                Backend& backend) {
-    const auto run = [&] { return dispatch_utility(raw, text, client, backend); };
-    return backend.features().wrap(&SessionHooks::around_utility, *raw.statement, text, run);
+Result<std::string> UtilityDispatcher::run(const RawStatement& raw, std::string_view text,
+                                           Client& client) {
+    const auto dispatch = [&] { return dispatch_utility(raw, text, client, backend_); };
+    return backend_.features().wrap(&SessionHooks::around_utility, *raw.statement, text, dispatch);
+}
+
+void UtilityDispatcher::describe(const ast::Statement& statement,
+                                 Session::StatementDescription& description) {
+    const auto use = [&](const Prepared& prepared) {
+        description.fields = prepared.fields;
+        description.returns_rows = prepared.returns_rows;
+    };
+    const auto use_fields = [&](std::vector<ResultField> fields) {
+        description.returns_rows = !fields.empty();
+        description.fields = std::move(fields);
+    };
+    if (const auto* show = statement.try_as<ast::ShowStatement>()) {
+        use_fields(show_fields(*show, backend_.settings()));
+    } else if (const auto* execute = statement.try_as<ast::ExecuteStatement>()) {
+        if (const auto found = backend_.prepared_statements().find(execute->name); found.ok())
+            use(**found);
+    } else if (const auto* fetch = statement.try_as<ast::FetchStatement>()) {
+        const auto found = backend_.portals().find(fetch->cursor);
+        if (found.ok() && !fetch->is_move) use(*(*found)->statement);
+    } else if (const auto* added = find_feature_statement(statement.kind); added && added->fields) {
+        use_fields(added->fields(statement));
+    } else if (statement.kind == ast::StatementKind::kExplain) {
+        use_fields({explain_field(statement)});
+    }
 }
 
 }  // namespace aerolith

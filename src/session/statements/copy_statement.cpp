@@ -18,6 +18,7 @@
 #include "runtime/jobs.h"
 #include "session/run/local_reads.h"
 #include "session/run/statement_run.h"
+#include "session/run/statement_runner.h"
 #include "session/statements/session_statements.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/text/database_encoding.h"
@@ -108,7 +109,7 @@ class ProgressOfCopy final : public ForwardingClient {
   public:
     /// `file` is null for STDIN and STDOUT. `table` is invalid for a query.
     ProgressOfCopy(const ast::CopyStatement& statement, Oid table, Client& client, CopyFile* file,
-                   Backend& session)
+                   SessionContext& session)
         : ForwardingClient(file ? *file : client),
           progress_(ProgressView::kCopy, statement.is_from ? "COPY FROM" : "COPY TO", table,
                     file ? "FILE" : "PIPE", session) {
@@ -133,7 +134,8 @@ class ProgressOfCopy final : public ForwardingClient {
     CommandProgress progress_;
 };
 
-Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement, Backend& session) {
+Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement,
+                                     StatementContext& session) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
     if (table->kind == RelationKind::kView && !(table->instead_of() & TriggerDescriptor::kInsert))
         return error(SqlState::kWrongObjectType, "cannot copy to view \"{}\"", table->name)
@@ -146,8 +148,8 @@ Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement, Backen
 
 /// For `replica`, see copy_into_replica().
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
-                              Backend& session, Client& peer, CopyFile* file, Job& job,
-                              const RelationPtr& replica = nullptr) {
+                              SessionContext& session, StatementRunner& runner, Client& peer,
+                              CopyFile* file, Job& job, const RelationPtr& replica = nullptr) {
     RelationPtr table = replica ? replica : TRY(find_copy_target(statement, session));
     if (session.transaction().read_only() && !table->temporary)
         return Error(SqlState::kReadOnlySqlTransaction,
@@ -208,7 +210,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(session.transaction().begin_statement());
     if (options.ignores_errors) reader->skip_invalid_rows(session.eval());
     CountedRows counted(*reader, job);
-    StatementRun run(plan, session);
+    StatementRun run(plan, runner);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.copy_source = &counted;
     counted.report_inserts(context, client.progress(), statement.where != nullptr);
@@ -219,7 +221,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     return fmt::format("COPY {}", context.statement.rows_affected);
 }
 
-Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& session) {
+Result<BoundStatement> bind_copied_query(const ast::Statement& query, CatalogView& session) {
     if (!is_query_kind(query.kind)) return not_supported("COPY of this statement");
     if (const auto* select = query.try_as<ast::SelectStatement>(); select && select->into)
         return Error(SqlState::kFeatureNotSupported, "COPY (SELECT INTO) is not supported");
@@ -240,7 +242,7 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& s
 Result<BoundStatement> bind_visible_rows(std::string_view qualified_name,
                                          const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& columns,
-                                         Backend& session) {
+                                         CatalogView& session) {
     std::string names;
     for (std::int16_t number : columns)
         names += (names.empty() ? "" : ", ") + quoted_name(table.column(number).name);
@@ -250,7 +252,7 @@ Result<BoundStatement> bind_visible_rows(std::string_view qualified_name,
 }
 
 Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
-                                         const CopyOptions& options, Backend& session) {
+                                         const CopyOptions& options, StatementContext& session) {
     const VirtualTable* system = TRY(find_system_table(statement.relation, session));
     const RelationPtr table = system ? std::make_shared<const RelationDescriptor>(
                                            system_relation(*system, session.catalog()))
@@ -298,7 +300,7 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
 
 /// Like prepare_query(), but takes no locks and reads the state that this node has applied.
 Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement>()>& bind,
-                                       Backend& session) {
+                                       SessionContext& session) {
     const Timestamp snapshot = TRY(begin_local_statement(session)).timestamp;
     SessionCatalog& catalog = session.catalog_state();
     CatalogPtr readable = catalog.current();
@@ -313,7 +315,8 @@ Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement
 }
 
 Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptions& options,
-                            Backend& session, Client& peer, CopyFile* file, Job& job) {
+                            SessionContext& session, StatementRunner& runner, Client& peer,
+                            CopyFile* file, Job& job) {
     const auto bind = [&] {
         return statement.query ? bind_copied_query(*statement.query, session)
                                : bind_copied_table(statement, options, session);
@@ -331,7 +334,7 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     CopyWriter writer(client, options, std::move(columns), session.format());
     TRY(writer.begin());
     CountedRows counted(writer, job);
-    StatementRun run(plan, session);
+    StatementRun run(plan, runner);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.variables = session.frame().embedding.values;
     context.statement.reads_once = !statement.query;
@@ -345,19 +348,19 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
 }  // namespace
 
 Status copy_into_replica(const RelationPtr& table, ast::List<ast::Identifier> columns,
-                         Backend& session, Client& source) {
+                         SessionContext& session, StatementRunner& runner, Client& source) {
     ast::CopyStatement statement;
     statement.is_from = statement.is_stdio = true;
     statement.columns = columns;
     const CopyOptions options = TRY(read_copy_options(statement, database_conversion()));
     TRY(run_as_job("COPY FROM", table->name, session.cancel_token(), [&](Job& job) {
-        return copy_from(statement, options, session, source, nullptr, job, table);
+        return copy_from(statement, options, session, runner, source, nullptr, job, table);
     }));
     return {};
 }
 
-Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view, Backend& session,
-                                 Client& client) {
+Result<std::string> execute_copy(const ast::Statement& syntax, SessionContext& session,
+                                 StatementRunner& runner, Client& client) {
     const auto& statement = syntax.as<ast::CopyStatement>();
     if (statement.is_program) {
         if (!authority_of(session).acts_as(session.current_role(), kExecuteServerProgramRole))
@@ -377,8 +380,8 @@ Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view,
     return run_as_job(
         statement.is_from ? "COPY FROM" : "COPY TO", target, session.cancel_token(), [&](Job& job) {
             return statement.is_from
-                       ? copy_from(statement, options, session, client, file.get(), job)
-                       : copy_to(statement, options, session, client, file.get(), job);
+                       ? copy_from(statement, options, session, runner, client, file.get(), job)
+                       : copy_to(statement, options, session, runner, client, file.get(), job);
         });
 }
 

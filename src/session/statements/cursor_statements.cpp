@@ -1,13 +1,15 @@
 #include "parser/ast/cursor.h"
-#include "session/run/embedded_statements.h"
+#include "session/backend/portals.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
+#include "session/run/statement_runner.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
 
 Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::string_view text,
-                                           Backend& session, Client&) {
+                                           SessionContext& session, StatementRunner& runner,
+                                           PortalRunner& cursors) {
     const auto& statement = syntax.as<ast::DeclareCursorStatement>();
     if (statement.query->into)
         return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
@@ -18,15 +20,15 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
         return Error(SqlState::kNoActiveSqlTransaction,
                      "DECLARE CURSOR can only be used in transaction blocks");
     }
-    if (session.portals().contains(statement.name))
+    if (cursors.portals().contains(statement.name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already exists", statement.name);
     const RawStatement raw{{session.frame().utility->statement, statement.query},
                            statement.query->kind};
     const Embedding from = session.frame().embedding;
     const std::span<const Value> given = session.frame().parameters;
     auto portal = std::make_shared<Portal>();
-    portal->statement = TRY(from.names ? make_embedded(raw, "", *from.names, {}, session)
-                                       : make_prepared(raw, "", types_of(given), false, session));
+    portal->statement = TRY(from.names ? runner.planner().prepare_embedded(raw, "", *from.names)
+                                       : runner.planner().prepare(raw, "", types_of(given), false));
     portal->parameters = from.values ? *from.values : std::vector(given.begin(), given.end());
     if (changes_rows(*portal->statement))
         return Error(SqlState::kFeatureNotSupported,
@@ -51,10 +53,10 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
             .detail("Holdable cursors must be READ ONLY.");
     }
     portal->creation_time = session.eval().clock_time();
-    TRY(open_cursor(*portal, session));
+    TRY(cursors.open_cursor(*portal));
     portal->statement->raw.reset();
     portal->statement->variables = nullptr;
-    session.portals().add(std::move(portal));
+    cursors.portals().add(std::move(portal));
     return std::string("DECLARE CURSOR");
 }
 
@@ -162,7 +164,7 @@ std::optional<Advance> advance_of(const ast::FetchStatement& statement, const Po
 }
 
 /// Moves forward by up to `wanted` rows, and sends them unless `client` is null. Returns their number.
-Result<std::uint64_t> pass_rows(Portal& portal, std::uint64_t wanted, Backend& session,
+Result<std::uint64_t> pass_rows(Portal& portal, std::uint64_t wanted, CatalogView& session,
                                 Client* client) {
     std::uint64_t moved = 0;
     while (moved < wanted) {
@@ -177,7 +179,7 @@ Result<std::uint64_t> pass_rows(Portal& portal, std::uint64_t wanted, Backend& s
 
 /// Executes FETCH or MOVE, and returns the row count of its command tag.
 Result<std::uint64_t> move_cursor(const ast::FetchStatement& statement, Portal& portal,
-                                  Backend& session, Client& client) {
+                                  CatalogView& session, Client& client) {
     if (const std::optional<Advance> advance = advance_of(statement, portal)) {
         if (!statement.is_move)
             TRY(client.describe_rows(portal.statement->fields, formats_of_fetch(portal)));
@@ -194,32 +196,31 @@ Result<std::uint64_t> move_cursor(const ast::FetchStatement& statement, Portal& 
 }
 
 /// A protocol-level portal can also be used as a cursor. The first FETCH starts it.
-Status start_portal(Portal& portal, Backend& session) {
+Status start_portal(Portal& portal, PortalRunner& cursors) {
     if (portal.is_cursor || portal.run || portal.done) return {};
     if (!portal.statement->is_query || !portal.statement->returns_rows)
         return Error(SqlState::kInternalError, "unsupported portal strategy");
-    return open_cursor(portal, session);
+    return cursors.open_cursor(portal);
 }
 
 }  // namespace
 
-Result<std::string> execute_fetch(const ast::Statement& syntax, std::string_view, Backend& session,
-                                  Client& client) {
+Result<std::string> execute_fetch(const ast::Statement& syntax, CatalogView& session,
+                                  PortalRunner& cursors, Client& client) {
     const auto& statement = syntax.as<ast::FetchStatement>();
-    PortalPtr portal = TRY(session.portals().find(statement.cursor));
-    TRY(start_portal(*portal, session));
+    PortalPtr portal = TRY(cursors.portals().find(statement.cursor));
+    TRY(start_portal(*portal, cursors));
     const std::uint64_t moved = TRY(move_cursor(statement, *portal, session, client));
     return fmt::format("{} {}", statement.is_move ? "MOVE" : "FETCH", moved);
 }
 
-Result<std::string> execute_close(const ast::Statement& syntax, std::string_view, Backend& session,
-                                  Client&) {
+Result<std::string> execute_close(const ast::Statement& syntax, Portals& portals) {
     const auto& statement = syntax.as<ast::ClosePortalStatement>();
     if (statement.name.empty()) {
-        session.portals().close_cursors();
+        portals.close_cursors();
         return std::string("CLOSE CURSOR ALL");
     }
-    TRY(session.portals().close_cursor(statement.name));
+    TRY(portals.close_cursor(statement.name));
     return std::string("CLOSE CURSOR");
 }
 

@@ -5,11 +5,11 @@
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
 #include "runtime/io_counts.h"
-#include "session/run/embedded_statements.h"
+#include "session/backend/portals.h"
 #include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
-#include "session/run/utility.h"
+#include "session/run/statement_runner.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -93,7 +93,7 @@ ExplainedBuffers buffers_of(IoCounts& counts) {
 }
 
 /// Returns the settings that affect planning and differ from their defaults.
-std::vector<std::pair<std::string, std::string>> planner_settings(Backend& session) {
+std::vector<std::pair<std::string, std::string>> planner_settings(SessionContext& session) {
     constexpr std::string_view kOthers[] = {"aerolith.disabled_rules",
                                             "aerolith.distributed_setup_cost",
                                             "aerolith.distributed_tuple_cost",
@@ -117,7 +117,7 @@ std::vector<std::pair<std::string, std::string>> planner_settings(Backend& sessi
 }
 
 /// Returns the memory that the session's statement holds, in bytes.
-std::int64_t statement_bytes(Backend& session) {
+std::int64_t statement_bytes(SessionContext& session) {
     session.process().meter.settle();
     return session.process().use.bytes.load();
 }
@@ -163,34 +163,35 @@ class DiscardTarget final : public RowSink {
 
 using PlanLines = std::vector<std::string>;
 
-RawStatement nested_statement(const ast::Statement& inner, Backend& session) {
+RawStatement nested_statement(const ast::Statement& inner, SessionContext& session) {
     return {{session.frame().utility->statement, &inner}, inner.kind};
 }
 
 Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest request,
-                                Backend& session) {
+                                SessionContext& session, PreparedStatements& statements,
+                                StatementRunner& runner) {
     std::vector<Value> parameters(session.frame().parameters.begin(),
                                   session.frame().parameters.end());
     Embedding from = session.frame().embedding;
     const std::int64_t bytes_before = statement_bytes(session);
     PreparedPtr prepared;
     if (const auto* execute = query.try_as<ast::ExecuteStatement>()) {
-        prepared = TRY(session.prepared_statements().find(execute->name));
+        prepared = TRY(statements.find(execute->name));
         parameters = TRY(arguments_of(*execute, *prepared, session));
         from = {};  // a prepared statement cannot see a function's variables
     } else {
         const RawStatement raw = nested_statement(query, session);
-        prepared = TRY(from.names ? make_embedded(raw, "", *from.names, {}, session)
-                                  : make_prepared(raw, "", types_of(parameters),
-                                                  request.generic_plan, session));
+        prepared = TRY(from.names ? runner.planner().prepare_embedded(raw, "", *from.names)
+                                  : runner.planner().prepare(raw, "", types_of(parameters),
+                                                             request.generic_plan));
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
     const std::uint64_t trips_before = session_round_trips();
     using enum StatementRun::Start;
-    StatementRun run = TRY(request.analyze ? StatementRun::begin(*prepared, session,
-                                                                 from.values ? kInRoutine : kAtOnce)
-                                           : StatementRun::begin_without_hooks(*prepared, session));
+    StatementRun run = TRY(
+        request.analyze ? StatementRun::begin(*prepared, runner, from.values ? kInRoutine : kAtOnce)
+                        : StatementRun::begin_without_hooks(*prepared, runner));
     if (request.memory)
         request.output.planning_bytes = static_cast<std::uint64_t>(
             std::max<std::int64_t>(0, statement_bytes(session) - bytes_before));
@@ -226,7 +227,8 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
 
 /// Runs CREATE TABLE AS or CREATE MATERIALIZED VIEW. Returns no lines if its query did not run.
 Result<PlanLines> analyze_creation(const ast::CreateTableAsStatement& create,
-                                   ExplainRequest request, Backend& session, Client& client) {
+                                   ExplainRequest request, SessionContext& session,
+                                   StatementRunner& runner, Client& client) {
     PlanReport report{request.verbose};
     StatementFrame frame = session.frame();
     frame.report = &report;
@@ -236,7 +238,7 @@ Result<PlanLines> analyze_creation(const ast::CreateTableAsStatement& create,
     std::optional<StatementIo> io;
     if (request.buffers) io.emplace();
     const std::int64_t started = system_clock().monotonic_nanos();
-    TRY(run_utility(nested_statement(create, session), frame.utility_text, client, session));
+    TRY(runner.utilities().run(nested_statement(create, session), frame.utility_text, client));
     if (!report.plan) return PlanLines();
     if (io) request.output.buffers = buffers_of(io->counts);
     if (request.settings) request.output.settings = planner_settings(session);
@@ -246,41 +248,43 @@ Result<PlanLines> analyze_creation(const ast::CreateTableAsStatement& create,
 }
 
 Result<PlanLines> explain_any(const ast::Statement& statement, ExplainRequest request,
-                              Backend& session, Client& client) {
+                              SessionContext& session, PreparedStatements& statements,
+                              StatementRunner& runner, Client& client) {
     if (const auto* declare = statement.try_as<ast::DeclareCursorStatement>())
-        return explain_query(*declare->query, request, session);
+        return explain_query(*declare->query, request, session, statements, runner);
     const auto* create = statement.try_as<ast::CreateTableAsStatement>();
-    if (!create) return explain_query(statement, request, session);
+    if (!create) return explain_query(statement, request, session, statements, runner);
     if (request.analyze) {
-        PlanLines lines = TRY(analyze_creation(*create, request, session, client));
+        PlanLines lines = TRY(analyze_creation(*create, request, session, runner, client));
         if (create->into->with_data) return lines;
         request.analyze = false;
     }
-    return explain_query(*create->query, request, session);
+    return explain_query(*create->query, request, session, statements, runner);
 }
 
 }  // namespace
 
-Oid explained_type(const ast::Statement& statement) {
+ResultField explain_field(const ast::Statement& statement) {
     constexpr Oid kXml = 142;
     const Result<ExplainRequest> request = read_request(statement.as<ast::ExplainStatement>());
     const ExplainFormat format = request.ok() ? request->output.format : ExplainFormat::kText;
-    return format == ExplainFormat::kJson  ? type_oid::kJson
-           : format == ExplainFormat::kXml ? kXml
-                                           : type_oid::kText;
+    const Oid type = format == ExplainFormat::kJson  ? type_oid::kJson
+                     : format == ExplainFormat::kXml ? kXml
+                                                     : type_oid::kText;
+    return {"QUERY PLAN", {type}, 0};
 }
 
-Result<std::string> execute_explain(const ast::Statement& syntax, std::string_view,
-                                    Backend& session, Client& client) {
+Result<std::string> execute_explain(const ast::Statement& syntax, SessionContext& session,
+                                    PreparedStatements& statements, StatementRunner& runner,
+                                    Client& client) {
     const auto& statement = syntax.as<ast::ExplainStatement>();
     ExplainRequest request = TRY(read_request(statement));
     const std::vector<std::string> lines =
-        TRY(explain_any(*statement.statement, request, session, client));
-    Session::StatementDescription description;
-    describe_session_statement(syntax, session, description);
-    TRY(client.describe_rows(description.fields, {}));
+        TRY(explain_any(*statement.statement, request, session, statements, runner, client));
+    const ResultField field = explain_field(syntax);
+    TRY(client.describe_rows({&field, 1}, {}));
     Chunk rows;
-    rows.columns.emplace_back(Type{explained_type(syntax)}, std::max(lines.size(), std::size_t{1}));
+    rows.columns.emplace_back(field.type, std::max(lines.size(), std::size_t{1}));
     for (const std::string& line : lines) rows.columns[0].set_value(rows.size++, Value::text(line));
     if (rows.size > 0) TRY(client.send_rows(rows, {}));
     return std::string("EXPLAIN");

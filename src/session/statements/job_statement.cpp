@@ -41,7 +41,7 @@ Status steer(StoredJob& job, JobVerb verb, CatalogView& session) {
 }
 
 /// Changes the state of a non-durable job, which exists only in the memory of its node.
-Status steer_non_durable_job(std::uint64_t number, JobVerb verb, Backend& session) {
+Status steer_non_durable_job(std::uint64_t number, JobVerb verb, SessionContext& session) {
     ClusterSessions& nodes = session.parts().cluster_sessions;
     for (const auto& [node, listed] : nodes.all_jobs(session.cancel_token())) {
         const auto job = std::ranges::find(listed, number, &JobRecord::number);
@@ -65,8 +65,7 @@ Status steer_non_durable_job(std::uint64_t number, JobVerb verb, Backend& sessio
 }  // namespace
 
 /// Takes effect immediately, even if the session's transaction later rolls back.
-Result<std::string> execute_job(const ast::Statement& syntax, std::string_view, Backend& session,
-                                Client&) {
+Result<std::string> execute_job(const ast::Statement& syntax, SessionContext& session) {
     constexpr const char* kCommands[] = {"PAUSE JOB", "RESUME JOB", "CANCEL JOB"};
     const auto& statement = syntax.as<ast::JobStatement>();
     const auto number = static_cast<std::uint64_t>(statement.number);

@@ -10,12 +10,14 @@
 #include "parser/ast/transaction.h"
 #include "planner/bind/views/simple_view.h"
 #include "runtime/stack_depth.h"
+#include "session/backend/portals.h"
+#include "session/backend/session_statistics.h"
+#include "session/backend/session_transaction.h"
 #include "session/monitor/measuring_client.h"
-#include "session/routines/routine_calls.h"
 #include "session/run/local_reads.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
-#include "session/run/utility.h"
+#include "session/run/statement_runner.h"
 #include "session/statements/session_statements.h"
 #include "types/type_info.h"
 
@@ -23,9 +25,10 @@ namespace aerolith {
 
 /// Parses the query again from its own text, because its syntax tree must outlive this statement.
 Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_view text,
-                                    Backend& session, Client&) {
+                                    SessionContext& session, SessionTransaction& transaction,
+                                    PreparedStatements& statements, StatementRunner& runner) {
     const auto& statement = syntax.as<ast::PrepareStatement>();
-    TRY(session.prepared_statements().check_unused(statement.name));
+    TRY(statements.check_unused(statement.name));
     std::vector<Oid> types;
     BindEnvironment environment = session.bind_environment();
     ParameterTypes parameters;
@@ -34,11 +37,11 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
         types.push_back(TRY(binder.bind_type_name(*type)).oid);
     std::vector<RawStatement> parsed = TRY(Parser().parse(statement.query_text));
     PreparedPtr prepared =
-        TRY(make_prepared(parsed.front(), statement.query_text, std::move(types), true, session));
+        TRY(runner.planner().prepare(parsed.front(), statement.query_text, std::move(types), true));
     // Like any other statement, PREPARE locks its tables against DDL until the block ends.
-    if (prepared->is_query && session.transaction_state().is_in_block()) {
+    if (prepared->is_query && transaction.is_in_block()) {
         TRY(session.transaction().begin_statement());
-        session.transaction_state().has_queried = true;
+        transaction.has_queried = true;
         for (const TableUse& use : prepared->tables)
             TRY(session.transaction().lock_relation(use.table->oid, lock_mode(use.access)));
     }
@@ -48,12 +51,12 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
     prepared->query_string = session.frame().query_string;
     prepared->fixed_result = true;
     prepared->prepare_time = session.eval().clock_time();
-    session.prepared_statements().add(prepared);
+    statements.add(prepared);
     return std::string("PREPARE");
 }
 
 Result<std::vector<Value>> arguments_of(const ast::ExecuteStatement& statement,
-                                        const Prepared& prepared, Backend& session) {
+                                        const Prepared& prepared, StatementContext& session) {
     if (statement.arguments.size() != prepared.parameters.size()) {
         return error(SqlState::kSyntaxError,
                      "wrong number of parameters for prepared statement \"{}\"", statement.name)
@@ -82,9 +85,11 @@ Result<std::vector<Value>> arguments_of(const ast::ExecuteStatement& statement,
 }
 
 Result<std::string> execute_execute(const ast::Statement& syntax, std::string_view text,
-                                    Backend& session, Client& client) {
+                                    SessionContext& session, PreparedStatements& statements,
+                                    SessionStatistics& statistics, PortalRunner& queries,
+                                    UtilityRunner& utilities, Client& client) {
     const auto& statement = syntax.as<ast::ExecuteStatement>();
-    PreparedPtr prepared = TRY(session.prepared_statements().find(statement.name));
+    PreparedPtr prepared = TRY(statements.find(statement.name));
     if (!prepared->raw) {
         TRY(client.empty_query());
         return std::string();
@@ -96,35 +101,29 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
     TRY(check_stack_depth());
     Portal portal;
     portal.parameters = TRY(arguments_of(statement, *prepared, session));
-    if (!prepared->is_query) return run_utility(*prepared->raw, text, client, session);
+    if (!prepared->is_query) return utilities.run(*prepared->raw, text, client);
     portal.statement = prepared;
     MeasuringClient answer(client);
-    TRY(run_query(portal, true, answer, session));
+    TRY(queries.run_query(portal, true, answer));
     StatementTable::Run run = answer.run();
-    run.is_nested = session.routines().is_running();
+    run.is_nested = session.call_stack().is_running();
     const std::string_view declaration = prepared->declaration;
     if (declaration.ends_with(prepared->text))
         run.prefix = declaration.substr(0, declaration.size() - prepared->text.size());
-    session.statistics().end_statement(*prepared->raw, prepared->text, run);
+    statistics.end_statement(*prepared->raw, prepared->text, run);
     return std::string();
 }
 
-Result<std::string> execute_deallocate(const ast::Statement& syntax, std::string_view,
-                                       Backend& session, Client&) {
+Result<std::string> execute_deallocate(const ast::Statement& syntax,
+                                       PreparedStatements& statements) {
     const auto& statement = syntax.as<ast::DeallocateStatement>();
     if (statement.name.empty()) {
-        session.prepared_statements().close_all();
+        statements.close_all();
         return std::string("DEALLOCATE ALL");
     }
-    TRY(session.prepared_statements().find(statement.name));
-    session.prepared_statements().close(statement.name);
+    TRY(statements.find(statement.name));
+    statements.close(statement.name);
     return std::string("DEALLOCATE");
-}
-
-std::vector<Oid> types_of(std::span<const Value> values) {
-    std::vector<Oid> types;
-    for (const Value& value : values) types.push_back(value.type().oid);
-    return types;
 }
 
 namespace {
@@ -147,7 +146,8 @@ bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode,
 /// Locks a table with its descendants, or a view with the relations that it reads. `views` holds the enclosing views,
 /// to avoid cycles.
 Status lock_as(Oid role, const RelationPtr& relation, bool only,
-               const ast::LockStatement& statement, std::vector<Oid> views, Backend& session) {
+               const ast::LockStatement& statement, std::vector<Oid> views,
+               SessionContext& session) {
     const auto mode = static_cast<RelationLockMode>(statement.mode);
     if (!may_lock(role, *relation, mode, session)) return permission_denied(*relation);
     // As for a local SELECT, the snapshot replaces the lock.
@@ -180,8 +180,7 @@ Status lock_as(Oid role, const RelationPtr& relation, bool only,
 
 }  // namespace
 
-Result<std::string> execute_lock(const ast::Statement& syntax, std::string_view, Backend& session,
-                                 Client&) {
+Result<std::string> execute_lock(const ast::Statement& syntax, SessionContext& session) {
     const auto& statement = syntax.as<ast::LockStatement>();
     if (!session.in_transaction_block())
         return Error(SqlState::kNoActiveSqlTransaction,

@@ -2,44 +2,14 @@
 #include "executor/expression/evaluator.h"
 #include "parser/ast/call.h"
 #include "session/routines/routine_calls.h"
+#include "session/run/prepare.h"
 #include "session/statements/session_statements.h"
 
 /// DO and CALL.
 namespace aerolith {
 
-namespace {
-
-std::vector<ResultField> output_fields(const Binder::BoundCall& call) {
-    const FunctionDescriptor& procedure = call.routine->descriptor;
-    std::vector<Oid> actual;
-    for (std::size_t i = 0; i < procedure.parameters.size(); ++i)
-        if (procedure.parameters[i].is_input()) actual.push_back(call.arguments[i]->type.oid);
-    std::vector<ResultField> fields;
-    for (const FunctionParameter& parameter : procedure.parameters) {
-        if (parameter.is_output())
-            fields.push_back(
-                {parameter.name,
-                 {resolved_polymorphic_type(parameter.type, procedure.input_types(), actual)}});
-    }
-    return fields;
-}
-
-}  // namespace
-
-Status prepare_call(Prepared& prepared, Backend& session) {
-    BindEnvironment environment = session.bind_environment();
-    ParameterTypes parameters(prepared.parameters, true);
-    const Binder::BoundCall call =
-        TRY(Binder(environment, parameters)
-                .bind_call(*prepared.raw->statement->as<ast::CallStatement>().call));
-    prepared.parameters = TRY(parameters.finish());
-    prepared.fields = output_fields(call);
-    prepared.returns_rows = !prepared.fields.empty();
-    return {};
-}
-
-Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, Backend& session,
-                               Client&) {
+Result<std::string> execute_do(const ast::Statement& syntax, CatalogView& session,
+                               RoutineCalls& routines) {
     const auto& statement = syntax.as<ast::DoStatement>();
     TRY(require_language(statement.language.empty() ? "plpgsql" : statement.language, session));
     const auto language =
@@ -48,12 +18,12 @@ Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, B
         return error(SqlState::kFeatureNotSupported,
                      "language \"{}\" does not support inline code execution", language->name);
     TRY(session.transaction().begin_statement());
-    TRY(session.routines().run_block(language ? "plpgsql" : statement.language, statement.body));
+    TRY(routines.run_block(language ? "plpgsql" : statement.language, statement.body));
     return std::string("DO");
 }
 
-Result<std::string> execute_call(const ast::Statement& syntax, std::string_view, Backend& session,
-                                 Client& client) {
+Result<std::string> execute_call(const ast::Statement& syntax, SessionContext& session,
+                                 RoutineCalls& routines, Client& client) {
     const auto& statement = syntax.as<ast::CallStatement>();
     TRY(session.transaction().begin_statement());
     BindEnvironment environment = session.bind_environment();
@@ -71,21 +41,20 @@ Result<std::string> execute_call(const ast::Statement& syntax, std::string_view,
     for (std::size_t i = 0; i < procedure.parameters.size(); ++i) {
         const FunctionParameter& parameter = procedure.parameters[i];
         if (parameter.is_input()) {
-            const FunctionSql::OwnSnapshot snapshot(session.routines().sql(), true);
+            const FunctionSql::OwnSnapshot snapshot(routines.sql(), true);
             inputs.push_back(TRY(evaluate_scalar(*call.arguments[i], *context)));
         }
         if (parameter.is_output()) outputs.push_back(i);
     }
-    const std::vector<ResultField> fields = output_fields(call);
-    const std::vector<Value> row =
-        TRY(session.routines().call_procedure(*call.routine, std::move(inputs)));
-    session.routines().sql().set_call_outputs(std::move(outputs));
+    const std::vector<ResultField> fields = call_fields(procedure, call.arguments);
+    const std::vector<Value> row = TRY(routines.call_procedure(*call.routine, std::move(inputs)));
+    routines.sql().set_call_outputs(std::move(outputs));
     if (fields.empty()) return std::string("CALL");
     Chunk chunk;
     chunk.size = 1;
     for (std::size_t i = 0; i < fields.size(); ++i) {
         Value value = Value::null(fields[i].type);
-        if (i < row.size()) value = TRY(session.routines().sql().convert(row[i], fields[i].type));
+        if (i < row.size()) value = TRY(routines.sql().convert(row[i], fields[i].type));
         value.set_type(fields[i].type);
         chunk.columns.push_back(Vector::constant(value));
     }

@@ -1,4 +1,5 @@
 #include "parser/ast/transaction.h"
+#include "session/backend/session_transaction.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -39,30 +40,31 @@ void add_partition_copies(std::map<Oid, bool>& constraints, const Catalog& catal
     }
 }
 
-Status set_constraints(const ast::SetConstraintsStatement& statement, Backend& backend) {
+Status set_constraints(const ast::SetConstraintsStatement& statement, CatalogView& session,
+                       SessionConstraints& constraints) {
     if (statement.constraints.empty()) {
-        backend.constraints().deferred().modes() = {{}, statement.deferred};
-        return statement.deferred ? Status() : backend.constraints().settle_deferred(false);
+        constraints.deferred().modes() = {{}, statement.deferred};
+        return statement.deferred ? Status() : constraints.settle_deferred(false);
     }
     for (const ast::RelationName& name : statement.constraints) {
         std::map<Oid, bool> found =
-            TRY(constraints_called(name, backend.catalog(), backend.search_path()));
-        add_partition_copies(found, backend.catalog());
+            TRY(constraints_called(name, session.catalog(), session.search_path()));
+        add_partition_copies(found, session.catalog());
         for (const auto& [oid, deferrable] : found) {
             if (deferrable)
-                backend.constraints().deferred().modes().deferred[oid] = statement.deferred;
+                constraints.deferred().modes().deferred[oid] = statement.deferred;
             else if (statement.deferred)
                 return error(SqlState::kWrongObjectType, "constraint \"{}\" is not deferrable",
                              name.name);
         }
     }
-    return statement.deferred ? Status() : backend.constraints().settle_deferred(false);
+    return statement.deferred ? Status() : constraints.settle_deferred(false);
 }
 
 }  // namespace
 
-Result<std::string> execute_set_constraints(const ast::Statement& syntax, std::string_view,
-                                            Backend& session, Client&) {
+Result<std::string> execute_set_constraints(const ast::Statement& syntax, StatementContext& session,
+                                            SessionTransaction& transaction) {
     const auto& statement = syntax.as<ast::SetConstraintsStatement>();
     if (!session.in_transaction_block()) {
         Diagnostic warning;
@@ -71,7 +73,7 @@ Result<std::string> execute_set_constraints(const ast::Statement& syntax, std::s
         warning.message = "SET CONSTRAINTS can only be used in transaction blocks";
         session.notice(std::move(warning));
     }
-    TRY(set_constraints(statement, session));
+    TRY(set_constraints(statement, session, transaction.constraints()));
     return std::string("SET CONSTRAINTS");
 }
 

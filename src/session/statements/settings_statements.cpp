@@ -5,7 +5,8 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
-#include "session/routines/routine_calls.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_transaction.h"
 #include "session/statements/session_statements.h"
 #include "session/statements/transaction_statements.h"
 #include "types/datetime/interval.h"
@@ -87,8 +88,8 @@ std::string setting_text(const ast::SetStatement& statement) {
     return text;
 }
 
-Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, Backend& session,
-                                Client&) {
+Result<std::string> execute_set(const ast::Statement& syntax, SessionContext& session,
+                                SessionTransaction& transaction) {
     const auto& statement = syntax.as<ast::SetStatement>();
     auto outside_block = [&](std::string_view command) {
         if (session.in_transaction_block()) return;
@@ -122,14 +123,14 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
             return std::string("RESET");
         case ast::SetKind::kTransaction:
             outside_block("SET TRANSACTION");
-            TRY(apply_modes(statement.modes, session));
+            TRY(apply_modes(statement.modes, transaction));
             return std::string("SET");
         case ast::SetKind::kSessionCharacteristics:
             TRY(set_session_characteristics(statement.modes, session.settings()));
             return std::string("SET");
         case ast::SetKind::kTransactionSnapshot:
             outside_block("SET TRANSACTION");
-            TRY(import_snapshot(value_text(statement.values[0]), session));
+            TRY(import_snapshot(value_text(statement.values[0]), session, transaction));
             return std::string("SET");
         case ast::SetKind::kCurrent:
             return not_supported("SET ... FROM CURRENT");
@@ -137,9 +138,8 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
     UNREACHABLE();
 }
 
-/// Returns the value to store, or nullopt for RESET.
-static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement& statement,
-                                                        SessionSettings& settings) {
+Result<std::optional<std::string>> value_to_keep(const ast::SetStatement& statement,
+                                                 SessionSettings& settings) {
     (void)settings.find_or_declare(statement.name);  // as in PostgreSQL
     std::optional<std::string> value;
     if (statement.set_kind == ast::SetKind::kCurrent)
@@ -149,22 +149,10 @@ static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement&
     return value;
 }
 
-Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
-    SettingChange change;
-    change.value = TRY(value_to_keep(statement, settings_));
-    change.name = TRY(try_setting(statement.name, change.value, may_set(statement.name)));
-    if (change.value)
-        features_.notify(&SessionHooks::on_stored_setting, change.name, *change.value);
-    if (change.name == "role" && change.value && *change.value != "none" &&
-        !catalog().find_role(*change.value))
-        notice(Severity::kNotice, fmt::format("role \"{}\" does not exist", *change.value));
-    return change;
-}
-
-Result<std::string> execute_alter_system(const ast::Statement& syntax, std::string_view,
-                                         Backend& session, Client&) {
+Result<std::string> execute_alter_system(const ast::Statement& syntax, SessionContext& session,
+                                         SessionFeatures& features) {
     const ast::SetStatement& statement = *syntax.as<ast::AlterSystemStatement>().set;
-    if (session.in_transaction_block() || session.routines().is_running())
+    if (session.in_transaction_block() || session.call_stack().is_running())
         return Error(SqlState::kActiveSqlTransaction,
                      session.in_transaction_block()
                          ? "ALTER SYSTEM cannot run inside a transaction block"
@@ -185,16 +173,22 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
         const std::optional<std::string> value = TRY(value_to_keep(statement, session.settings()));
         const std::string name = TRY(try_file_setting(statement.name, value));
         TRY(files.alter(name, value));
-        if (value) session.features().notify(&SessionHooks::on_stored_setting, name, *value);
+        if (value) features.notify(&SessionHooks::on_stored_setting, name, *value);
     }
     return std::string("ALTER SYSTEM");
 }
 
-Result<std::string> execute_show(const ast::Statement& syntax, std::string_view, Backend& session,
+std::vector<ResultField> show_fields(const ast::ShowStatement& statement,
+                                     SessionSettings& settings) {
+    if (statement.name == "all")
+        return {text_field("name"), text_field("setting"), text_field("description")};
+    const SettingSpec* spec = settings.find(statement.name);
+    return {text_field(spec ? spec->name : statement.name)};
+}
+
+Result<std::string> execute_show(const ast::Statement& syntax, SessionContext& session,
                                  Client& client) {
     const auto& statement = syntax.as<ast::ShowStatement>();
-    Session::StatementDescription description;
-    describe_session_statement(syntax, session, description);
     Chunk rows;
     auto add_row = [&](std::initializer_list<std::string> values) {
         if (rows.columns.empty()) {
@@ -216,40 +210,9 @@ Result<std::string> execute_show(const ast::Statement& syntax, std::string_view,
         const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
         add_row({TRY(session.roles().shown_setting(*spec))});
     }
-    TRY(client.describe_rows(description.fields, {}));
+    TRY(client.describe_rows(show_fields(statement, session.settings()), {}));
     TRY(client.send_rows(rows, {}));
     return std::string("SHOW");
-}
-
-void describe_session_statement(const ast::Statement& statement, Backend& session,
-                                Session::StatementDescription& description) {
-    auto use = [&](const Prepared& prepared) {
-        description.fields = prepared.fields;
-        description.returns_rows = prepared.returns_rows;
-    };
-    if (const auto* show = statement.try_as<ast::ShowStatement>()) {
-        description.returns_rows = true;
-        if (show->name == "all") {
-            description.fields = {text_field("name"), text_field("setting"),
-                                  text_field("description")};
-        } else {
-            const SettingSpec* spec = session.settings().find(show->name);
-            description.fields = {text_field(spec ? spec->name : show->name)};
-        }
-    } else if (const auto* execute = statement.try_as<ast::ExecuteStatement>()) {
-        if (const auto found = session.prepared_statements().find(execute->name); found.ok())
-            use(**found);
-    } else if (const auto* fetch = statement.try_as<ast::FetchStatement>()) {
-        const auto found = session.portals().find(fetch->cursor);
-        if (found.ok() && !fetch->is_move) use(*(*found)->statement);
-    } else if (const auto* added = find_feature_statement(statement.kind); added && added->fields) {
-        description.fields = added->fields(statement);
-        description.returns_rows = !description.fields.empty();
-    } else if (statement.kind == ast::StatementKind::kExplain) {
-        description.returns_rows = true;
-        description.fields = {text_field("QUERY PLAN")};
-        description.fields[0].type = {explained_type(statement)};
-    }
 }
 
 }  // namespace aerolith

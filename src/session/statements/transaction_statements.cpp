@@ -5,7 +5,8 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "security/secure_random.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_transaction.h"
 
 namespace aerolith {
 
@@ -17,13 +18,8 @@ IsolationLevel isolation_of(ast::IsolationLevel level) {
                                                          : IsolationLevel::kReadCommitted;
 }
 
-void warn(SqlState state, std::string message, StatementContext& backend) {
-    backend.notice(Error(state, std::move(message)).severity(Severity::kWarning).diagnostic());
-}
-
-void warn_outside_block(Backend& backend) {
-    if (!backend.transaction_state().is_in_block())
-        warn(SqlState::kNoActiveSqlTransaction, "there is no transaction in progress", backend);
+void warn(SqlState state, std::string message, StatementContext& session) {
+    session.notice(Error(state, std::move(message)).severity(Severity::kWarning).diagnostic());
 }
 
 Status only_in_block(std::string_view command, SessionTransaction& transaction) {
@@ -33,12 +29,11 @@ Status only_in_block(std::string_view command, SessionTransaction& transaction) 
 }
 
 /// COMMIT and ROLLBACK
-Result<std::string> end_block(bool commits, bool chain, Backend& backend) {
-    SessionTransaction& transaction = backend.transaction_state();
-    if (chain)
-        TRY(only_in_block(commits ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN",
-                          backend.transaction_state()));
-    warn_outside_block(backend);
+Result<std::string> end_block(bool commits, bool chain, StatementContext& session,
+                              SessionTransaction& transaction) {
+    if (chain) TRY(only_in_block(commits ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN", transaction));
+    if (!transaction.is_in_block())
+        warn(SqlState::kNoActiveSqlTransaction, "there is no transaction in progress", session);
     const TransactionOptions options =
         chain ? transaction.current().options() : TransactionOptions();
     commits = commits && transaction.state() != TransactionState::kFailed;
@@ -55,32 +50,31 @@ Result<std::string> end_block(bool commits, bool chain, Backend& backend) {
 
 }  // namespace
 
-Status apply_modes(const ast::TransactionModes& modes, Backend& backend) {
-    TransactionOptions options = backend.transaction().options();
+Status apply_modes(const ast::TransactionModes& modes, SessionTransaction& transaction) {
+    TransactionOptions options = transaction.current().options();
     if (modes.isolation != ast::IsolationLevel::kDefault) {
         IsolationLevel wanted = isolation_of(modes.isolation);
-        if (backend.transaction_state().has_queried && wanted != options.isolation) {
+        if (transaction.has_queried && wanted != options.isolation) {
             return Error(SqlState::kActiveSqlTransaction,
                          "SET TRANSACTION ISOLATION LEVEL must be called before any query");
         }
-        if (backend.transaction_state().savepoint_depth() > 0 && wanted != options.isolation)
+        if (transaction.savepoint_depth() > 0 && wanted != options.isolation)
             return Error(SqlState::kActiveSqlTransaction,
                          "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
         options.isolation = wanted;
     }
     if (modes.read_only_given) {
-        if (!modes.read_only && options.read_only &&
-            backend.transaction_state().savepoint_depth() > 0)
+        if (!modes.read_only && options.read_only && transaction.savepoint_depth() > 0)
             return Error(SqlState::kActiveSqlTransaction,
                          "cannot set transaction read-write mode inside a read-only transaction");
-        if (!modes.read_only && options.read_only && backend.transaction_state().has_queried) {
+        if (!modes.read_only && options.read_only && transaction.has_queried) {
             return Error(SqlState::kActiveSqlTransaction,
                          "transaction read-write mode must be set before any query");
         }
         options.read_only = modes.read_only;
     }
     if (modes.deferrable_given) {
-        if (backend.transaction_state().has_queried)
+        if (transaction.has_queried)
             return Error(SqlState::kActiveSqlTransaction,
                          "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
         options.deferrable = modes.deferrable;
@@ -89,28 +83,29 @@ Status apply_modes(const ast::TransactionModes& modes, Backend& backend) {
     std::optional<bool> uncommitted;
     if (modes.isolation != ast::IsolationLevel::kDefault)
         uncommitted = modes.isolation == ast::IsolationLevel::kReadUncommitted;
-    return backend.transaction_state().set_options(options, uncommitted);
+    return transaction.set_options(options, uncommitted);
 }
 
-Result<std::string> export_snapshot(Backend& backend) {
-    if (backend.transaction_state().savepoint_depth() > 0)
+Result<std::string> export_snapshot(SessionTransaction& transaction) {
+    if (transaction.savepoint_depth() > 0)
         return Error(SqlState::kActiveSqlTransaction,
                      "cannot export a snapshot from a subtransaction");
-    const std::uint64_t moment = backend.transaction().snapshot().timestamp.value;
-    TRY(backend.transaction_state().check_not_in_past("export a snapshot"));
+    const std::uint64_t moment = transaction.current().snapshot().timestamp.value;
+    TRY(transaction.check_not_in_past("export a snapshot"));
     // The timestamp is guessable. The random part limits the snapshot to sessions that are given its name.
     const auto secret = load_big<std::uint64_t>(secure_random_bytes(8).data());
     std::string name = fmt::format("{:08X}-{:08X}-{}", moment >> 32, moment & 0xFFFFFFFF, secret);
-    backend.transaction_state().note_export(name);
+    transaction.note_export(name);
     return name;
 }
 
-Status import_snapshot(std::string_view name, Backend& backend) {
-    if (backend.transaction_state().has_queried) {
+Status import_snapshot(std::string_view name, SessionContext& session,
+                       SessionTransaction& transaction) {
+    if (transaction.has_queried) {
         return Error(SqlState::kActiveSqlTransaction,
                      "SET TRANSACTION SNAPSHOT must be called before any query");
     }
-    if (backend.transaction().isolation() == IsolationLevel::kReadCommitted) {
+    if (transaction.current().isolation() == IsolationLevel::kReadCommitted) {
         return Error(SqlState::kFeatureNotSupported,
                      "a snapshot-importing transaction must have isolation level SERIALIZABLE or "
                      "REPEATABLE READ");
@@ -118,57 +113,60 @@ Status import_snapshot(std::string_view name, Backend& backend) {
     const auto invalid = [&] {
         return error(SqlState::kInvalidParameterValue, "invalid snapshot identifier: \"{}\"", name);
     };
-    if (name.size() < 19 || !backend.parts().cluster_sessions.has_exported(
-                                backend.database(), std::string(name), backend.cancel_token()))
+    if (name.size() < 19 || !session.parts().cluster_sessions.has_exported(
+                                session.database(), std::string(name), session.cancel_token()))
         return invalid();
     std::uint32_t high = 0, low = 0;
     std::from_chars(name.data(), name.data() + 8, high, 16);
     std::from_chars(name.data() + 9, name.data() + 17, low, 16);
     const Timestamp moment{std::uint64_t{high} << 32 | low};
     Result<Snapshot> taken =
-        backend.transaction().snapshot_as_of(moment, HistoryScope::kRetainedTables);
+        transaction.current().snapshot_as_of(moment, HistoryScope::kRetainedTables);
     if (!taken.ok()) return invalid();
     return {};
 }
 
-Result<std::string> execute_transaction(const ast::Statement& syntax, Backend& backend) {
+Result<std::string> execute_transaction(const ast::Statement& syntax, SessionContext& session,
+                                        SessionTransaction& transaction) {
     const auto& statement = syntax.as<ast::TransactionStatement>();
     using Kind = ast::TransactionKind;
-    SessionTransaction& transaction = backend.transaction_state();
     switch (statement.transaction) {
         case Kind::kBegin:
         case Kind::kStart:
             if (transaction.state() == TransactionState::kBlock)
                 warn(SqlState::kActiveSqlTransaction, "there is already a transaction in progress",
-                     backend);
+                     session);
             else
                 TRY(transaction.begin_block());
-            TRY(apply_modes(statement.modes, backend));
+            TRY(apply_modes(statement.modes, transaction));
             return std::string(statement.transaction == Kind::kBegin ? "BEGIN"
                                                                      : "START TRANSACTION");
         case Kind::kCommit:
         case Kind::kRollback:
-            return end_block(statement.transaction == Kind::kCommit, statement.chain, backend);
+            return end_block(statement.transaction == Kind::kCommit, statement.chain, session,
+                             transaction);
         case Kind::kSavepoint:
-            TRY(only_in_block("SAVEPOINT", backend.transaction_state()));
+            TRY(only_in_block("SAVEPOINT", transaction));
             transaction.add_savepoint(statement.name);
             return std::string("SAVEPOINT");
         case Kind::kRelease:
-            TRY(only_in_block("RELEASE SAVEPOINT", backend.transaction_state()));
+            TRY(only_in_block("RELEASE SAVEPOINT", transaction));
             transaction.release(TRY(transaction.find_savepoint(statement.name)));
             return std::string("RELEASE");
         case Kind::kRollbackTo:
-            TRY(only_in_block("ROLLBACK TO SAVEPOINT", backend.transaction_state()));
+            TRY(only_in_block("ROLLBACK TO SAVEPOINT", transaction));
             TRY(transaction.roll_back_to(TRY(transaction.find_savepoint(statement.name))));
             return std::string("ROLLBACK");
         case Kind::kPrepare:
-            if (transaction.state() == TransactionState::kBlock)
-                return prepare_transaction(statement.name, backend);
-            return end_block(false, false, backend);
+            if (transaction.state() != TransactionState::kBlock)
+                return end_block(false, false, session, transaction);
+            TRY(transaction.prepare(statement.name));
+            return std::string("PREPARE TRANSACTION");
         case Kind::kCommitPrepared:
         case Kind::kRollbackPrepared:
-            return end_prepared_transaction(
-                statement.name, statement.transaction == Kind::kCommitPrepared, backend);
+            return end_prepared_transaction(statement.name,
+                                            statement.transaction == Kind::kCommitPrepared, session,
+                                            transaction);
     }
     UNREACHABLE();
 }

@@ -1,7 +1,6 @@
 #include "catalog/api_tokens.h"
 
 #include "ddl/access/role_privileges.h"
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -11,9 +10,9 @@ namespace aerolith {
 Status produce_api_tokens(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "api_tokens", emit);
     const CatalogPtr catalog =
-        context.backend.catalog_state().current();  // The query may revoke tokens.
+        context.session.catalog_state().current();  // The query may revoke tokens.
     for (const auto& [oid, role] : catalog->roles()) {
-        if (!check_may_alter(*role, {}, context.backend).ok()) continue;
+        if (!check_may_alter(*role, {}, context.session).ok()) continue;
         for (const ApiToken& token : api_tokens_of(*role)) {
             row.set("role", role->name).set("name", token.name).set("created_at", token.created_at);
             if (token.expires_at != INT64_MAX) row.set("expires_at", token.expires_at);

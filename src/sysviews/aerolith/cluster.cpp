@@ -1,6 +1,5 @@
 #include "cluster/membership/cluster_version.h"
 #include "cluster/shards/shard_map.h"
-#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -144,7 +143,7 @@ Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& em
     RowBuilder row("aerolith", "evidence", emit);
     for (const auto& [node, evidence] : replica.evidence()) {
         const auto offence = contradiction(replica.gate().context(), evidence);
-        if (context.backend.roles().is_superuser())  // the proof may quote log entries
+        if (context.session.roles().is_superuser())  // the proof may quote log entries
             row.set("proof", to_hex(encode_evidence(evidence)));
         TRY(row.set("consensus_group", kSystemGroup)
                 .set("node", node)

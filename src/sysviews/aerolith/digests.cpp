@@ -1,6 +1,5 @@
 #include "cluster/digests/scrub.h"
 #include "executor/rows/table_format.h"
-#include "session/backend/backend.h"
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -35,7 +34,7 @@ std::string_view scrub_word(ScrubProgress::State state) {
 /// superusers see the digest, because it could be used to confirm a guess of the rows.
 void set_digest(RowBuilder& row, SystemViewContext& context, const Digest& digest,
                 const std::optional<Digest>& agreed) {
-    if (context.backend.roles().is_superuser()) row.set("digest", to_hex(bytes_of(digest)));
+    if (context.session.roles().is_superuser()) row.set("digest", to_hex(bytes_of(digest)));
     if (agreed) row.set("agrees", digest == *agreed);
 }
 
@@ -136,7 +135,7 @@ Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Em
         .set("rows_checked", progress.rows_checked)
         .set("differences", progress.differences);
     // The message may quote keys.
-    if (!progress.failure.message.empty() && context.backend.roles().is_superuser())
+    if (!progress.failure.message.empty() && context.session.roles().is_superuser())
         row.set("message", progress.failure.message);
     return row.emit();
 }

@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "storage/encryption/key_manager.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -28,7 +27,7 @@ Status produce_encryption(SystemViewContext& context, const VirtualTable::Emit& 
         .set("old_keys", keyring.wrapped_keys.size() - 1)
         .set("files_done", status.files_done)
         .set("files", status.files);
-    if (context.backend.roles().is_superuser()) {
+    if (context.session.roles().is_superuser()) {
         row.set("master_key", keyring.source);
         if (!status.error.empty()) row.set("error", status.error);
     }

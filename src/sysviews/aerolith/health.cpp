@@ -3,7 +3,6 @@
 #include "catalog/descriptor_codec.h"
 #include "cluster/commands/set_group_repairs.h"
 #include "cluster/health/cluster_health.h"
-#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
@@ -88,7 +87,7 @@ Status produce_relation_groups(SystemViewContext& context, const VirtualTable::E
 static Result<bool> may_be_rewritten_after(Oid oid, Timestamp since, SystemViewContext& context) {
     const RelationPtr table = context.session.catalog().relation(oid);
     if (!table || table->storage == oid) return false;
-    const std::string key = CatalogStore(context.backend.transaction(), context.session.database())
+    const std::string key = CatalogStore(context.session.transaction(), context.session.database())
                                 .descriptor_key(ObjectClass::kRelation, oid);
     RowBuffer descriptor;
     MvccStore& store = context.session.storage().store();

@@ -1,6 +1,5 @@
 #include <ranges>
 
-#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -51,7 +50,7 @@ Status produce_log(SystemViewContext& context, const VirtualTable::Emit& emit) {
 Status produce_transactions(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "transactions", emit);
     const auto all =
-        context.backend.parts().cluster_sessions.all_transactions(context.backend.cancel_token());
+        context.session.parts().cluster_sessions.all_transactions(context.session.cancel_token());
     for (const TransactionInfo& transaction : all | std::views::values | std::views::join) {
         row.set("pid", transaction.process_id)
             .set("started", transaction.start_wall_micros - kUnixMicrosAt2000);
@@ -72,7 +71,7 @@ Status produce_locks(SystemViewContext& context, const VirtualTable::Emit& emit)
         row.set("class", class_word(lock.lock_class));
         if (lock.lock_class == LockClass::kRelation) row.set("relation", lock.low);
         // The hash could be used to confirm a guess of the key.
-        if (is_row && context.backend.roles().is_superuser()) row.set("key_hash", lock.low);
+        if (is_row && context.session.roles().is_superuser()) row.set("key_hash", lock.low);
         row.set("mode", is_row ? row_lock_name(static_cast<RowLockMode>(lock.mode))
                                : relation_lock_name(static_cast<RelationLockMode>(lock.mode)));
         row.set("granted", lock.granted).set("pid", lock.process_id);

@@ -1,6 +1,6 @@
 #include "catalog/authority.h"
+#include "ddl/catalog/catalog_view.h"
 #include "runtime/job_names.h"
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/datetime/epoch.h"
@@ -16,7 +16,7 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
     const bool sees_targets = authority.acts_as(session.current_role(), kReadAllSettingsRole);
     RowBuilder row("aerolith", "jobs", emit);
     for (const auto& [node, jobs] :
-         context.backend.parts().cluster_sessions.all_jobs(session.cancel_token())) {
+         context.session.parts().cluster_sessions.all_jobs(session.cancel_token())) {
         for (const JobRecord& job : jobs) {
             row.set("node", node).set("job", job.number).set("kind", job.kind);
             if (sees_targets || job.target.find('/') == std::string::npos)
@@ -37,7 +37,7 @@ Status produce_node_metrics(SystemViewContext& context, const VirtualTable::Emit
     CatalogView& session = context.session;
     RowBuilder row("aerolith", "node_metrics", emit);
     for (const auto& [node, metrics] :
-         context.backend.parts().cluster_sessions.all_metrics(session.cancel_token())) {
+         context.session.parts().cluster_sessions.all_metrics(session.cancel_token())) {
         for (const NodeMetric& metric : metrics) {
             row.set("node", node).set("name", metric.name).set("value", metric.value);
             if (!metric.label.empty()) row.set("label", metric.label);

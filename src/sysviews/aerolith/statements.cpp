@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_privileges.h"
@@ -29,7 +28,7 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
     // These numbers distinguish statements whose queryid is hidden, without revealing anything about them.
     std::map<std::uint64_t, std::size_t> numbers;
     for (const auto& [node, records] :
-         context.backend.parts().cluster_sessions.all_statements(context.session.cancel_token())) {
+         context.session.parts().cluster_sessions.all_statements(context.session.cancel_token())) {
         for (const StatementRecord& record : records) {
             const auto& [role, database, fingerprint, is_nested] = record.key;
             row.set("node", node).set("userid", role).set("dbid", database);
@@ -55,7 +54,7 @@ Status produce_session_history(SystemViewContext& context, const VirtualTable::E
     RowBuilder row("aerolith", "session_history", emit);
     const StatisticsPrivileges rights(context.session);
     for (const auto& [node, samples] :
-         context.backend.parts().cluster_sessions.all_history(context.session.cancel_token())) {
+         context.session.parts().cluster_sessions.all_history(context.session.cancel_token())) {
         for (const SessionSample& sample : samples) {
             if (!rights.sees(sample.role)) continue;
             row.set("sample_time", sample.time - kUnixMicrosAt2000).set("node", node);

@@ -1,10 +1,10 @@
 #include "catalog/authority.h"
+#include "ddl/catalog/catalog_view.h"
 #include "jobs/job_table.h"
 #include "replication/feeds/feed_definition.h"
 #include "replication/feeds/sink_address.h"
 #include "replication/views/view_header.h"
 #include "runtime/job_names.h"
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/datetime/epoch.h"
@@ -54,10 +54,10 @@ Status produce_changefeeds(SystemViewContext& context, const VirtualTable::Emit&
 /// The headers are read at the statement's snapshot, so that they describe the rows that the statement sees.
 Status produce_incremental_views(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
-    const CatalogPtr catalog = context.backend.catalog_state().current();
+    const CatalogPtr catalog = context.session.catalog_state().current();
     const AccessChecker authority(*catalog, session.database());
     const Snapshot snapshot =
-        context.backend.frame().snapshot.value_or(session.transaction().snapshot());
+        context.session.frame().snapshot.value_or(session.transaction().snapshot());
     const std::vector<StoredJob> stored = TRY(unfinished_jobs_of(kIncrementalViewJob, session));
     RowBuilder row("aerolith", "incremental_views", emit);
     for (const auto& [oid, view] : catalog->relations()) {

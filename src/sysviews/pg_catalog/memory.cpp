@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "session/instance_parts.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/row_builder.h"
@@ -13,7 +12,7 @@ std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(SystemViewC
     const NodeStorage::Statistics statistics = storage.statistics();
     return {{"memtables", statistics.memtable_bytes},
             {"column segments", storage.store().segments().bytes()},
-            {"vector indexes", context.backend.parts().vectors->bytes()},
+            {"vector indexes", context.session.parts().vectors->bytes()},
             {"row cache", storage.store().row_cache_bytes()},
             {"block cache", statistics.block_cache_bytes}};
 }
@@ -43,7 +42,7 @@ Status produce_pg_backend_memory_contexts(SystemViewContext& context,
     };
     set_bytes(static_cast<std::int64_t>(context.session.transaction().write_memory_bytes()));
     TRY(row.set("name", "TopTransactionContext").set("level", 0).emit());
-    set_bytes(std::max<std::int64_t>(context.backend.process().use.bytes.load(), 0));
+    set_bytes(std::max<std::int64_t>(context.session.process().use.bytes.load(), 0));
     return row.set("name", "PortalContext")
         .set("parent", "TopTransactionContext")
         .set("level", 1)

@@ -1,6 +1,5 @@
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/package.h"
-#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -8,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-Result<std::vector<ExtensionPackage>> session_packages(Backend& session) {
+Result<std::vector<ExtensionPackage>> session_packages(SessionContext& session) {
     return available_packages(TRY(control_directories(
         session.settings().value("extension_control_path"), session.data_directory())));
 }
@@ -49,7 +48,7 @@ Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit
 
 Status produce_pg_available_extensions(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_available_extensions", emit);
-    for (const ExtensionPackage& package : TRY(session_packages(context.backend))) {
+    for (const ExtensionPackage& package : TRY(session_packages(context.session))) {
         const std::pair<std::string_view, std::string> columns[] = {
             {"name", package.name},
             {"default_version", package.control.default_version},
@@ -65,7 +64,7 @@ Status produce_pg_available_extensions(SystemViewContext& context, const Virtual
 Status produce_pg_available_extension_versions(SystemViewContext& context,
                                                const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_available_extension_versions", emit);
-    for (const ExtensionPackage& package : TRY(session_packages(context.backend))) {
+    for (const ExtensionPackage& package : TRY(session_packages(context.session))) {
         std::set<std::string> versions;
         for (const auto& [from, targets] : package.scripts)
             versions.insert(targets.begin(), targets.end());

@@ -1,11 +1,10 @@
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
 namespace aerolith {
 
 Status produce_pg_hba_file_rules(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    const auto& access_rules = context.backend.parts().options.access_rules;
+    const auto& access_rules = context.session.parts().options.access_rules;
     if (!access_rules) return {};
     RowBuilder row("pg_catalog", "pg_hba_file_rules", emit);
     for (const AccessRule& rule : TRY(access_rules())) {

@@ -1,4 +1,5 @@
-#include "session/backend/backend.h"
+#include "ddl/catalog/catalog_view.h"
+#include "session/backend/session_transaction.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/commit/xid_registry.h"
@@ -72,11 +73,12 @@ class LockRows {
 
 /// Returns all locks, with those of the session's own transaction under its pg_current_xact_id(). A transaction whose
 /// internal ID equals that number is shown under the session's internal ID instead.
-Result<std::vector<LockInfo>> locks_with_shown_ids(Backend& session) {
+Result<std::vector<LockInfo>> locks_with_shown_ids(CatalogView& session,
+                                                   SessionTransaction& transaction) {
     std::vector<LockInfo> locks = session.storage().transactions().locks();
     const std::optional<TransactionId> own = session.transaction().transaction_id_if_assigned();
     if (!own) return locks;
-    const auto shown = static_cast<TransactionId>(TRY(session.transaction_state().durable_id()));
+    const auto shown = static_cast<TransactionId>(TRY(transaction.durable_id()));
     for (LockInfo& lock : locks) {
         if (lock.transaction_id == *own)
             lock.transaction_id = shown;
@@ -94,7 +96,8 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     std::set<Holder> holders;
     std::multimap<std::uint64_t, Holder> row_holders;
     std::vector<const LockInfo*> waiting;
-    const std::vector<LockInfo> locks = TRY(locks_with_shown_ids(context.backend));
+    const std::vector<LockInfo> locks =
+        TRY(locks_with_shown_ids(context.session, context.transaction));
     for (const LockInfo& lock : locks) {
         holders.insert(holder_of(lock));
         if (lock.lock_class == LockClass::kObject &&
@@ -108,12 +111,12 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
             waiting.push_back(&lock);
     }
     const bool is_listed = std::ranges::any_of(holders, [&](const Holder& holder) {
-        return holder.first == context.backend.process().id;
+        return holder.first == context.session.process().id;
     });
-    if (!is_listed) holders.insert({context.backend.process().id, 0});
+    if (!is_listed) holders.insert({context.session.process().id, 0});
     for (const Holder& holder : holders) TRY(rows.own(holder));
     // System tables are read without locks, but tools expect the lock that PostgreSQL takes on pg_locks itself.
-    const Holder own = *holders.lower_bound({context.backend.process().id, 0});
+    const Holder own = *holders.lower_bound({context.session.process().id, 0});
     TRY(rows.relation_or_object(
         {LockClass::kRelation, 0, VirtualTables::find("pg_catalog", "pg_locks")->oid,
          static_cast<std::uint8_t>(RelationLockMode::kAccessShare), true, true, own.first,

@@ -9,10 +9,10 @@ namespace aerolith {
 /// Lists the cluster's current slots, regardless of the statement's snapshot.
 Status produce_pg_replication_slots(SystemViewContext& context, const VirtualTable::Emit& emit) {
     const std::int64_t megabytes =
-        context.backend.process().node.setting_files->integer("max_slot_wal_keep_size");
+        context.session.process().node.setting_files->integer("max_slot_wal_keep_size");
     const auto& databases = context.session.catalog().databases();
     RowBuilder row("pg_catalog", "pg_replication_slots", emit);
-    for (const SlotStatus& status : TRY(change_stream(context.backend).slots())) {
+    for (const SlotStatus& status : TRY(change_stream(context.session).slots())) {
         const SlotState& state = status.state;
         const SlotDefinition& slot = state.definition;
         row.set("slot_name", slot.name).set("plugin", slot.plugin).set("slot_type", "logical");
@@ -39,7 +39,7 @@ Status produce_pg_replication_slots(SystemViewContext& context, const VirtualTab
 Status produce_pg_stat_replication_slots(SystemViewContext& context,
                                          const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_stat_replication_slots", emit);
-    for (const SlotStatus& status : TRY(change_stream(context.backend).slots())) {
+    for (const SlotStatus& status : TRY(change_stream(context.session).slots())) {
         const SlotState& state = status.state;
         row.set("slot_name", state.definition.name);
         for (const char* column : {"spill_txns", "spill_count", "spill_bytes", "stream_txns",

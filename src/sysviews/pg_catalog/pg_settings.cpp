@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "session/settings/setting_values.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -65,10 +64,10 @@ std::string choices_array(std::string_view choices) {
 
 Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_settings", emit);
-    const Settings& settings = context.backend.settings();
-    const bool sees_files = context.backend.roles().may_see(*find_setting("config_file"));
+    const Settings& settings = context.session.settings();
+    const bool sees_files = context.session.roles().may_see(*find_setting("config_file"));
     for (const SettingSpec& spec : all_settings()) {
-        if (!is_listed(spec) || !context.backend.roles().may_see(spec)) continue;
+        if (!is_listed(spec) || !context.session.roles().may_see(spec)) continue;
         const std::string& value = settings.value(spec.name);
         row.set("name", spec.name)
             .set("setting", value)
@@ -78,7 +77,7 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
         row.set("context", context_word(spec.context)).set("vartype", type_word(spec.type));
         row.set("source", kSources[static_cast<std::size_t>(settings.source(spec))]);
         if (settings.source(spec) == SettingSource::kFile && sees_files)
-            if (const auto line = context.backend.parts().setting_files->source_of(spec.name))
+            if (const auto line = context.session.parts().setting_files->source_of(spec.name))
                 row.set("sourcefile", line->file).set("sourceline", line->line);
         if (type_word(spec.type) == "integer" || spec.type == SettingType::kReal) {
             row.set("min_val", limit_text(spec, spec.minimum))
@@ -95,7 +94,7 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
 Status produce_pg_file_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_file_settings", emit);
     int number = 0;
-    for (const FileSetting& setting : TRY(context.backend.parts().setting_files->read())) {
+    for (const FileSetting& setting : TRY(context.session.parts().setting_files->read())) {
         row.set("sourcefile", setting.file).set("sourceline", setting.line).set("seqno", ++number);
         if (!setting.name.empty()) row.set("name", setting.name).set("setting", setting.value);
         if (!setting.error.empty()) row.set("error", setting.error);

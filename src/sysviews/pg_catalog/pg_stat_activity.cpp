@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
@@ -47,7 +46,7 @@ Status produce_pg_stat_activity(SystemViewContext& context, const VirtualTable::
     CatalogView& session = context.session;
     RowBuilder row("pg_catalog", "pg_stat_activity", emit);
     const StatisticsPrivileges rights(session);
-    ClusterSessions& sessions = context.backend.parts().cluster_sessions;
+    ClusterSessions& sessions = context.session.parts().cluster_sessions;
     std::map<std::int32_t, SessionSample> active;
     for (const auto& [node, samples] : sessions.all_samples(session.cancel_token()))
         for (const SessionSample& sample : samples) active[sample.process_id] = sample;

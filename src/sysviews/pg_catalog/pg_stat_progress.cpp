@@ -1,5 +1,4 @@
 // The pg_stat_progress_* views, which cover the sessions of all nodes.
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_privileges.h"
@@ -24,7 +23,7 @@ Status produce_command_progress(ProgressView view, std::string_view name,
     RowBuilder row("pg_catalog", name, emit);
     const StatisticsPrivileges rights(session);
     for (const auto& [node, records] :
-         context.backend.parts().cluster_sessions.all_progress(session.cancel_token())) {
+         context.session.parts().cluster_sessions.all_progress(session.cancel_token())) {
         for (const ProgressRecord& record : records) {
             if (record.view != view) continue;
             row.set("pid", record.process_id)

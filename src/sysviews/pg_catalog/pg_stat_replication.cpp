@@ -1,5 +1,4 @@
 #include "replication/stream/lsn.h"
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_privileges.h"
@@ -29,7 +28,7 @@ void set_sender_progress(RowBuilder& row, const SenderRecord& sender) {
 
 Status produce_pg_stat_replication(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_stat_replication", emit);
-    ClusterSessions& sessions = context.backend.parts().cluster_sessions;
+    ClusterSessions& sessions = context.session.parts().cluster_sessions;
     const auto senders = sessions.all_senders(context.session.cancel_token());
     if (senders.empty()) return {};
     const StatisticsPrivileges rights(context.session);

@@ -1,4 +1,3 @@
-#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_privileges.h"
@@ -7,7 +6,7 @@ namespace aerolith {
 
 /// The client certificate columns are not filled in yet.
 Status produce_pg_stat_ssl(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    ClusterSessions& sessions = context.backend.parts().cluster_sessions;
+    ClusterSessions& sessions = context.session.parts().cluster_sessions;
     CancelToken& cancel = context.session.cancel_token();
     std::map<std::int32_t, EncryptedSession> encrypted;
     for (auto& [node, records] : sessions.all_encrypted(cancel))

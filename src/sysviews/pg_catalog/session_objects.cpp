@@ -1,4 +1,4 @@
-#include "session/backend/backend.h"
+#include "session/backend/portals.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
@@ -15,7 +15,7 @@ const std::string& shown_text(const Prepared& prepared) {
 
 Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_prepared_statements", emit);
-    for (const auto& [name, statement] : context.backend.prepared_statements().all()) {
+    for (const auto& [name, statement] : context.prepared_statements.all()) {
         if (name.empty()) continue;
         std::vector<std::string> types;
         for (Oid type : statement->parameters) types.emplace_back(std::to_string(type));
@@ -32,7 +32,7 @@ Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualT
 
 Status produce_pg_cursors(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_cursors", emit);
-    for (const auto& [name, portal] : context.backend.portals().all()) {
+    for (const auto& [name, portal] : context.portals.all()) {
         if (!portal->is_cursor) continue;
         row.set("name", name)
             .set("statement", shown_text(*portal->statement))

@@ -3,7 +3,6 @@
 #include "catalog/tablespaces.h"
 #include "ddl/access/membership_dump.h"
 #include "ddl/access/role_privileges.h"
-#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
@@ -14,7 +13,7 @@ namespace aerolith {
 namespace {
 
 /// Omits the API tokens unless the current role may revoke them.
-std::vector<RoleSettings> visible_role_settings(RoleDescriptor role, Backend& session) {
+std::vector<RoleSettings> visible_role_settings(RoleDescriptor role, StatementContext& session) {
     if (!role.settings.empty() && !check_may_alter(role, {}, session).ok())
         set_api_tokens(role, {});
     return std::move(role.settings);
@@ -52,7 +51,7 @@ Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable
                 .emit());
     }
     for (const auto& [oid, role] : context.session.catalog().roles()) {
-        std::vector<RoleSettings> all = visible_role_settings(*role, context.backend);
+        std::vector<RoleSettings> all = visible_role_settings(*role, context.session);
         if (const std::string grants = membership_grants(*role, context.session.catalog());
             !grants.empty()) {
             if (all.empty() || all.front().database != kInvalidOid) all.emplace(all.begin());

@@ -1,13 +1,12 @@
 #include "features/logical_decoding/sender/client_slots.h"
 
 #include "features/logical_decoding/output/output_plugin.h"
-#include "session/backend/backend.h"
 #include "session/backend/stream_access.h"
 
 namespace aerolith {
 namespace {
 
-Status check_may_use_slots(Backend& session) {
+Status check_may_use_slots(CatalogView& session) {
     if (may_replicate(session)) return {};
     return Error(SqlState::kInsufficientPrivilege,
                  "must be superuser or replication role to use replication slots");
@@ -20,7 +19,7 @@ Status check_client_slot(const SlotDefinition& slot) {
         .hint("The slot is removed with its changefeed or incremental view.");
 }
 
-Result<SlotDefinition> find_slot_definition(std::string_view name, Backend& session) {
+Result<SlotDefinition> find_slot_definition(std::string_view name, SessionContext& session) {
     const std::vector<SlotStatus> slots = TRY(change_stream(session).local_slots());
     for (const SlotStatus& slot : slots)
         if (slot.state.definition.name == name) return slot.state.definition;
@@ -29,14 +28,14 @@ Result<SlotDefinition> find_slot_definition(std::string_view name, Backend& sess
 
 }  // namespace
 
-bool may_replicate(Backend& session) {
+bool may_replicate(CatalogView& session) {
     const RoleDescriptor* role = session.catalog().role(session.current_role());
     return role && (role->superuser || role->replication);
 }
 
 Result<std::unique_ptr<AcquiredSlot>> create_client_slot(std::string_view name,
                                                          std::string_view plugin, bool temporary,
-                                                         Backend& session) {
+                                                         SessionContext& session) {
     TRY(check_may_use_slots(session));
     if (session.transaction().has_writes())
         return Error(
@@ -52,7 +51,7 @@ Result<std::unique_ptr<AcquiredSlot>> copy_client_slot(std::string_view source,
                                                        std::string_view name,
                                                        std::optional<std::string_view> plugin,
                                                        std::optional<bool> temporary,
-                                                       Backend& session) {
+                                                       SessionContext& session) {
     TRY(check_may_use_slots(session));
     SlotDefinition copy = TRY(find_slot_definition(source, session));
     TRY(check_client_slot(copy));
@@ -72,14 +71,15 @@ Result<std::unique_ptr<AcquiredSlot>> copy_client_slot(std::string_view source,
     return change_stream(session).copy_slot(source, copy, slot_user(session));
 }
 
-Result<std::unique_ptr<AcquiredSlot>> acquire_client_slot(std::string_view name, Backend& session) {
+Result<std::unique_ptr<AcquiredSlot>> acquire_client_slot(std::string_view name,
+                                                          SessionContext& session) {
     TRY(check_may_use_slots(session));
     auto slot = TRY(change_stream(session).acquire_slot(name, slot_user(session)));
     TRY(check_client_slot(slot->state().definition));
     return slot;
 }
 
-Status drop_client_slot(std::string_view name, bool waits, Backend& session) {
+Status drop_client_slot(std::string_view name, bool waits, SessionContext& session) {
     TRY(check_may_use_slots(session));
     // A superuser can drop any slot, to free its disk space.
     if (const auto slot = find_slot_definition(name, session);

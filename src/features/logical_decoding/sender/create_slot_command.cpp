@@ -1,7 +1,8 @@
 #include "features/logical_decoding/sender/create_slot_command.h"
 
 #include "features/logical_decoding/sender/client_slots.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_transaction.h"
 #include "session/statements/transaction_statements.h"
 
 namespace aerolith {
@@ -70,7 +71,8 @@ Status adopt_slot_snapshot(const AcquiredSlot& slot, SessionTransaction& transac
 
 }  // namespace
 
-Result<CreatedSlot> execute_create_slot(CommandReader& command, Backend& session) {
+Result<CreatedSlot> execute_create_slot(CommandReader& command, SessionContext& session,
+                                        SessionTransaction& transaction) {
     CreatedSlot created;
     created.name = TRY(command.name());
     const bool temporary = command.accept("TEMPORARY");
@@ -86,20 +88,20 @@ Result<CreatedSlot> execute_create_slot(CommandReader& command, Backend& session
         else
             TRY(check_slot_property(option));
     }
-    TRY(check_snapshot_action(action, session.transaction_state()));
+    TRY(check_snapshot_action(action, transaction));
 
     const auto slot = TRY(create_client_slot(created.name, created.plugin, temporary, session));
     created.consistent_point = lsn_text(slot->state().confirmed);
     if (action == "nothing") return created;
-    if (Status adopted = adopt_slot_snapshot(*slot, session.transaction_state()); !adopted.ok()) {
+    if (Status adopted = adopt_slot_snapshot(*slot, transaction); !adopted.ok()) {
         (void)slot->drop();
         return adopted.take_error();
     }
-    if (action == "export") created.snapshot = TRY(export_snapshot(session));
+    if (action == "export") created.snapshot = TRY(export_snapshot(transaction));
     return created;
 }
 
-Status execute_alter_slot(CommandReader& command, Backend& session) {
+Status execute_alter_slot(CommandReader& command, SessionContext& session) {
     const std::string name = TRY(command.name());
     const OutputOptions options = TRY(read_slot_options(command));
     for (const OutputOption& option : options) TRY(check_slot_property(option));

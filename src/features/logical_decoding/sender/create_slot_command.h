@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
+class SessionTransaction;
 
 /// The result row of CREATE_REPLICATION_SLOT.
 struct CreatedSlot {
@@ -14,8 +15,9 @@ struct CreatedSlot {
 };
 
 /// Executes CREATE_REPLICATION_SLOT. `command` is positioned after that keyword. REQUIRES: a transaction is open.
-Result<CreatedSlot> execute_create_slot(CommandReader& command, Backend& session);
+Result<CreatedSlot> execute_create_slot(CommandReader& command, SessionContext& session,
+                                        SessionTransaction& transaction);
 /// Executes ALTER_REPLICATION_SLOT, whose supported options all describe what every slot does.
-Status execute_alter_slot(CommandReader& command, Backend& session);
+Status execute_alter_slot(CommandReader& command, SessionContext& session);
 
 }  // namespace aerolith

@@ -6,13 +6,13 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
 
 /// Forwards a plugin's output, but fails with 42501 for the rows of a table that has masks for the session's role. A
 /// table that the plugin omits, such as one outside the publication, does not stop the stream.
 class MaskGuard final : public OutputSink {
   public:
-    MaskGuard(Backend& session, OutputSink& sink) : session_(session), sink_(sink) {}
+    MaskGuard(SessionContext& session, OutputSink& sink) : session_(session), sink_(sink) {}
 
     /// Loads the current masks if the catalog has changed. Must precede each pass().
     Status refresh();
@@ -24,7 +24,7 @@ class MaskGuard final : public OutputSink {
   private:
     Status check(const RelationPtr& written);
 
-    Backend& session_;
+    SessionContext& session_;
     OutputSink& sink_;
     const StreamChange* change_ = nullptr;
     std::uint64_t generation_ = 0;

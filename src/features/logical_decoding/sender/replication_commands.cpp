@@ -96,7 +96,7 @@ class WalSender final : public ReplicationCommands {
     }
 
     Status create_slot(CommandReader& command, Client& client) {
-        const CreatedSlot slot = TRY(execute_create_slot(command, session_));
+        const CreatedSlot slot = TRY(execute_create_slot(command, session_, transaction_));
         exports_snapshot_ = slot.snapshot.has_value();
         return send_command_row(
             client, {{"slot_name", Value::text(slot.name)},
@@ -131,7 +131,8 @@ class WalSender final : public ReplicationCommands {
         const auto slot = TRY(acquire_client_slot(name, session_));
         TRY(transaction_.commit());
         session_.process().meter.arm();  // the commit has disarmed it
-        TRY(stream_slot(*slot, start, options, *link_, status_, session_));
+        TRY(stream_slot(*slot, start, options, *link_, status_, session_, transaction_,
+                        session_.features()));
         return client.complete("COPY 0");
     }
 

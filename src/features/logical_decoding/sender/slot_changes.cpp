@@ -3,7 +3,8 @@
 #include "features/logical_decoding/sender/slot_decoder.h"
 #include "features/logical_decoding/sender/slot_functions.h"
 #include "runtime/statement_cancel.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_transaction.h"
 #include "session/backend/stream_access.h"
 #include "types/array/array.h"
 #include "types/text/database_encoding.h"
@@ -108,7 +109,9 @@ class SlotChangeRows final : public OutputSink, public SetSource {
 
 Result<std::unique_ptr<SetSource>> decode_slot_changes(std::span<const Value> arguments,
                                                        bool consumes, bool binary,
-                                                       Backend& session) {
+                                                       SessionContext& session,
+                                                       SessionTransaction& transaction,
+                                                       SessionFeatures& features) {
     if (arguments[0].is_null())
         return Error(SqlState::kNullValueNotAllowed, "slot name must not be null");
     const Lsn end = arguments[1].is_null() ? 0 : static_cast<Lsn>(arguments[1].as<std::int64_t>());
@@ -116,7 +119,7 @@ Result<std::unique_ptr<SetSource>> decode_slot_changes(std::span<const Value> ar
     const OutputOptions options = TRY(options_of_array(arguments[3]));
     const auto slot = TRY(acquire_client_slot(arguments[0].as<std::string_view>(), session));
     auto rows = std::make_unique<SlotChangeRows>(session.new_cursor_rows(), binary);
-    SlotDecoder decoder(session);
+    SlotDecoder decoder(session, transaction, features);
     TRY(decoder.open(*slot, 0, options, *rows));
     if (decoder.is_binary() && !binary)
         return error(

@@ -1,23 +1,28 @@
 #include "features/logical_decoding/sender/slot_decoder.h"
 
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_transaction.h"
 
 namespace aerolith {
 namespace {
 
 /// Returns an ended transaction if the session has none. An ExecContext needs one, but row filters never use it.
-std::unique_ptr<Transaction> placeholder_transaction(Backend& session) {
-    if (session.transaction_state().is_open()) return nullptr;
-    auto transaction = session.process().transactions().begin(*session.process().slot);
-    transaction->rollback();
-    return transaction;
+std::unique_ptr<Transaction> placeholder_transaction(SessionContext& session,
+                                                     SessionTransaction& transaction) {
+    if (transaction.is_open()) return nullptr;
+    auto ended = session.process().transactions().begin(*session.process().slot);
+    ended->rollback();
+    return ended;
 }
 
 }  // namespace
 
-SlotDecoder::SlotDecoder(Backend& session)
+SlotDecoder::SlotDecoder(SessionContext& session, SessionTransaction& transaction,
+                         SessionFeatures& features)
     : session_(session),
-      placeholder_(placeholder_transaction(session)),
+      features_(features),
+      placeholder_(placeholder_transaction(session, transaction)),
       temp_(*session.parts().temp),
       evaluation_{placeholder_ ? *placeholder_ : session.transaction(),
                   {},
@@ -57,8 +62,7 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
             catalog_ = reader_->catalog();
             types_ = type_versions_of(*catalog_);
         }
-        if (change->table)
-            TRY(session_.features().check(&SessionHooks::before_decoding, *change->table));
+        if (change->table) TRY(features_.check(&SessionHooks::before_decoding, *change->table));
         TRY(guard_->refresh());
         const auto historic = session_.catalog_state().replaced_by(catalog_);
         const ScopedPastTypes labels(session_.process().use, types_);

@@ -8,13 +8,15 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionFeatures;
+class SessionTransaction;
 
 /// Passes the transactions of a slot through its output plugin. Must not be used after an error.
 class SlotDecoder {
   public:
     /// `session` may have no open transaction, so that a long-lived consumer delays no other session.
-    explicit SlotDecoder(Backend& session);
+    explicit SlotDecoder(SessionContext& session, SessionTransaction& transaction,
+                         SessionFeatures& features);
 
     /// Starts at `start` or at the slot's confirmed position, whichever is later. `slot` and `sink` must outlive this
     /// object. Fails if the plugin rejects the options.
@@ -35,7 +37,8 @@ class SlotDecoder {
   private:
     void end_transaction();
 
-    Backend& session_;
+    SessionContext& session_;
+    SessionFeatures& features_;
     const std::unique_ptr<Transaction> placeholder_;
     TempSpace temp_;
     ExecContext evaluation_;

@@ -7,7 +7,6 @@
 #include "functions/set/value_rows.h"
 #include "functions/spec.h"
 #include "replication/watches/changed_rows.h"
-#include "session/backend/backend.h"
 #include "session/session_function.h"
 #include "types/type_info.h"
 
@@ -23,14 +22,14 @@ SlotRows slot_position_row(const AcquiredSlot& slot) {
     return listed_rows(std::move(rows));
 }
 
-SlotRows call_create_slot(std::span<const Value> arguments, Backend& session) {
+SlotRows call_create_slot(std::span<const Value> arguments, SessionContext& session) {
     if (arguments[3].as<bool>()) return not_supported("two-phase decoding");
     return slot_position_row(*TRY(create_client_slot(arguments[0].as<std::string_view>(),
                                                      arguments[1].as<std::string_view>(),
                                                      arguments[2].as<bool>(), session)));
 }
 
-SlotRows call_copy_slot(std::span<const Value> arguments, Backend& session) {
+SlotRows call_copy_slot(std::span<const Value> arguments, SessionContext& session) {
     std::optional<bool> temporary;
     std::optional<std::string_view> plugin;
     if (arguments.size() > 2) temporary = arguments[2].as<bool>();
@@ -40,7 +39,7 @@ SlotRows call_copy_slot(std::span<const Value> arguments, Backend& session) {
                               arguments[1].as<std::string_view>(), plugin, temporary, session)));
 }
 
-SlotRows call_advance_slot(std::span<const Value> arguments, Backend& session) {
+SlotRows call_advance_slot(std::span<const Value> arguments, SessionContext& session) {
     const auto target = static_cast<Lsn>(arguments[1].as<std::int64_t>());
     if (target == 0) return Error(SqlState::kInvalidParameterValue, "invalid target WAL LSN");
     const auto slot = TRY(acquire_client_slot(arguments[0].as<std::string_view>(), session));
@@ -52,7 +51,7 @@ SlotRows call_advance_slot(std::span<const Value> arguments, Backend& session) {
     return slot_position_row(*slot);
 }
 
-Result<Value> call_drop_slot(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> call_drop_slot(SessionContext& session, const std::vector<Value>& arguments) {
     TRY(drop_client_slot(arguments[0].as<std::string_view>(), false, session));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
@@ -88,16 +87,17 @@ SlotRows call_publication_tables(std::span<const Value> arguments, CatalogView& 
     return listed_rows(std::move(rows));
 }
 
-SlotRows call_create_physical_slot(std::span<const Value>, Backend&) {
+SlotRows call_create_physical_slot() {
     return no_physical_replication("pg_create_physical_replication_slot");
 }
 
 template <bool consumes, bool binary>
-SlotRows call_slot_changes(std::span<const Value> arguments, Backend& session) {
-    return decode_slot_changes(arguments, consumes, binary, session);
+SlotRows call_slot_changes(std::span<const Value> arguments, SessionContext& session,
+                           SessionTransaction& transaction, SessionFeatures& features) {
+    return decode_slot_changes(arguments, consumes, binary, session, transaction, features);
 }
 
-SlotRows call_changed_rows(std::span<const Value> arguments, Backend& session) {
+SlotRows call_changed_rows(std::span<const Value> arguments, CatalogView& session) {
     return open_changed_rows(arguments, session.catalog());
 }
 

@@ -3,7 +3,9 @@
 #include "common/bytes.h"
 #include "common/statement_boundary.h"
 #include "features/logical_decoding/sender/slot_decoder.h"
-#include "session/backend/backend.h"
+#include "session/backend/session_context.h"
+#include "session/backend/session_hooks.h"
+#include "session/backend/session_transaction.h"
 #include "session/cancel_timer.h"
 #include "types/datetime/epoch.h"
 
@@ -12,8 +14,13 @@ namespace {
 
 class SlotStreamer final : public OutputSink {
   public:
-    SlotStreamer(AcquiredSlot& slot, CopyBoth& link, SenderStatus& status, Backend& session)
-        : slot_(slot), link_(link), status_(status), session_(session), decoder_(session) {}
+    SlotStreamer(AcquiredSlot& slot, CopyBoth& link, SenderStatus& status, SessionContext& session,
+                 SessionTransaction& transaction, SessionFeatures& features)
+        : slot_(slot),
+          link_(link),
+          status_(status),
+          session_(session),
+          decoder_(session, transaction, features) {}
 
     Status open(Lsn start, const OutputOptions& options) {
         TRY(decoder_.open(slot_, start, options, *this));
@@ -186,7 +193,7 @@ class SlotStreamer final : public OutputSink {
     AcquiredSlot& slot_;
     CopyBoth& link_;
     SenderStatus& status_;
-    Backend& session_;
+    SessionContext& session_;
     SlotDecoder decoder_;
     SenderRecord record_;
     Lsn announced_ = 0;  // by the last keepalive
@@ -202,8 +209,9 @@ class SlotStreamer final : public OutputSink {
 }  // namespace
 
 Status stream_slot(AcquiredSlot& slot, Lsn start, const OutputOptions& options, CopyBoth& link,
-                   SenderStatus& status, Backend& session) {
-    SlotStreamer streamer(slot, link, status, session);
+                   SenderStatus& status, SessionContext& session, SessionTransaction& transaction,
+                   SessionFeatures& features) {
+    SlotStreamer streamer(slot, link, status, session, transaction, features);
     TRY(streamer.open(start, options));
     bool threw = false;  // a cancellation can also unwind from an allocation
     Status streamed = guarded(threw, [&] { return streamer.run(); });

@@ -7,12 +7,15 @@
 
 namespace aerolith {
 
-class Backend;
+class SessionContext;
+class SessionFeatures;
+class SessionTransaction;
 
 /// Executes START_REPLICATION: sends the slot's changes from `start` on, and stores the positions that the client
 /// confirms, until the client sends CopyDone. Fails with a FATAL error after wal_sender_timeout without a reply.
 /// REQUIRES: the session has no open transaction.
 Status stream_slot(AcquiredSlot& slot, Lsn start, const OutputOptions& options, CopyBoth& link,
-                   SenderStatus& status, Backend& session);
+                   SenderStatus& status, SessionContext& session, SessionTransaction& transaction,
+                   SessionFeatures& features);
 
 }  // namespace aerolith

@@ -1,3 +1,5 @@
+#include "session/backend/statement_list.h"
+
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -23,26 +25,26 @@ bool depends_on_roles(const ast::Statement& statement, SessionSettings& settings
 }
 
 constexpr SessionStatementEntry kSessionStatements[] = {
-    {ast::StatementKind::kSet, execute_set, Looks::kAtRoles},
-    {ast::StatementKind::kAlterSystem, execute_alter_system},
-    {ast::StatementKind::kShow, execute_show, Looks::kAtRoles},
-    {ast::StatementKind::kPrepare, execute_prepare},
-    {ast::StatementKind::kExecute, execute_execute},
-    {ast::StatementKind::kDeallocate, execute_deallocate, Looks::kAtSession},
-    {ast::StatementKind::kDeclareCursor, execute_declare_cursor},
-    {ast::StatementKind::kFetch, execute_fetch},
-    {ast::StatementKind::kClosePortal, execute_close, Looks::kAtSession},
-    {ast::StatementKind::kDiscard, execute_discard},
-    {ast::StatementKind::kCopy, execute_copy},
-    {ast::StatementKind::kExplain, execute_explain},
-    {ast::StatementKind::kJob, execute_job},
-    {ast::StatementKind::kLock, execute_lock},
-    {ast::StatementKind::kNotify, execute_notify},
-    {ast::StatementKind::kListen, execute_listen, Looks::kAtSession},
-    {ast::StatementKind::kUnlisten, execute_unlisten, Looks::kAtSession},
-    {ast::StatementKind::kDo, execute_do},
-    {ast::StatementKind::kCall, execute_call},
-    {ast::StatementKind::kSetConstraints, execute_set_constraints},
+    {ast::StatementKind::kSet, with_components<execute_set>, Looks::kAtRoles},
+    {ast::StatementKind::kAlterSystem, with_components<execute_alter_system>},
+    {ast::StatementKind::kShow, with_components<execute_show>, Looks::kAtRoles},
+    {ast::StatementKind::kPrepare, with_components<execute_prepare>},
+    {ast::StatementKind::kExecute, with_components<execute_execute>},
+    {ast::StatementKind::kDeallocate, with_components<execute_deallocate>, Looks::kAtSession},
+    {ast::StatementKind::kDeclareCursor, with_components<execute_declare_cursor>},
+    {ast::StatementKind::kFetch, with_components<execute_fetch>},
+    {ast::StatementKind::kClosePortal, with_components<execute_close>, Looks::kAtSession},
+    {ast::StatementKind::kDiscard, with_components<execute_discard>},
+    {ast::StatementKind::kCopy, with_components<execute_copy>},
+    {ast::StatementKind::kExplain, with_components<execute_explain>},
+    {ast::StatementKind::kJob, with_components<execute_job>},
+    {ast::StatementKind::kLock, with_components<execute_lock>},
+    {ast::StatementKind::kNotify, with_components<execute_notify>},
+    {ast::StatementKind::kListen, with_components<execute_listen>, Looks::kAtSession},
+    {ast::StatementKind::kUnlisten, with_components<execute_unlisten>, Looks::kAtSession},
+    {ast::StatementKind::kDo, with_components<execute_do>},
+    {ast::StatementKind::kCall, with_components<execute_call>},
+    {ast::StatementKind::kSetConstraints, with_components<execute_set_constraints>},
 };
 
 const SessionStatementEntry* find_entry(ast::StatementKind kind) {
@@ -58,10 +60,10 @@ SessionStatementHandler find_session_statement(ast::StatementKind kind) {
     return added ? added->handler : nullptr;
 }
 
-bool needs_newest_catalog(const ast::Statement& statement, Backend& session) {
+bool needs_newest_catalog(const ast::Statement& statement, SessionSettings& settings) {
     const SessionStatementEntry* entry = find_entry(statement.kind);
     if (!entry || entry->looks == Looks::kAtCatalog) return true;
-    return entry->looks == Looks::kAtRoles && depends_on_roles(statement, session.settings());
+    return entry->looks == Looks::kAtRoles && depends_on_roles(statement, settings);
 }
 
 }  // namespace aerolith
