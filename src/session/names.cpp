@@ -17,8 +17,8 @@
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
-#include "session/backend/stored_text.h"
 #include "session/signature_text.h"
+#include "session/state/stored_text.h"
 #include "types/text/collation.h"
 #include "types/type_parts.h"
 

@@ -1,7 +1,7 @@
 #include "features/audit/audit_notices.h"
 
-#include "session/backend/session_context.h"
 #include "session/settings/setting_values.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

@@ -8,9 +8,9 @@
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
 #include "parser/hide_constants.h"
-#include "session/backend/session_transaction.h"
+#include "session/backend/utility.h"
 #include "session/routines/routine_calls.h"
-#include "session/run/utility.h"
+#include "session/state/session_transaction.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

@@ -8,8 +8,8 @@
 #include "features/audit/node_audit.h"
 #include "parser/hide_constants.h"
 #include "security/secure_random.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/session_context.h"
+#include "session/state/session_transaction.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/json/json_tree.h"
 

@@ -4,7 +4,7 @@
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "runtime/blocking.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 namespace {

@@ -10,7 +10,7 @@
 #include "features/database_copy/copy_database.h"
 #include "features/database_copy/renumbering.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {

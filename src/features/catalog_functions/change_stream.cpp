@@ -1,6 +1,6 @@
 #include "executor/rows/change_capture.h"
-#include "session/backend/stream_access.h"
 #include "session/session_function.h"
+#include "session/state/stream_access.h"
 
 namespace aerolith {
 namespace {

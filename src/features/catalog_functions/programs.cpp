@@ -5,10 +5,10 @@
 #include "catalog/library_symbols.h"
 #include "features/catalog_functions/built_in_objects.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/stored_text.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_function.h"
+#include "session/state/stored_text.h"
 #include "types/type_info.h"
 
 /// Functions that reconstruct the SQL definitions of routines and triggers.

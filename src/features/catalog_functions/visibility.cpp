@@ -7,9 +7,9 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/function.h"
-#include "session/backend/stored_text.h"
 #include "session/names.h"
 #include "session/session_function.h"
+#include "session/state/stored_text.h"
 
 namespace aerolith {
 namespace {

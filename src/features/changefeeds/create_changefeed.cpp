@@ -4,9 +4,9 @@
 #include "features/changefeeds/define_feed.h"
 #include "features/changefeeds/feed_job.h"
 #include "features/changefeeds/feed_run.h"
-#include "session/backend/stream_access.h"
 #include "session/jobs/stream_jobs.h"
 #include "session/routines/routine_calls.h"
+#include "session/state/stream_access.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {

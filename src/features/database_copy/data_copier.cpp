@@ -8,7 +8,7 @@
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/sharding/storage_id.h"
 #include "executor/rows/table_writer.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {

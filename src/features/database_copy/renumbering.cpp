@@ -1,7 +1,7 @@
 #include "features/database_copy/renumbering.h"
 
 #include "common/bytes.h"
-#include "session/backend/oid_allocation.h"
+#include "session/state/oid_allocation.h"
 #include "storage/mvcc/spare_index_ids.h"
 #include "txn/sequences/sequence_manager.h"
 #include "types/array/array.h"

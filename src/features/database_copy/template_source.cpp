@@ -1,7 +1,7 @@
 #include "features/database_copy/template_source.h"
 
 #include "backup/cluster_contents.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "session/backend/session_hooks.h"
+#include "session/state/session_hooks.h"
 #include "types/value.h"
 
 namespace aerolith {

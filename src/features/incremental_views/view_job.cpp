@@ -9,10 +9,10 @@
 #include "replication/views/view_groups.h"
 #include "replication/views/view_header.h"
 #include "security/digest.h"
-#include "session/backend/session_transaction.h"
-#include "session/backend/stream_access.h"
 #include "session/jobs/stream_jobs.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_transaction.h"
+#include "session/state/stream_access.h"
 
 namespace aerolith {
 namespace {

@@ -6,9 +6,9 @@
 #include "replication/views/source_changes.h"
 #include "replication/views/view_groups.h"
 #include "replication/views/view_rows.h"
-#include "session/backend/session_context.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

@@ -8,9 +8,9 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
-#include "session/backend/session_context.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_context.h"
 #include "types/array/array.h"
 
 namespace aerolith {

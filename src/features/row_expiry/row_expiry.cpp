@@ -7,9 +7,9 @@
 #include "executor/rows/table_format.h"
 #include "features/row_expiry/expired_rows.h"
 #include "runtime/failpoint.h"
-#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "catalog/conflict_resolution.h"
 #include "replication/subscriber/pgoutput_reader.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

@@ -8,7 +8,7 @@
 #include "planner/deparse/catalog_names.h"
 #include "replication/stream/lsn.h"
 #include "replication/subscriber/write_stamps.h"
-#include "session/backend/replay_state.h"
+#include "session/state/replay_state.h"
 
 namespace aerolith {
 namespace {

@@ -1,6 +1,6 @@
 #include "ddl/subscriptions/subscription_store.h"
-#include "session/backend/replay_state.h"
 #include "session/session_function.h"
+#include "session/state/replay_state.h"
 #include "txn/locks/advisory_tag.h"
 #include "txn/locks/lock_manager.h"
 #include "types/datetime/epoch.h"

@@ -6,7 +6,7 @@
 #include "executor/rows/table_writer.h"
 #include "features/undrop/table_script.h"
 #include "session/backend/backend.h"
-#include "session/run/utility.h"
+#include "session/backend/utility.h"
 
 namespace aerolith {
 namespace {

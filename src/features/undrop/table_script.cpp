@@ -15,7 +15,7 @@
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/node_simplicity.h"
 #include "session/backend/backend.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "types/type_info.h"
 
 namespace aerolith {

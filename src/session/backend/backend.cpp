@@ -6,10 +6,10 @@
 #include "ddl/objects/access_method.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
-#include "session/backend/stream_access.h"
-#include "session/backend/temporary_tables.h"
 #include "session/feature.h"
 #include "session/names.h"
+#include "session/state/stream_access.h"
+#include "session/state/temporary_tables.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

@@ -2,21 +2,21 @@
 
 #include <tuple>
 
-#include "session/backend/constraint_queries.h"
-#include "session/backend/portals.h"
-#include "session/backend/replay_state.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_hooks.h"
-#include "session/backend/session_log.h"
-#include "session/backend/session_notifications.h"
-#include "session/backend/session_statistics.h"
-#include "session/backend/session_transaction.h"
-#include "session/routines/concealment.h"
+#include "session/backend/utility.h"
+#include "session/routines/constraint_queries.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
 #include "session/run/query_cache.h"
 #include "session/run/statement_runner.h"
-#include "session/run/utility.h"
+#include "session/state/concealment.h"
+#include "session/state/portals.h"
+#include "session/state/replay_state.h"
+#include "session/state/session_context.h"
+#include "session/state/session_hooks.h"
+#include "session/state/session_log.h"
+#include "session/state/session_notifications.h"
+#include "session/state/session_statistics.h"
+#include "session/state/session_transaction.h"
 #include "session/system_view_context.h"
 
 namespace aerolith {

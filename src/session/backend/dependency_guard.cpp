@@ -5,7 +5,7 @@
 #include "ddl/access/mask_invariants.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/dependency_lock.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 #include "types/type_info.h"
 
 namespace aerolith {

@@ -3,8 +3,8 @@
 #include "common/scoped_value.h"
 #include "parser/parser.h"
 #include "runtime/trace.h"
-#include "session/backend/backend_process.h"
-#include "session/backend/session_settings.h"
+#include "session/state/backend_process.h"
+#include "session/state/session_settings.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #include "session/jobs/stream_jobs.h"
 
-#include "session/backend/stream_access.h"
+#include "session/state/stream_access.h"
 
 namespace aerolith {
 

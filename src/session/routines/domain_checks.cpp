@@ -1,6 +1,6 @@
 #include "planner/bind/stored/stored_trees.h"
-#include "session/backend/stored_text.h"
 #include "session/routines/routine_calls.h"
+#include "session/state/stored_text.h"
 #include "types/array/array.h"
 #include "types/range/multirange.h"
 #include "types/record/record.h"

@@ -9,11 +9,11 @@
 #include "plpgsql/call_frame.h"
 #include "plpgsql/compile.h"
 #include "runtime/stack_depth.h"
-#include "session/backend/session_hooks.h"
-#include "session/backend/session_statistics.h"
 #include "session/routines/caller.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_hooks.h"
+#include "session/state/session_statistics.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
 

@@ -11,9 +11,9 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
-#include "session/backend/session_context.h"
-#include "session/routines/concealment.h"
 #include "session/routines/session_sql.h"
+#include "session/state/concealment.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

@@ -7,12 +7,12 @@
 #include "planner/physical/plan.h"
 #include "planner/planner.h"
 #include "plpgsql/capturing_client.h"
-#include "session/backend/portals.h"
-#include "session/backend/session_hooks.h"
-#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
 #include "session/run/statement_runner.h"
+#include "session/state/portals.h"
+#include "session/state/session_hooks.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 

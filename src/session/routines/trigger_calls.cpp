@@ -3,11 +3,11 @@
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/stored/row_system_columns.h"
 #include "plpgsql/compiler.h"
-#include "session/backend/session_statistics.h"
 #include "session/routines/built_in_triggers.h"
 #include "session/routines/caller.h"
 #include "session/routines/trigger_trust.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_statistics.h"
 #include "types/array/array.h"
 
 /// Calls the functions of table triggers.

@@ -4,7 +4,7 @@
 #include "parser/ast/maintenance.h"
 #include "runtime/blocking.h"
 #include "runtime/timeout_scale.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/cleanup/history_floor.h"
 #include "txn/node/disk_space_guard.h"

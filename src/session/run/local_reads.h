@@ -1,7 +1,7 @@
 #pragma once
 
 #include "ddl/catalog/catalog_view.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

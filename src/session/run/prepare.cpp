@@ -12,9 +12,9 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/choose_partitions.h"
 #include "planner/logical/parameters.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_statistics.h"
-#include "session/routines/concealment.h"
+#include "session/state/concealment.h"
+#include "session/state/session_context.h"
+#include "session/state/session_statistics.h"
 
 namespace aerolith {
 

@@ -3,14 +3,14 @@
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
 #include "planner/physical/explain_format.h"
-#include "session/backend/portals.h"
-#include "session/backend/session_constraints.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_log.h"
 #include "session/run/measured_plan.h"
 #include "session/run/pipeline.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
+#include "session/state/portals.h"
+#include "session/state/session_constraints.h"
+#include "session/state/session_context.h"
+#include "session/state/session_log.h"
 
 namespace aerolith {
 

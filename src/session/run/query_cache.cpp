@@ -6,8 +6,8 @@
 #include "parser/backslash_quote.h"
 #include "parser/literals.h"
 #include "planner/bind/literal_parameters.h"
-#include "session/backend/session_context.h"
 #include "session/run/prepare.h"
+#include "session/state/session_context.h"
 #include "types/type_info.h"
 
 namespace aerolith {

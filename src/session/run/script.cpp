@@ -1,8 +1,8 @@
 #include "common/scoped_value.h"
 #include "ddl/names.h"
 #include "plpgsql/capturing_client.h"
-#include "session/backend/session_context.h"
 #include "session/run/statement_runner.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 namespace {

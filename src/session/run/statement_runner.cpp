@@ -5,14 +5,14 @@
 #include "executor/operators/later_runs.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
-#include "session/backend/session_constraints.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_hooks.h"
-#include "session/backend/session_statistics.h"
-#include "session/backend/session_transaction.h"
-#include "session/routines/concealment.h"
 #include "session/run/measured_plan.h"
 #include "session/run/statement_run.h"
+#include "session/state/concealment.h"
+#include "session/state/session_constraints.h"
+#include "session/state/session_context.h"
+#include "session/state/session_hooks.h"
+#include "session/state/session_statistics.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 

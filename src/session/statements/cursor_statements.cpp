@@ -1,8 +1,8 @@
 #include "parser/ast/cursor.h"
-#include "session/backend/portals.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
 #include "session/run/statement_runner.h"
+#include "session/state/portals.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

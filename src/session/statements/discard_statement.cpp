@@ -1,9 +1,9 @@
 #include "common/assert.h"
 #include "parser/ast/maintenance.h"
-#include "session/backend/portals.h"
-#include "session/backend/session_notifications.h"
-#include "session/backend/temporary_tables.h"
 #include "session/run/query_cache.h"
+#include "session/state/portals.h"
+#include "session/state/session_notifications.h"
+#include "session/state/temporary_tables.h"
 #include "session/statements/session_statements.h"
 #include "txn/locks/lock_manager.h"
 

@@ -5,11 +5,11 @@
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
 #include "runtime/io_counts.h"
-#include "session/backend/portals.h"
 #include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
+#include "session/state/portals.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

@@ -1,5 +1,5 @@
 #include "parser/ast/notify.h"
-#include "session/backend/session_notifications.h"
+#include "session/state/session_notifications.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

@@ -3,7 +3,7 @@
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
 #include "portal/client.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 // The handlers of the statements that change or read the state of the session. Each returns the command tag, or an
 // empty string if it has already sent it. backend/statement_list.cpp lists them.

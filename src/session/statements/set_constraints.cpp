@@ -1,5 +1,5 @@
 #include "parser/ast/transaction.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/session_transaction.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

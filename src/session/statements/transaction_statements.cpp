@@ -5,8 +5,8 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "security/secure_random.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/session_context.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 

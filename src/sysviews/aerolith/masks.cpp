@@ -1,5 +1,5 @@
 #include "catalog/column_masks.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -1,5 +1,5 @@
 #include "planner/bind/stored/stored_trees.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"

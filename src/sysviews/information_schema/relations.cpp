@@ -1,5 +1,5 @@
 #include "planner/bind/views/simple_view.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
 #include "sysviews/filtered_sources.h"

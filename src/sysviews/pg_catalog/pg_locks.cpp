@@ -1,5 +1,5 @@
 #include "ddl/catalog/catalog_view.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/session_transaction.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/commit/xid_registry.h"

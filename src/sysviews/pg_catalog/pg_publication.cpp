@@ -1,6 +1,6 @@
 #include "catalog/publications.h"
 #include "catalog/tree_owners.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

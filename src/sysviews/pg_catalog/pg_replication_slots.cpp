@@ -1,4 +1,4 @@
-#include "session/backend/stream_access.h"
+#include "session/state/stream_access.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

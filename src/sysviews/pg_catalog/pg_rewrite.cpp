@@ -3,7 +3,7 @@
 #include "catalog/view_rule.h"
 #include "planner/bind/settings_update.h"
 #include "planner/bind/stored/stored_trees.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"

@@ -1,6 +1,6 @@
 #include "catalog/row_security.h"
 #include "catalog/tree_owners.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/column_statistics_row.h"
 #include "sysviews/row_builder.h"

@@ -1,7 +1,7 @@
 #include "catalog/system_row_types.h"
 #include "catalog/tree_owners.h"
 #include "functions/type_functions.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"

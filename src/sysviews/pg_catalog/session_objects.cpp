@@ -1,4 +1,4 @@
-#include "session/backend/portals.h"
+#include "session/state/portals.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"

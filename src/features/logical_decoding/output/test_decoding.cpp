@@ -2,7 +2,7 @@
 #include "ddl/statement_context.h"
 #include "features/logical_decoding/output/output_plugin.h"
 #include "features/logical_decoding/output/output_table.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 
 namespace aerolith {
 namespace {

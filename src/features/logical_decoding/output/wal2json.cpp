@@ -1,7 +1,7 @@
 #include "features/logical_decoding/output/wal2json.h"
 
 #include "ddl/statement_context.h"
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "types/json/json_tree.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #include "features/logical_decoding/sender/client_slots.h"
 
 #include "features/logical_decoding/output/output_plugin.h"
-#include "session/backend/stream_access.h"
+#include "session/state/stream_access.h"
 
 namespace aerolith {
 namespace {

@@ -1,8 +1,8 @@
 #include "features/logical_decoding/sender/create_slot_command.h"
 
 #include "features/logical_decoding/sender/client_slots.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/session_context.h"
+#include "session/state/session_transaction.h"
 #include "session/statements/transaction_statements.h"
 
 namespace aerolith {

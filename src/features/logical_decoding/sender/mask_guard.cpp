@@ -1,7 +1,7 @@
 #include "features/logical_decoding/sender/mask_guard.h"
 
 #include "catalog/column_masks.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

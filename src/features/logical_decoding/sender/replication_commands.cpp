@@ -5,7 +5,7 @@
 #include "features/logical_decoding/sender/create_slot_command.h"
 #include "features/logical_decoding/sender/stream_slot.h"
 #include "session/backend/backend.h"
-#include "session/backend/stream_access.h"
+#include "session/state/stream_access.h"
 
 namespace aerolith {
 namespace {

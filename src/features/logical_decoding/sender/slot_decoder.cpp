@@ -1,8 +1,8 @@
 #include "features/logical_decoding/sender/slot_decoder.h"
 
-#include "session/backend/session_context.h"
-#include "session/backend/session_hooks.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/session_context.h"
+#include "session/state/session_hooks.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 namespace {

@@ -3,10 +3,10 @@
 #include "common/bytes.h"
 #include "common/statement_boundary.h"
 #include "features/logical_decoding/sender/slot_decoder.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_hooks.h"
-#include "session/backend/session_transaction.h"
 #include "session/cancel_timer.h"
+#include "session/state/session_context.h"
+#include "session/state/session_hooks.h"
+#include "session/state/session_transaction.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {

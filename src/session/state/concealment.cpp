@@ -1,14 +1,14 @@
-#include "session/routines/concealment.h"
+#include "session/state/concealment.h"
 
 #include "catalog/column_masks.h"
 #include "catalog/inheritance.h"
 #include "ddl/access/maintenance_access.h"
 #include "executor/expression/concealed_errors.h"
 #include "functions/text/text_functions.h"
-#include "session/backend/portals.h"
-#include "session/backend/session_context.h"
-#include "session/backend/session_log.h"
-#include "session/backend/session_transaction.h"
+#include "session/state/portals.h"
+#include "session/state/session_context.h"
+#include "session/state/session_log.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 namespace {

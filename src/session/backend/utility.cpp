@@ -1,4 +1,4 @@
-#include "session/run/utility.h"
+#include "session/backend/utility.h"
 
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "portal/portal.h"
-#include "session/backend/session_constraints.h"
+#include "session/state/session_constraints.h"
 
 namespace aerolith {
 

@@ -1,4 +1,4 @@
-#include "session/backend/session_roles.h"
+#include "session/state/session_roles.h"
 
 #include "catalog/column_masks.h"
 #include "catalog/row_security.h"

@@ -1,4 +1,4 @@
-#include "session/backend/transaction_timer.h"
+#include "session/state/transaction_timer.h"
 
 #include <mutex>
 

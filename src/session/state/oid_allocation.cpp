@@ -1,4 +1,4 @@
-#include "session/backend/oid_allocation.h"
+#include "session/state/oid_allocation.h"
 
 #include "ddl/catalog/system_sequences.h"
 #include "runtime/statement_cancel.h"

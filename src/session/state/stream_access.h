@@ -1,8 +1,8 @@
 #pragma once
 
 #include "replication/stream/change_stream.h"
-#include "session/backend/session_context.h"
 #include "session/instance_parts.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 

@@ -1,4 +1,4 @@
-#include "session/backend/session_log.h"
+#include "session/state/session_log.h"
 
 #include <boost/algorithm/string/replace.hpp>
 #include <random>
@@ -9,9 +9,9 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/hide_secrets.h"
-#include "session/backend/backend_process.h"
-#include "session/backend/portals.h"
-#include "session/backend/session_settings.h"
+#include "session/state/backend_process.h"
+#include "session/state/portals.h"
+#include "session/state/session_settings.h"
 #include "types/type_info.h"
 
 namespace aerolith {

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "plpgsql/extra_checks.h"
-#include "session/backend/backend_process.h"
-#include "session/backend/transaction_timer.h"
 #include "session/settings/settings.h"
+#include "session/state/backend_process.h"
+#include "session/state/transaction_timer.h"
 
 namespace aerolith {
 

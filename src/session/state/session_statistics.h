@@ -6,7 +6,7 @@
 #include "executor/counts/transaction_counts.h"
 #include "parser/parser.h"
 #include "runtime/clock.h"
-#include "session/backend/session_settings.h"
+#include "session/state/session_settings.h"
 
 namespace aerolith {
 

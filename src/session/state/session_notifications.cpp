@@ -1,4 +1,4 @@
-#include "session/backend/session_notifications.h"
+#include "session/state/session_notifications.h"
 
 #include "session/notification_reader.h"
 

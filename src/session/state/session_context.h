@@ -5,12 +5,12 @@
 #include "ddl/statement_context.h"
 #include "portal/portal.h"
 #include "portal/statement_frame.h"
-#include "session/backend/call_stack.h"
-#include "session/backend/oid_allocation.h"
-#include "session/backend/session_catalog.h"
-#include "session/backend/session_roles.h"
-#include "session/backend/session_settings.h"
 #include "session/session_eval.h"
+#include "session/state/call_stack.h"
+#include "session/state/oid_allocation.h"
+#include "session/state/session_catalog.h"
+#include "session/state/session_roles.h"
+#include "session/state/session_settings.h"
 
 namespace aerolith {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "session/backend/backend_process.h"
 #include "session/notifications.h"
+#include "session/state/backend_process.h"
 
 namespace aerolith {
 

@@ -1,4 +1,4 @@
-#include "session/backend/stored_text.h"
+#include "session/state/stored_text.h"
 #include "ddl/catalog/catalog_view.h"
 
 namespace aerolith {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "session/backend/session_catalog.h"
+#include "session/state/session_catalog.h"
 
 namespace aerolith {
 

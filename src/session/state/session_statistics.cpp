@@ -1,4 +1,4 @@
-#include "session/backend/session_statistics.h"
+#include "session/state/session_statistics.h"
 
 namespace aerolith {
 

@@ -6,8 +6,8 @@
 
 #include "common/scoped_value.h"
 #include "ddl/catalog/catalog_store.h"
-#include "session/backend/backend_process.h"
 #include "session/settings/settings.h"
+#include "session/state/backend_process.h"
 
 namespace aerolith {
 

@@ -1,5 +1,5 @@
-#include "session/backend/portals.h"
-#include "session/backend/session_context.h"
+#include "session/state/portals.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 namespace {

@@ -1,10 +1,10 @@
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 #include "catalog/parameter_acl.h"
 #include "jobs/job_table.h"
-#include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
 #include "session/monitor/stop_privilege.h"
+#include "session/state/temporary_tables.h"
 #include "storage/segments/segment_store.h"
 
 namespace aerolith {

@@ -1,4 +1,4 @@
-#include "session/backend/session_catalog.h"
+#include "session/state/session_catalog.h"
 
 #include <algorithm>
 

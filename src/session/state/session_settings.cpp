@@ -1,4 +1,4 @@
-#include "session/backend/session_settings.h"
+#include "session/state/session_settings.h"
 
 #include <algorithm>
 

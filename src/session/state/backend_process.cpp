@@ -1,4 +1,4 @@
-#include "session/backend/backend_process.h"
+#include "session/state/backend_process.h"
 #include "common/clip_text.h"
 
 namespace aerolith {

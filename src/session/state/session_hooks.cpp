@@ -1,4 +1,4 @@
-#include "session/backend/session_hooks.h"
+#include "session/state/session_hooks.h"
 
 namespace aerolith {
 

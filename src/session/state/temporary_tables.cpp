@@ -1,4 +1,4 @@
-#include "session/backend/temporary_tables.h"
+#include "session/state/temporary_tables.h"
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -6,7 +6,7 @@
 #include "ddl/drop/drop_plan.h"
 #include "ddl/tables/referencing.h"
 #include "executor/rows/table_writer.h"
-#include "session/backend/session_context.h"
+#include "session/state/session_context.h"
 
 namespace aerolith {
 namespace {

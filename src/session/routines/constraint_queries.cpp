@@ -1,4 +1,4 @@
-#include "session/backend/constraint_queries.h"
+#include "session/routines/constraint_queries.h"
 
 #include "catalog/key_equality.h"
 #include "ddl/access/authorize.h"
@@ -8,11 +8,11 @@
 #include "executor/foreign_keys/referenced_rows.h"
 #include "executor/triggers/row_triggers.h"
 #include "replication/subscriber/write_stamps.h"
-#include "session/backend/replay_state.h"
-#include "session/backend/session_transaction.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
+#include "session/state/replay_state.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 
