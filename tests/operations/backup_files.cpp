@@ -272,7 +272,16 @@ void single_tables(const std::string& binary, Server& source, const std::string&
         "CREATE FUNCTION twice(int) RETURNS int IMMUTABLE RETURN 2 * $1;"
         "CREATE TABLE doubled (a int CHECK (twice(a) < 10), b int GENERATED ALWAYS AS (twice(a)) "
         "STORED)");
-    client.ask("BACKUP TABLE wide, keyless, documents, moody, doubled TO " + place);
+    const char* references =
+        "CREATE TEXT SEARCH CONFIGURATION words (COPY = english);"
+        "CREATE OPERATOR <<< (leftarg = int, rightarg = int, function = int4lt);";
+    client.ask(references);
+    client.ask(
+        "CREATE TABLE notes (a int CHECK (a <<< 10), t text, v tsvector GENERATED ALWAYS AS "
+        "(to_tsvector('words', t)) STORED);"
+        "CREATE FUNCTION is_sad(mood) RETURNS bool RETURN $1 = 'sad';"
+        "ALTER TABLE moody ADD CHECK (NOT is_sad(m))");
+    client.ask("BACKUP TABLE wide, keyless, documents, moody, doubled, notes TO " + place);
     client.ask("DROP TABLE doubled");
     client.ask("RESTORE TABLE doubled FROM " + place);
     client.expect_rows("INSERT INTO doubled VALUES (2) RETURNING b", "4");
@@ -280,6 +289,7 @@ void single_tables(const std::string& binary, Server& source, const std::string&
     client.expect_error("RESTORE TABLE wide FROM " + place, "42P07");
     client.ask("RESTORE TABLE wide AS copy, moody AS as_moody FROM " + place);
     client.expect_rows("SELECT count(*) FROM (TABLE wide EXCEPT ALL TABLE copy) d", "0");
+    client.expect_error("INSERT INTO as_moody VALUES ('sad')", "23514");
 
     const auto target = start_server({.binary = binary});
     Client restorer(target->conninfo());
@@ -293,6 +303,11 @@ void single_tables(const std::string& binary, Server& source, const std::string&
     expect(dump_in(*target, "postgres", tables) == dump_in(source, "postgres", tables),
            "another dump of the tables");
     expect_usable(*target);
+    // In another cluster, the objects that a table refers to have other OIDs.
+    restorer.ask(references);
+    restorer.ask("RESTORE TABLE notes FROM " + place);
+    restorer.expect_rows("INSERT INTO notes VALUES (1, 'cats') RETURNING v", "'cat':1");
+    restorer.expect_error("INSERT INTO notes VALUES (10)", "23514");
     client.ask(fmt::format("BACKUP TABLE moody TO 'file://{}/moody'", folder));
     restorer.expect_error(fmt::format("RESTORE TABLE wide AS w FROM 'file://{}/moody'", folder),
                           "42P01");

@@ -246,13 +246,18 @@ Status TableAlteration::propagate_to_partitions(const RelationDescriptor& table,
     return {};
 }
 
-Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) {
-    constexpr auto kMode = RelationLockMode::kAccessExclusive;
+Result<RelationPtr> lock_new_partition(const ast::AlterTableCommand& command,
+                                       StatementContext& context) {
     if (!command.bound)
         return Error(SqlState::kSyntaxError, "ATTACH PARTITION requires FOR VALUES or DEFAULT")
             .at(command.location);
-    TRY(require_owner(*TRY(find_relation(command.relation, context_)), context_));
-    const RelationPtr table = TRY(lock_table_or_foreign(command.relation, kMode, context_));
+    TRY(require_owner(*TRY(find_relation(command.relation, context)), context));
+    return lock_table_or_foreign(command.relation, RelationLockMode::kAccessExclusive, context);
+}
+
+Status TableAlteration::attach_partition(
+    const RelationPtr& table, const std::function<Result<PartitionBound>()>& validated_bound) {
+    constexpr auto kMode = RelationLockMode::kAccessExclusive;
     TRY(require_unused(*table, "ALTER TABLE", context_));
     TRY(lock_descendants(table->oid, kMode, context_));
     TRY(check_attachable(*table, *table_, context_));
@@ -264,8 +269,7 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
                                       context_));
     RelationDescriptor changed = *table;
     changed.parents = {table_->oid};
-    changed.partition_bound =
-        TRY(validate_partition_bound(*command.bound, table->name, *table_, context_));
+    changed.partition_bound = TRY(validated_bound());
     if (const RelationPtr holder = TRY(find_row_outside_bound(changed, context_)))
         return error(SqlState::kCheckViolation,
                      "partition constraint of relation \"{}\" is violated by some row",

@@ -9,6 +9,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
+#include "ddl/tables/partition_bound.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_type.h"
@@ -256,8 +257,12 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return add_parent(command);
         case ast::AlterTableKind::kNoInherit:
             return drop_parent(command);
-        case ast::AlterTableKind::kAttachPartition:
-            return attach_partition(command);
+        case ast::AlterTableKind::kAttachPartition: {
+            const RelationPtr partition = TRY(lock_new_partition(command, context_));
+            return attach_partition(partition, [&] {
+                return validate_partition_bound(*command.bound, partition->name, *table_, context_);
+            });
+        }
         case ast::AlterTableKind::kDetachPartition:
             return detach_partition(command);
         case ast::AlterTableKind::kClusterOn:

@@ -15,6 +15,9 @@ char firing_mode(const ast::AlterTableCommand& command);
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context);
 /// Executes ALTER TABLE, INDEX or MATERIALIZED VIEW ALL IN TABLESPACE.
 Status move_all_in_tablespace(const ast::AlterTableStatement& statement, StatementContext& context);
+/// Looks up and locks the table that ATTACH PARTITION names. Fails with 42501 unless the current role owns it.
+Result<RelationPtr> lock_new_partition(const ast::AlterTableCommand& command,
+                                       StatementContext& context);
 /// Executes ALTER INDEX ... ATTACH PARTITION.
 Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
 
@@ -45,10 +48,18 @@ class TableAlteration {
     /// copied, and verifies foreign keys.
     Status adopt(const RelationDescriptor& rewritten);
 
-  private:
-    Status apply(const ast::AlterTableCommand& command);
+    // --- For callers that have descriptors instead of a statement. They check privileges and lock the table.
+    /// Stores the new definition.
+    Status save(const RelationDescriptor& changed);
     /// Rewrites or validates the rows to match the new definition.
     Status rewrite_or_validate_rows();
+    /// Makes `table` a partition. `validated_bound` is called once the tables are locked; see partition_bound.h.
+    /// REQUIRES: `table` is locked in ACCESS EXCLUSIVE mode.
+    Status attach_partition(const RelationPtr& table,
+                            const std::function<Result<PartitionBound>()>& validated_bound);
+
+  private:
+    Status apply(const ast::AlterTableCommand& command);
     /// Rewrites the rows and all indexes into new storage.
     Status write_rows();
     Status check_rows();
@@ -56,7 +67,6 @@ class TableAlteration {
     Status build_new_indexes();
     /// Validates foreign keys that are new or whose columns have new values.
     Status verify_references();
-    Status save(const RelationDescriptor& changed);
     Result<ColumnDescriptor*> column_of(RelationDescriptor& table, std::string_view name);
     Status check_row_type_unused() const;
     Status add_column(const ast::AlterTableCommand& command);
@@ -134,7 +144,6 @@ class TableAlteration {
     /// Synchronizes this partition's indexes, constraints and triggers with those of its parent.
     Status sync_with_parent();
     Status follow_triggers(const ast::AlterTableCommand& command, const RelationDescriptor& named);
-    Status attach_partition(const ast::AlterTableCommand& command);
     Status detach_partition(const ast::AlterTableCommand& command);
     Status detach_concurrently(const ast::RelationName& name);
     /// Detaches this partition from its parent, making it a standalone table.

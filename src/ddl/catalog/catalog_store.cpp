@@ -127,28 +127,8 @@ Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
 }
 
 Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog) {
-    const ObjectClass object_class = TRY(parse_descriptor_key(key)).object_class;
-    if (static_cast<char>(object_class) == ForeignServerDescriptor::kClass)
-        return add_row(key, row, catalog);
-    switch (object_class) {
-        case ObjectClass::kFunction: {
-            const FunctionDescriptor function = TRY(decode_object<FunctionDescriptor>(row));
-            const auto is_built_in = [](Oid type) { return type < kFirstUserOid; };
-            if (!is_built_in(function.result) ||
-                !std::ranges::all_of(function.parameters, is_built_in, &FunctionParameter::type))
-                return {};
-            return add_row(key, row, catalog);
-        }
-        case ObjectClass::kDatabase:
-        case ObjectClass::kRole:
-        case ObjectClass::kSchema:
-        case ObjectClass::kRelation:
-        case ObjectClass::kCollation:
-        case ObjectClass::kType:
-            return add_row(key, row, catalog);
-        default:
-            return {};
-    }
+    if (TRY(parse_descriptor_key(key)).object_class == ObjectClass::kStatistics) return {};
+    return add_row(key, row, catalog);
 }
 
 bool is_key_of_database(std::string_view key, Oid database, std::string_view name) {

@@ -55,11 +55,9 @@ struct DescriptorKey {
 /// Decodes a descriptor key. Fails with XX001 if the key has the wrong length.
 Result<DescriptorKey> parse_descriptor_key(std::string_view key);
 
-/// Decodes a catalog row into `catalog` if a table definition can refer to the object (a database, role, schema,
-/// relation, type, collation, server, or function over built-in types), and ignores other rows.
-/// `catalog` may describe another cluster, so its types
-/// are not registered in this process, where the same OIDs may denote other types. Statements cannot be bound against
-/// such a catalog.
+/// Decodes a catalog row into `catalog`, unless it has planner statistics. `catalog` may describe another cluster, so
+/// its types are not registered in this process, where the same OIDs may denote other types. Statements cannot be bound
+/// against such a catalog.
 Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog);
 
 /// Returns true if `key` is the descriptor key of `database` or the name-index key of the database name `name`.

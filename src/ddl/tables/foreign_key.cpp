@@ -63,6 +63,19 @@ Status check_actions_assignable(const ConstraintDescriptor& key, const RelationD
     return {};
 }
 
+Error no_matching_key(const RelationDescriptor& referenced) {
+    return error(SqlState::kInvalidForeignKey,
+                 "there is no unique constraint matching given keys for referenced table \"{}\"",
+                 referenced.name);
+}
+
+Status check_logged_reference(const RelationDescriptor& table,
+                              const RelationDescriptor& referenced) {
+    if (!referenced.unlogged || table.unlogged) return {};
+    return Error(SqlState::kInvalidTableDefinition,
+                 "constraints on permanent tables may reference only permanent tables");
+}
+
 Error period_required() {
     return Error(
         SqlState::kInvalidForeignKey,
@@ -138,9 +151,7 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
                      table_.temporary ? "temporary" : "permanent",
                      table_.temporary ? "temporary" : "permanent");
     }
-    if (referenced->unlogged && !table_.unlogged)
-        return Error(SqlState::kInvalidTableDefinition,
-                     "constraints on permanent tables may reference only permanent tables");
+    TRY(check_logged_reference(table_, *referenced));
     return referenced;
 }
 
@@ -245,10 +256,7 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
             if (!unique && !syntax.has_period) return period_required();
         } else if (!unique || syntax.has_period) {
             TRY(refuse_deferrable_key(*referenced, constraint.referenced_columns));
-            return error(
-                SqlState::kInvalidForeignKey,
-                "there is no unique constraint matching given keys for referenced table \"{}\"",
-                referenced->name);
+            return no_matching_key(*referenced);
         }
     } else {
         const IndexDescriptor* key = referenced->primary_key();
@@ -288,6 +296,30 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
     constraint.name = TRY(constraint_name(syntax.name, joined, "fkey"));
     TRY(check_key_types(constraint, *referenced));
     table_.constraints.push_back(std::move(constraint));
+    return {};
+}
+
+Status TableBuilder::add_foreign_key(ConstraintDescriptor key) {
+    constexpr auto kMode = RelationLockMode::kShareRowExclusive;
+    const RelationPtr known = context_.catalog().relation(key.referenced_table);
+    // Check before a lock request can block others.
+    TRY(check_may_reference(*known, key.referenced_columns, context_));
+    TRY(context_.transaction().lock_relation(known->oid, kMode));
+    TRY(context_.refresh_catalog());
+    if (known->partition_key) TRY(lock_with_descendants(known->oid, kMode, context_));
+    const RelationPtr referenced = context_.catalog().relation(known->oid);
+    if (!referenced)
+        return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", known->name);
+    const auto is_key = [&](const IndexDescriptor& index) {
+        return is_unique_over(*referenced, index, key.referenced_columns);
+    };
+    if (key.has_period ? !temporal_key_over(*referenced, key.referenced_columns)
+                       : std::ranges::none_of(referenced->indexes, is_key))
+        return no_matching_key(*referenced);
+    TRY(check_may_reference(*referenced, key.referenced_columns, context_));
+    TRY(check_logged_reference(table_, *referenced));
+    TRY(check_key_types(key, *referenced));
+    table_.constraints.push_back(std::move(key));
     return {};
 }
 

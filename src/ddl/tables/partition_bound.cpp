@@ -257,20 +257,10 @@ Result<RelationPtr> find_row_by_constraint(const RelationDescriptor& table,
     return context.catalog().relation(static_cast<Oid>(row[0].as<std::int32_t>()));
 }
 
-}  // namespace
-
-Result<RelationPtr> find_row_outside_bound(const RelationDescriptor& partition,
+/// Returns `bound` if no other partition covers a part of it.
+Result<PartitionBound> check_bound_is_free(PartitionBound bound, const BoundReader& reader,
+                                           const RelationDescriptor& parent,
                                            StatementContext& context) {
-    if (partition.server) return RelationPtr();
-    return find_row_by_constraint(partition, partition, false, context);
-}
-
-Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& syntax,
-                                                std::string_view name,
-                                                const RelationDescriptor& parent,
-                                                StatementContext& context) {
-    BoundReader reader(name, parent, context);
-    PartitionBound bound = TRY(reader.read(syntax));
     for (Oid other : context.catalog().children(parent.oid))
         TRY(reader.check_apart(bound, *context.catalog().relation(other)));
     const RelationPtr rest = default_partition(parent, context.catalog());
@@ -284,6 +274,29 @@ Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& synta
                  "updated partition constraint for default partition \"{}\" would be violated by "
                  "some row",
                  holder->name);
+}
+
+}  // namespace
+
+Result<RelationPtr> find_row_outside_bound(const RelationDescriptor& partition,
+                                           StatementContext& context) {
+    if (partition.server) return RelationPtr();
+    return find_row_by_constraint(partition, partition, false, context);
+}
+
+Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& syntax,
+                                                std::string_view name,
+                                                const RelationDescriptor& parent,
+                                                StatementContext& context) {
+    BoundReader reader(name, parent, context);
+    return check_bound_is_free(TRY(reader.read(syntax)), reader, parent, context);
+}
+
+Result<PartitionBound> validate_partition_bound(PartitionBound bound, std::string_view name,
+                                                const RelationDescriptor& parent,
+                                                StatementContext& context) {
+    return check_bound_is_free(std::move(bound), BoundReader(name, parent, context), parent,
+                               context);
 }
 
 }  // namespace aerolith

@@ -13,6 +13,11 @@ Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& synta
                                                 const RelationDescriptor& parent,
                                                 StatementContext& context);
 
+/// Like the other overload, for a bound that was stored for a partition key with the same strategy and types.
+Result<PartitionBound> validate_partition_bound(PartitionBound bound, std::string_view name,
+                                                const RelationDescriptor& parent,
+                                                StatementContext& context);
+
 /// Returns `partition` or one of its own partitions that has a row which violates its partition constraint, or nullptr
 /// if there is no such row. The catalog need not list `partition` under its parent yet.
 Result<RelationPtr> find_row_outside_bound(const RelationDescriptor& partition,

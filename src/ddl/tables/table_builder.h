@@ -45,6 +45,8 @@ class TableBuilder {
     Status add_key(const ast::Constraint& syntax, std::string_view column);
     Status add_exclusion(const ast::Constraint& syntax);
     Status add_foreign_key(const ast::Constraint& syntax, std::string_view column);
+    /// Adds a foreign key that the table had earlier. Locks the referenced table, and repeats the checks on it.
+    Status add_foreign_key(ConstraintDescriptor key);
     Status check_key_types(const ConstraintDescriptor& constraint,
                            const RelationDescriptor& referenced);
     Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);

@@ -9,8 +9,9 @@
 #include "features/backups/staged_tables.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
-#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
+#include "session/run/statement_runner.h"
+#include "session/state/session_transaction.h"
 #include "session/statements/session_statements.h"
 #include "session/system_time.h"
 #include "types/boolean/boolean.h"
@@ -96,7 +97,7 @@ void take_scheduled_keys(std::string_view place, const SettingFiles& settings,
     if (keys.key_file.empty()) keys.key_file = settings.value("aerolith.backup_key_file");
 }
 
-Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
+Status check_may_run(const ast::BackupStatement& statement, SessionContext& session) {
     const std::string command = command_of(statement.verb);
     if (!authority_of(session).is_superuser(session.current_role()))
         return error(SqlState::kInsufficientPrivilege, "must be superuser to do {}", command);
@@ -189,7 +190,7 @@ Result<Summaries> list_backups(const Repository& repository, const BackupOptions
 }
 
 Result<RestorePoint> back_up(const ast::BackupStatement& statement, const BackupOptions& options,
-                             RepositoryWork& work, Backend& session) {
+                             RepositoryWork& work, SessionContext& session) {
     const BackupTask task{std::string(statement.repository),
                           options.keys,
                           TRY(scope_of_backup(statement, session)),
@@ -203,7 +204,7 @@ Result<RestorePoint> back_up(const ast::BackupStatement& statement, const Backup
 }
 
 Result<RestorePoint> restore(const ast::BackupStatement& statement, const BackupOptions& options,
-                             RepositoryWork& work, Backend& session) {
+                             RepositoryWork& work, SessionContext& session) {
     RestoreTask task{std::string(statement.repository), options.keys, options.backup,
                      options.until};
     task.accepts_incomplete = options.accepts_incomplete;
@@ -224,7 +225,8 @@ Result<RestorePoint> restore(const ast::BackupStatement& statement, const Backup
 /// VERIFY BACKUP and RESTORE TABLE.
 Result<RestorePoint> read_backup(const ast::BackupStatement& statement,
                                  const BackupOptions& options, RepositoryWork& work,
-                                 Backend& session, Client& client) {
+                                 SessionContext& session, SessionTransaction& transaction,
+                                 UtilityRunner& utilities) {
     std::optional<StagedTables> tables;
     if (!statement.tables.empty()) tables.emplace(session);
     RestorePoint point;
@@ -235,12 +237,12 @@ Result<RestorePoint> read_backup(const ast::BackupStatement& statement,
             run.warnings.emplace_back("a commit group was down, so its tables can lack commits");
         return tables ? tables->read(statement.tables, run, point) : verify_backup(run, point);
     }));
-    if (tables) TRY(tables->revive(client));
+    if (tables) TRY(tables->revive(transaction, utilities));
     return point;
 }
 
-Result<Summaries> carry_out(const ast::BackupStatement& statement, Backend& session,
-                            Client& client) {
+Result<Summaries> carry_out(const ast::BackupStatement& statement, SessionContext& session,
+                            SessionTransaction& transaction, UtilityRunner& utilities) {
     BackupOptions options = TRY(read_backup_options(statement, session.format()));
     take_scheduled_keys(statement.repository, *session.parts().setting_files, options.keys);
     RepositoryWork work(session, std::string(statement.repository), options.keys);
@@ -256,7 +258,8 @@ Result<Summaries> carry_out(const ast::BackupStatement& statement, Backend& sess
     else if (statement.verb == BackupVerb::kRestore && statement.tables.empty())
         summaries = {summary_of(TRY(restore(statement, options, work, session)))};
     else
-        summaries = {summary_of(TRY(read_backup(statement, options, work, session, client)))};
+        summaries = {summary_of(
+            TRY(read_backup(statement, options, work, session, transaction, utilities)))};
     work.send_warnings();
     for (std::string& warning : warnings) session.notice(Severity::kWarning, std::move(warning));
     return summaries;
@@ -271,10 +274,12 @@ std::vector<ResultField> backup_fields(const ast::Statement&) {
             {"scope", {type_oid::kText}}};
 }
 
-Result<std::string> execute_backup(const ast::Statement& syntax, Backend& session, Client& client) {
+Result<std::string> execute_backup(const ast::Statement& syntax, SessionContext& session,
+                                   SessionTransaction& transaction, UtilityRunner& utilities,
+                                   Client& client) {
     const auto& statement = syntax.as<ast::BackupStatement>();
     TRY(check_may_run(statement, session));
-    const Summaries summaries = TRY(carry_out(statement, session, client));
+    const Summaries summaries = TRY(carry_out(statement, session, transaction, utilities));
     const std::vector<ResultField> fields = backup_fields(syntax);
     session.eval().return_home();
     TRY(client.describe_rows(fields, {}));

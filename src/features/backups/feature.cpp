@@ -3,7 +3,8 @@
 
 namespace aerolith {
 
-Result<std::string> execute_backup(const ast::Statement& statement, Backend& session,
+Result<std::string> execute_backup(const ast::Statement& statement, SessionContext& session,
+                                   SessionTransaction& transaction, UtilityRunner& utilities,
                                    Client& client);
 std::vector<ResultField> backup_fields(const ast::Statement& statement);
 

@@ -4,12 +4,14 @@
 #include "backup/point_catalog.h"
 #include "ddl/names.h"
 #include "ddl/sharding/storage_id.h"
-#include "session/backend/backend.h"
+#include "session/run/statement_runner.h"
+#include "session/state/session_context.h"
+#include "session/state/session_transaction.h"
 #include "types/text/encoding.h"
 
 namespace aerolith {
 
-StagedTables::StagedTables(Backend& session)
+StagedTables::StagedTables(SessionContext& session)
     : session_(session),
       slot_(session.storage().transactions().attach_session(0, &session.cancel_token())),
       transaction_(session.storage().transactions().begin(*slot_)) {}
@@ -63,7 +65,7 @@ Status StagedTables::read(ast::List<ast::TableAs> names, BackupRun& run,
     return stage_rows(run, point, storages_, *transaction_);
 }
 
-Status StagedTables::revive(Client& client) {
+Status StagedTables::revive(SessionTransaction& transaction, UtilityRunner& utilities) {
     const Snapshot snapshot = transaction_->advance_command();
     contents_.scan = [&](const RelationPtr& old, const RowVisitor& each) {
         auto staged = std::make_shared<RelationDescriptor>(*old);
@@ -76,7 +78,7 @@ Status StagedTables::revive(Client& client) {
         return scan_rows(staged, KeySpan::of_prefix(index_prefix(staged->storage)), snapshot,
                          *transaction_, session_.eval(), each);
     };
-    return recreate_tables(past_, contents_, session_, client);
+    return recreate_tables(past_, contents_, session_, transaction, utilities);
 }
 
 }  // namespace aerolith

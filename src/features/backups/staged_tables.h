@@ -5,22 +5,26 @@
 
 namespace aerolith {
 
+class SessionContext;
+class SessionTransaction;
+class UtilityRunner;
+
 /// Implements RESTORE TABLE. Reads tables from a backup into a scratch transaction that never commits, and recreates
 /// them from there.
 class StagedTables {
   public:
-    explicit StagedTables(Backend& session);
+    explicit StagedTables(SessionContext& session);
 
     /// Reads the tables `names` from the backup, as of `point`. Blocks the calling thread, and the session must wait
     /// meanwhile. Fails with 42P01 if a table is not in the backup.
     Status read(ast::List<ast::TableAs> names, BackupRun& run, const RestorePoint& point);
     /// Recreates, in the session's transaction, the tables that read() has read from the backup. See recreate_tables().
-    Status revive(Client& client);
+    Status revive(SessionTransaction& transaction, UtilityRunner& utilities);
 
   private:
     Status find(const ast::TableAs& asked);
 
-    Backend& session_;
+    SessionContext& session_;
     const std::unique_ptr<SessionSlot> slot_;
     const std::unique_ptr<Transaction> transaction_;
     PastTables past_;

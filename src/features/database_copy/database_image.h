@@ -45,7 +45,7 @@ struct DatabaseImage {
 /// Callbacks for everything in an image that holds an OID. Each may modify its argument, or be empty.
 struct ImageVisitor {
     /// Receives each object OID and storage id, where it is defined and where it is referenced,
-    /// including built-in and invalid ones. A change must preserve the order of the OIDs.
+    /// including built-in and invalid ones. A change must preserve the order of the relations.
     std::function<void(Oid& oid)> object = {};
     std::function<void(Oid& role)> role = {};
     /// Receives the type and the encoded bytes (catalog/value_bytes.h) of each constant, partition bound and "missing

@@ -78,6 +78,7 @@ class ImageWalker {
         if (!stored) return;
         BoundTree tree = *stored;
         walk(tree.target, tree.parameters, tree.casts, tree.uses);
+        std::ranges::sort(tree.uses);
         // Symbols::key() appends ",type" for each operand to the NUL-terminated names.
         walk_map(tree.objects, [&](std::string& key, Oid& object) {
             walk(object);

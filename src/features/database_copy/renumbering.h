@@ -19,6 +19,9 @@ class Renumbering {
     /// Returns the role of this cluster that corresponds to a role of the source.
     using RoleMap = std::function<Result<Oid>(Oid role)>;
 
+    Renumbering() = default;
+    Renumbering(std::unordered_map<Oid, Oid> objects, RoleMap roles)
+        : objects_(std::move(objects)), roles_(std::move(roles)) {}
     /// Allocates a new OID for each of `oids`, in the same order.
     static Result<Renumbering> allocate(const std::set<Oid>& oids, RoleMap roles,
                                         NodeStorage& storage);

@@ -2,8 +2,8 @@
 
 namespace aerolith {
 
-Result<std::string> execute_undrop(const ast::Statement& statement, Backend& session,
-                                   Client& client);
+Result<std::string> execute_undrop(const ast::Statement& statement, SessionContext& session,
+                                   SessionTransaction& transaction, UtilityRunner& utilities);
 
 Feature undrop_feature() {
     return {.statements = {{ast::StatementKind::kUndrop, with_components<execute_undrop>}}};

@@ -6,8 +6,6 @@
 namespace aerolith {
 namespace {
 
-bool type_lasts(Oid type, const Catalog& then, const Catalog& now);
-
 bool columns_last(const std::vector<ColumnDescriptor>& old,
                   const std::vector<ColumnDescriptor>& current, const Catalog& then,
                   const Catalog& now) {
@@ -39,7 +37,9 @@ bool definition_lasts(const TypeDescriptor& old, const TypeDescriptor& current, 
            columns_last(old.attributes, current.attributes, then, now);
 }
 
-/// The type must keep its OID, because stored values may contain it.
+}  // namespace
+
+// The type must keep its OID, because stored values may contain it.
 bool type_lasts(Oid type, const Catalog& then, const Catalog& now) {
     if (type < kFirstUserIndex) return true;
     for (const auto& [oid, old] : then.types()) {
@@ -56,8 +56,6 @@ bool type_lasts(Oid type, const Catalog& then, const Catalog& now) {
     }
     return false;
 }
-
-}  // namespace
 
 Status check_types_still_compatible(const PastTables& past, const Catalog& now) {
     for (const RelationPtr& table : past.tables) {

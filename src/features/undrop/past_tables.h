@@ -9,9 +9,10 @@
 
 namespace aerolith {
 
-class Backend;
 class CatalogView;
-class Client;
+class SessionContext;
+class SessionTransaction;
+class UtilityRunner;
 
 /// A set of tables to recreate, as defined in the catalog of a backup or in an earlier version of this database's
 /// catalog.
@@ -43,14 +44,18 @@ struct PastContents {
     std::map<Oid, SequenceState> sequences;
 };
 
+/// Returns whether a type of the catalog `then` has the same OID in `now`, and accepts all the values that it accepted.
+bool type_lasts(Oid type, const Catalog& then, const Catalog& now);
+
 /// Fails with 42804 unless the type of every column of the tables in `past` still exists in the catalog `now` and
 /// accepts all the values that it accepted then.
 Status check_types_still_compatible(const PastTables& past, const Catalog& now);
 
-/// Recreates the tables under new OIDs in the session's transaction, by running ordinary DDL statements, and loads
+/// Recreates the tables under new OIDs in the session's transaction, from copies of their descriptors, and loads
 /// their rows. A foreign key, trigger or similar element that cannot be recreated is skipped with a warning.
-Status recreate_tables(const PastTables& past, const PastContents& contents, Backend& session,
-                       Client& client);
+Status recreate_tables(const PastTables& past, const PastContents& contents,
+                       SessionContext& session, SessionTransaction& transaction,
+                       UtilityRunner& utilities);
 
 /// Returns the schemas to search for `name`, in order: its own schema if it is qualified, or else the search path.
 std::vector<std::string> schemas_to_search(const ast::RelationName& name, CatalogView& session);

@@ -1,6 +1,7 @@
 #include "ddl/access/authorize.h"
 #include "features/undrop/past_tables.h"
-#include "session/backend/backend.h"
+#include "session/run/statement_runner.h"
+#include "session/state/session_transaction.h"
 #include "session/statements/session_statements.h"
 #include "storage/mvcc/version_scan.h"
 
@@ -13,7 +14,7 @@ struct DroppedTable {
 };
 
 /// Returns the dropped tables in any schema whose final name was `name`, most recently dropped first.
-Result<std::vector<DroppedTable>> find_dropped(std::string_view name, Backend& session) {
+Result<std::vector<DroppedTable>> find_dropped(std::string_view name, StatementContext& session) {
     MvccStore& store = session.storage().store();
     std::map<Oid, std::pair<Timestamp, bool>>
         ends;  // the end of its last version, and whether that version has the name
@@ -40,7 +41,8 @@ Result<std::vector<DroppedTable>> find_dropped(std::string_view name, Backend& s
 }
 
 Status undrop(const RelationPtr& table, const CatalogPtr& then, const Snapshot& snapshot,
-              const ast::TableAs& asked, Backend& session, Client& client) {
+              const ast::TableAs& asked, SessionContext& session, SessionTransaction& transaction,
+              UtilityRunner& utilities) {
     PastTables past{then, session.database(), true};
     TRY(past.add(table, asked, [&](const RelationDescriptor& child) {
         return !session.catalog().relation(child.oid);
@@ -51,12 +53,13 @@ Status undrop(const RelationPtr& table, const CatalogPtr& then, const Snapshot& 
         return scan_rows(old, KeySpan::of_prefix(index_prefix(old->storage)), snapshot,
                          session.transaction(), session.eval(), each);
     };
-    return recreate_tables(past, contents, session, client);
+    return recreate_tables(past, contents, session, transaction, utilities);
 }
 
 }  // namespace
 
-Result<std::string> execute_undrop(const ast::Statement& syntax, Backend& session, Client& client) {
+Result<std::string> execute_undrop(const ast::Statement& syntax, SessionContext& session,
+                                   SessionTransaction& transaction, UtilityRunner& utilities) {
     const ast::TableAs& asked = syntax.as<ast::UndropStatement>().table;
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
@@ -81,7 +84,7 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, Backend& sessio
             const CatalogPtr then = TRY(session.catalog_state().at(last));
             const RelationPtr table = then->relation(oid);
             if (!table || then->schema(table->schema)->name != schema) continue;
-            TRY(undrop(table, then, *snapshot, asked, session, client));
+            TRY(undrop(table, then, *snapshot, asked, session, transaction, utilities));
             return std::string("UNDROP TABLE");
         }
     }

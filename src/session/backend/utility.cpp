@@ -65,8 +65,10 @@ std::string_view own_utility_text(Backend& backend) {
 
 /// Runs a DDL statement. If it conflicts with concurrent DDL, undoes and retries it, so that to the client it appears
 /// to have waited.
-Result<std::string> define(const ast::Statement& statement, UtilityHandler handler,
-                           std::span<const Value> parameters, Backend& backend) {
+Result<std::string> run_definition(
+    const ast::Statement& statement,
+    const std::function<std::remove_pointer_t<UtilityHandler>>& handler,
+    std::span<const Value> parameters, Backend& backend) {
     const SessionEval::Away away = backend.away();
     BoundParameters bound(parameters);
     const ScopedValue embedding(backend.frame().embedding, bound.values.empty()
@@ -142,7 +144,7 @@ Result<std::string> maintain_tables(const ast::Statement& statement, UtilityHand
     std::string tag;
     const std::vector<std::string_view> names = maintained_names(statement);
     TRY(backend.concealment().run_maintenance(names, [&]() -> Status {
-        tag = TRY(define(statement, handler, {}, backend));
+        tag = TRY(run_definition(statement, handler, {}, backend));
         return {};
     }));
     return tag;
@@ -159,7 +161,7 @@ Result<std::string> define_from_prepared(ast::CreateTableAsStatement create, Uti
     const std::vector<Value> parameters = TRY(arguments_of(execute, *prepared, backend));
     // The prepared query cannot see the variables of a calling routine.
     const ScopedValue embedding(backend.frame().embedding, Embedding{});
-    return define(create, handler, parameters, backend);
+    return run_definition(create, handler, parameters, backend);
 }
 
 Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view text, Client& client,
@@ -198,7 +200,7 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
             return define_from_prepared(*create, handler, backend);
         if (is_table_maintenance(statement.kind))
             return maintain_tables(statement, handler, backend);
-        return define(statement, handler, backend.frame().parameters, backend);
+        return run_definition(statement, handler, backend.frame().parameters, backend);
     });
 }
 
@@ -211,6 +213,16 @@ std::string command_words(ast::StatementKind kind) {
         words += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     }
     return words;
+}
+
+Status UtilityDispatcher::define(const std::function<Status()>& work) {
+    const auto handler = [&](const ast::Statement&, StatementContext&) -> Result<std::string> {
+        TRY(work());
+        return std::string();
+    };
+    backend_.transaction_state().has_queried = true;
+    TRY(run_definition(*backend_.frame().utility->statement, handler, {}, backend_));
+    return {};
 }
 
 Status UtilityDispatcher::record_step() {

@@ -17,6 +17,7 @@ class UtilityDispatcher final : public UtilityRunner {
                             Client& client) override;
     void describe(const ast::Statement& statement,
                   Session::StatementDescription& description) override;
+    Status define(const std::function<Status()>& work) override;
     /// Calls SessionHooks::after_definition() for a statement that is about to commit midway, such as CREATE INDEX
     /// CONCURRENTLY.
     Status record_step();

@@ -25,6 +25,10 @@ class UtilityRunner {
     /// `description` unchanged for other statements.
     virtual void describe(const ast::Statement& statement,
                           Session::StatementDescription& description) = 0;
+    /// Runs `work`, in which the running utility statement changes the catalog, like the handler of a DDL statement:
+    /// with the locks on dependencies and SessionHooks::after_definition(), and again after a conflict with concurrent
+    /// DDL.
+    virtual Status define(const std::function<Status()>& work) = 0;
 };
 
 /// Runs the statements of routines and of the server itself in a session, and provides what each StatementRun needs.
@@ -52,8 +56,8 @@ class StatementRunner {
     /// Implements StatementContext::run_plan().
     Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target);
     /// Runs a query inside a function and returns the number of rows returned or changed. `reads_as_caller` is true if
-    /// the function is not VOLATILE, so that the query uses the calling statement's snapshot. `rows` holds the transition
-    /// tables of a trigger function, or is nullptr.
+    /// the function is not VOLATILE, so that the query uses the calling statement's snapshot. `rows` holds the
+    /// transition tables of a trigger function, or is nullptr.
     Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                        bool reads_as_caller, PushTarget& target,
                                        const std::map<std::uint32_t, CteSource*>* rows);
