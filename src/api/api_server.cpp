@@ -5,8 +5,9 @@
 #include <thread>
 
 #include "api/grpc/grpc_server.h"
-#include "api/http/http_connection.h"
-#include "wire/net/listener.h"
+#include "api/http/browser_policy.h"
+#include "api/http/http_server.h"
+#include "api/sessions/node_gateway.h"
 #include "wire/shared.h"
 
 namespace aerolith::api {
@@ -29,12 +30,6 @@ int affordable_connections(int wanted) {
                   memory / kBufferBytesPerConnection}));
 }
 
-void check_connection_timeouts(HttpThread& thread) {
-    for (const auto& connection : thread.connections) connection->check_timeout();
-    thread.loop.schedule_after(std::chrono::milliseconds(500),
-                               [&thread] { check_connection_timeouts(thread); });
-}
-
 }  // namespace
 
 struct ApiServer::Parts {
@@ -42,36 +37,33 @@ struct ApiServer::Parts {
     const WireShared& wire;
     Listener::Threads loops;
     std::unique_ptr<NodeGateway> gateway;
-    std::vector<Route> routes;
-    std::map<const IoThread*, HttpThread> threads;
-    std::vector<std::unique_ptr<Listener>> listeners;
+    std::unique_ptr<HttpServer> http;
+    std::vector<std::unique_ptr<Listener>> grpc_listeners;
     std::unique_ptr<rpc::GrpcServer> grpc;
 
-    Status listen(const std::string& address);
+    Status start_http();
     Status start_grpc();
-    bool admit(HttpThread& thread) const;
 };
 
-Status ApiServer::Parts::listen(const std::string& address) {
-    auto listener = listen_tcp(
-        loops, address, options.port,
-        [this](IoThread& loop, Transport::Socket socket, PeerAddress peer) {
-            HttpThread& thread = threads.at(&loop);
-            ++api_counters
-                  .connections;  // Counted first, so that shutdown cannot miss the connection.
-            if (!admit(thread)) {
-                --api_counters.connections;
-                return;
-            }
-            std::shared_ptr<TlsContext> tls = wire.tls();
-            ClientAddress client{std::move(peer.text), peer.port, tls != nullptr};
-            std::make_shared<HttpConnection>(thread, std::move(socket), std::move(client))
-                ->start(std::move(tls));
-        });
-    if (!listener.ok()) return listener.take_error().hint("Check --api-listen and --api-port.");
-    listeners.push_back(std::move(*listener));
-    wire.log(Severity::kLog, fmt::format("serving the API on {} port {}, {} TLS", address,
-                                         options.port, wire.tls() ? "with" : "without"));
+Status ApiServer::Parts::start_http() {
+    http = std::make_unique<HttpServer>(
+        HttpSite{
+            .policy =
+                [this](Exchange& exchange) { return apply_browser_policy(exchange, options); },
+            .gateway = gateway.get(),
+            .tls = [this] { return wire.tls(); },
+            // After a Basic challenge, a browser would add the password to requests that other sites cause.
+            .challenge = "Bearer",
+            .max_connections = options.max_connections,
+            .timeout = std::chrono::seconds(options.timeout_seconds),
+            .counters = api_counters},
+        loops);
+    for (const std::string& address : options.listen) {
+        if (Status bound = http->listen(address, options.port); !bound.ok())
+            return bound.take_error().hint("Check --api-listen and --api-port.");
+        wire.log(Severity::kLog, fmt::format("serving the API on {} port {}, {} TLS", address,
+                                             options.port, wire.tls() ? "with" : "without"));
+    }
     return {};
 }
 
@@ -87,23 +79,11 @@ Status ApiServer::Parts::start_grpc() {
                        });
         if (!listener.ok())
             return listener.take_error().hint("Check --api-listen and --api-grpc-port.");
-        listeners.push_back(std::move(*listener));
+        grpc_listeners.push_back(std::move(*listener));
         wire.log(Severity::kLog,
                  fmt::format("serving gRPC on {} port {}", address, options.grpc_port));
     }
     return {};
-}
-
-/// Idle and unauthenticated connections must not lock out new clients, so the oldest of them is evicted at the limit.
-bool ApiServer::Parts::admit(HttpThread& thread) const {
-    if (gateway->is_stopping()) return false;
-    const auto max_connections = static_cast<std::size_t>(options.max_connections);
-    if (api_counters.connections <= max_connections) return true;
-    const auto oldest = std::ranges::find_if(thread.connections, &HttpConnection::is_evictable);
-    if (oldest == thread.connections.end())
-        return thread.connections.size() * loops.size() < max_connections;
-    (*oldest)->abort();
-    return true;
 }
 
 ApiServer::ApiServer(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
@@ -117,20 +97,19 @@ Result<std::unique_ptr<ApiServer>> ApiServer::start(ApiOptions options, Instance
                           : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
     std::vector<FiberExecutor*> executors;
     for (int number = count; number < 2 * count; ++number)
-        executors.push_back(
-            parts->loops.emplace_back(std::make_unique<IoThread>(number, wire.options.poll)).get());
+        executors.push_back(parts->loops
+                                .emplace_back(std::make_unique<IoThread>(
+                                    fmt::format("io-{}", number), wire.options.poll))
+                                .get());
     parts->gateway = std::make_unique<NodeGateway>(parts->options, instance, wire, executors);
     TRY(parts->gateway->open());
-    for (const std::string& address : parts->options.listen) TRY(parts->listen(address));
+    TRY(parts->start_http());
     if (parts->options.grpc_port != 0) TRY(parts->start_grpc());
 
     parts->gateway->start();
-    parts->routes = make_routes(*parts->gateway);
-    for (const auto& loop : parts->loops) {
-        const HttpThread thread{*loop, parts->options, *parts->gateway, parts->routes, {}};
-        check_connection_timeouts(parts->threads.emplace(loop.get(), thread).first->second);
-    }
-    for (const auto& listener : parts->listeners) listener->start();
+    parts->http->site().routes = make_routes(*parts->gateway);
+    parts->http->start();
+    for (const auto& listener : parts->grpc_listeners) listener->start();
     for (const auto& loop : parts->loops) loop->start();
     return std::unique_ptr<ApiServer>(new ApiServer(std::move(parts)));
 }
@@ -151,18 +130,15 @@ void ApiServer::stop_accepting() {
     parts_->gateway->begin_shutdown();
     if (parts_->grpc) parts_->grpc->disconnect_all();
     parts_->loops.front()->post([this] {
-        for (const auto& listener : parts_->listeners) listener->close();
+        for (const auto& listener : parts_->grpc_listeners) listener->close();
     });
-    for (auto& entry : parts_->threads)
-        entry.second.loop.post([&thread = entry.second] {
-            for (const auto& connection : thread.connections) connection->shut_down();
-        });
+    parts_->http->stop_accepting();
 }
 
 bool ApiServer::wait_until_idle(std::chrono::milliseconds limit) {
     for (const Deadline deadline = Deadline::after(limit); !deadline.passed();) {
-        if (api_counters.connections == 0) {
-            parts_->routes.clear();
+        if (parts_->http->is_idle()) {
+            parts_->http->site().routes.clear();
             if (!parts_->gateway->has_work()) return true;
         }
         std::this_thread::sleep_for(std::chrono::milliseconds(5));

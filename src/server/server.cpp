@@ -13,7 +13,7 @@
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
 #include "server/build_info.h"
-#include "server/http/routes.h"
+#include "server/http/monitoring_server.h"
 #include "server/instance_backend.h"
 #include "server/log.h"
 #include "server/restart.h"
@@ -152,20 +152,20 @@ InstanceOptions instance_options(const ServerOptions& options) {
 }
 
 /// Returns nullptr if HTTP is disabled. Failing to bind the default port is only a warning.
-Result<std::unique_ptr<HttpServer>> start_http(const ServerOptions& options,
-                                               const std::atomic<Instance*>& instance) {
+Result<std::unique_ptr<MonitoringServer>> start_http(const ServerOptions& options,
+                                                     const std::atomic<Instance*>& instance) {
     const int port = options.http_port.value_or(kDefaultHttpPort);
-    if (port == 0) return std::unique_ptr<HttpServer>();
+    if (port == 0) return std::unique_ptr<MonitoringServer>();
     const ApiLink link{options.api.port, !options.certificate_file.empty()};
-    auto started = HttpServer::start(options.http_listen, port,
-                                     http_routes(instance, !options.no_console, link));
+    auto started = MonitoringServer::start(options.http_listen, port,
+                                           http_routes(instance, !options.no_console, link));
     if (started.ok()) {
         write_log(Severity::kLog,
                   fmt::format("serving {}/metrics, /health and /ready on {} port {}",
                               options.no_console ? "" : "console, ", options.http_listen, port));
     } else if (!options.http_port) {
         write_log(Severity::kWarning, started.error().message() + "; see --http-port");
-        return std::unique_ptr<HttpServer>();
+        return std::unique_ptr<MonitoringServer>();
     }
     return started;
 }
@@ -249,7 +249,7 @@ Status run_server(ServerOptions options) {
     std::unique_ptr<Instance> instance;
     std::atomic<Instance*> open_instance = nullptr;
     // Start HTTP first, because recovery and waiting for other nodes can take a long time.
-    std::unique_ptr<HttpServer> http = TRY(start_http(options, open_instance));
+    std::unique_ptr<MonitoringServer> http = TRY(start_http(options, open_instance));
     Result<std::unique_ptr<Instance>> opened =
         Instance::open(instance_options(options), options.master_key);
     if (restart_requested()) return restart_process();

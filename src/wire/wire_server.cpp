@@ -100,7 +100,7 @@ Result<std::unique_ptr<WireServer>> WireServer::start(WireOptions options, WireB
                     ? settings.io_threads
                     : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
     for (int i = 0; i < count; ++i)
-        parts.threads.push_back(std::make_unique<IoThread>(i, settings.poll));
+        parts.threads.push_back(std::make_unique<IoThread>(fmt::format("io-{}", i), settings.poll));
     TRY(parts.bind());
     for (auto& listener : parts.listeners) listener->start();
     for (auto& thread : parts.threads) thread->start();

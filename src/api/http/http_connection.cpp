@@ -64,7 +64,7 @@ Status HttpConnection::assign(const Identity& identity, ConnectionUse use) {
     if (identity.is_anonymous && !is_stream)
         return {};  // Anyone can send these, so they stay evictable.
     if (!slot_.claim(std::uint64_t{identity.role_id} * 2 + is_stream, 1,
-                     static_cast<std::uint64_t>(thread_.options.max_connections)))
+                     static_cast<std::uint64_t>(thread_.site.max_connections)))
         return error(SqlState::kTooManyConnections, "too many API connections for role \"{}\"",
                      identity.role)
             .hint("Connect to another node, or raise the server option --api-max-connections.");
@@ -114,7 +114,7 @@ void HttpConnection::run_fiber() {
     else
         serve_request();
     has_fiber_ = false;
-    if (thread_.gateway.is_stopping()) shut_down();
+    if (thread_.server.is_stopping()) shut_down();
     if (has_work()) schedule();
 }
 
@@ -134,7 +134,7 @@ void HttpConnection::finish() {
     if (state_ != State::kClosed) return;
     state_ = State::kFinished;
     thread_.connections.erase(position_);
-    --api_counters.connections;
+    --thread_.site.counters.connections;
 }
 
 }  // namespace aerolith::api

@@ -3,7 +3,7 @@
 #include <list>
 
 #include "api/http/buffer_charge.h"
-#include "api/routes.h"
+#include "api/http/http_server.h"
 #include "api/sessions/node_gateway.h"
 #include "wire/net/io_thread.h"
 #include "wire/net/transport.h"
@@ -19,9 +19,8 @@ inline constexpr std::chrono::microseconds kMaxTimePerByte{250};
 /// The state that the connections of one I/O thread share.
 struct HttpThread {
     IoThread& loop;
-    const ApiOptions& options;
-    NodeGateway& gateway;
-    const std::vector<Route>& routes;
+    const HttpServer& server;
+    const HttpSite& site;
     /// Owns the connections. The one with the latest request is last.
     std::list<std::shared_ptr<HttpConnection>> connections;
 };
@@ -51,9 +50,7 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
 
     HttpThread& thread() const { return thread_; }
     const ClientAddress& client() const { return client_; }
-    std::chrono::seconds timeout() const {
-        return std::chrono::seconds(thread_.options.timeout_seconds);
-    }
+    std::chrono::seconds timeout() const { return thread_.site.timeout; }
     CancelToken& cancel_token() { return cancel_; }
     /// Sets the session that abort() cancels, or nullptr.
     void set_session(SqlSession* session);

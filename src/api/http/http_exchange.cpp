@@ -2,7 +2,6 @@
 
 #include "api/core/errors.h"
 #include "api/core/fibers.h"
-#include "api/http/browser_policy.h"
 #include "api/http/websocket_link.h"
 #include "security/base64.h"
 
@@ -29,8 +28,10 @@ bool HttpExchange::serve() {
         return false;
     }
     connection_.consume(*head);
-    keeps_alive_ = parser_.keeps_alive();
-    const Status status = run_handler(thread_.gateway.workers(), [this] { return call_route(); });
+    keeps_alive_ = thread_.site.keeps_alive && parser_.keeps_alive();
+    const auto call = [this] { return call_route(); };
+    const Status status =
+        thread_.site.gateway ? run_handler(thread_.site.gateway->workers(), call) : call();
     release_session();
     return_to(thread_.loop);
     if (!status.ok()) {
@@ -49,9 +50,9 @@ bool HttpExchange::serve() {
 }
 
 Status HttpExchange::call_route() {
-    if (TRY(apply_browser_policy(*this, thread_.options))) return {};
+    if (thread_.site.policy && TRY(thread_.site.policy(*this))) return {};
     policy_headers_size_ = headers_.size();
-    const Route* route = find_route(thread_.routes, request_.target);
+    const Route* route = find_route(thread_.site.routes, request_.target);
     if (!route)
         return reject(404, Error(SqlState::kUndefinedObject, "path does not exist in the API"));
     if (const std::string_view coding = request_.header("content-encoding");
@@ -74,7 +75,7 @@ int HttpExchange::status_of(const Error& error) const {
 Result<IdentityPtr> HttpExchange::identity() {
     if (identity_) return identity_;
     IdentityPtr verified =
-        TRY(thread_.gateway.authenticate(request_.header("authorization"), client()));
+        TRY(thread_.site.gateway->authenticate(request_.header("authorization"), client()));
     TRY(connection_.assign(*verified, ConnectionUse::kRequest));
     identity_ = std::move(verified);
     return identity_;
@@ -83,8 +84,8 @@ Result<IdentityPtr> HttpExchange::identity() {
 Result<SqlSession*> HttpExchange::session() {
     if (session_) return session_.get();
     TRY(identity());
-    const OnEventLoop on_loop(thread_.loop, thread_.gateway.workers());
-    session_ = TRY(thread_.gateway.borrow(*identity_, &cancel_token()));
+    const OnEventLoop on_loop(thread_.loop, thread_.site.gateway->workers());
+    session_ = TRY(thread_.site.gateway->borrow(*identity_, &cancel_token()));
     return_to(thread_.loop);
     connection_.set_session(session_.get());
     return session_.get();
@@ -106,7 +107,7 @@ Status HttpExchange::parse_buffered_body() {
 
 /// Appends at least one byte to body_, unless the body ends first.
 Status HttpExchange::receive(std::uint64_t limit, std::string_view setting) {
-    const OnEventLoop on_loop(thread_.loop, thread_.gateway.workers());
+    const OnEventLoop on_loop(thread_.loop, thread_.site.gateway->workers());
     if (std::exchange(has_body_failed_, true))
         return Error(SqlState::kProtocolViolation, "could not read the request body");
     for (const std::size_t before = body_.size();;) {

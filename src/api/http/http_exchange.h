@@ -16,7 +16,7 @@ class HttpExchange final : public Exchange {
 
     const Request& request() const override { return request_; }
     const ClientAddress& client() const override { return connection_.client(); }
-    Gateway& gateway() override { return thread_.gateway; }
+    Gateway& gateway() override { return *thread_.site.gateway; }
     Result<IdentityPtr> identity() override;
     Result<SqlSession*> session() override;
     Result<std::string_view> body() override;

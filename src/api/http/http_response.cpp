@@ -36,7 +36,7 @@ Status HttpExchange::flush() {
 }
 
 Status HttpExchange::send_and_wait() {
-    const OnEventLoop on_loop(thread_.loop, thread_.gateway.workers());
+    const OnEventLoop on_loop(thread_.loop, thread_.site.gateway->workers());
     send_output(false);
     Status sent = connection_.await_sent();
     if (!sent.ok()) connection_.abort();
@@ -44,14 +44,13 @@ Status HttpExchange::send_and_wait() {
 }
 
 void HttpExchange::append_head(std::string& out) {
-    ++api_counters.responses[static_cast<std::size_t>(std::clamp(status_ / 100, 1, 5))];
+    ++thread_.site.counters.responses[static_cast<std::size_t>(std::clamp(status_ / 100, 1, 5))];
     out.append("HTTP/1.1 ")
         .append(std::to_string(status_))
         .append(" ")
         .append(reason_phrase(status_));
     out.append("\r\nX-Content-Type-Options: nosniff\r\n").append(headers_);
-    // After a Basic challenge, a browser would add the password to requests that other sites cause.
-    if (status_ == 401) out += "WWW-Authenticate: Bearer\r\n";
+    if (status_ == 401) append_header_line("WWW-Authenticate", thread_.site.challenge, out);
     if (status_ == 429 || status_ == 503) out += "Retry-After: 1\r\n";
     if (may_have_content()) {
         if (!content_type_.empty() &&
@@ -69,7 +68,7 @@ void HttpExchange::append_head(std::string& out) {
     }
     if (websocket_)
         out += "Connection: Upgrade\r\n";
-    else if (!keeps_alive_ || thread_.gateway.is_stopping())
+    else if (!keeps_alive_ || thread_.server.is_stopping())
         out += "Connection: close\r\n";
     else if (!parser_.is_http11())
         out += "Connection: keep-alive\r\n";

@@ -90,13 +90,14 @@ bool WebSocketLink::has_work() const {
 /// `call` returns a Status or nothing.
 template <class Call>
 void WebSocketLink::notify(const Call& call) {
-    const Status status = run_handler(connection_->thread().gateway.workers(), [&]() -> Status {
-        if constexpr (std::is_void_v<decltype(call())>)
-            call();
-        else
-            TRY(call());
-        return {};
-    });
+    const Status status =
+        run_handler(connection_->thread().site.gateway->workers(), [&]() -> Status {
+            if constexpr (std::is_void_v<decltype(call())>)
+                call();
+            else
+                TRY(call());
+            return {};
+        });
     if (!status.ok()) close(kCloseInternalError, status.error().message());
 }
 

@@ -1,14 +1,34 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 
 #include "session/instance.h"
 #include "session/monitor/node_metrics.h"
-#include "wire/http/http_server.h"
 
 namespace aerolith {
 
 class JsonWriter;
+
+struct HttpResponse {
+    int status = 200;
+    std::string body;
+    std::string_view content_type = "text/plain; charset=utf-8";
+};
+
+/// The credentials from an "Authorization: Basic" header (RFC 7617). They are empty if the request has none.
+struct HttpLogin {
+    std::string user, password;
+    std::string client_address = {};
+};
+
+struct HttpRoute {
+    std::string_view path;
+    /// The request handler. Returning status 401 asks the client for Basic authentication.
+    std::function<HttpResponse(const HttpLogin&)> answer;
+    /// Set if the handler may block for seconds. Such handlers do not delay the others.
+    bool waits = false;
+};
 
 /// Locates the SQL editor and the collection browser, which the API serves.
 struct ApiLink {

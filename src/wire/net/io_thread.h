@@ -13,8 +13,8 @@ class Connection;
 /// An event loop thread that serves client connections, with the state that those connections share.
 class IoThread final : public IoExecutor {
   public:
-    IoThread(int number, std::chrono::microseconds poll)
-        : IoExecutor(fmt::format("io-{}", number), poll), scratch_(new char[kScratchBytes]) {}
+    IoThread(std::string name, std::chrono::microseconds poll)
+        : IoExecutor(std::move(name), poll), scratch_(new char[kScratchBytes]) {}
     ~IoThread() override { stop(); }
 
     /// Returns the buffer that sockets are read into before the data is copied to its connection.
