@@ -21,6 +21,7 @@
 #include "session/routines/class_calls.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "session/state/stored_text.h"
 #include "txn/node/cluster_node.h"
 #include "txn/rows/row_locator.h"
@@ -28,17 +29,6 @@
 
 namespace aerolith {
 namespace {
-
-SequenceOptions options_of(const SequenceDescriptor& sequence) {
-    SequenceOptions options;
-    options.start = sequence.restart.value_or(sequence.start);
-    options.increment = sequence.increment;
-    options.min = sequence.minimum;
-    options.max = sequence.maximum;
-    options.cycle = sequence.cycle;
-    options.cache = sequence.cache;
-    return options;
-}
 
 /// Returns nullopt if the sequence is exhausted. `calls` are known to follow, including this one.
 Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceId id,
@@ -192,10 +182,7 @@ Result<std::int64_t> SessionEval::nextval(Oid oid) {
 
 Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     RelationPtr relation = TRY(locked_sequence(oid));
-    if (session_.transaction().read_only() && !relation->temporary) {
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute nextval() in a read-only transaction");
-    }
+    if (!relation->temporary) TRY(require_writable("nextval()", session_));
     SequenceId id{oid, relation->sequence->generation};
     SequenceOptions options = options_of(*relation->sequence);
     if (TriggerBatch* batch = session_.internal_queries().trigger_batch;
@@ -241,10 +228,7 @@ Result<std::int64_t> SessionEval::setval(Oid oid, std::int64_t value, bool is_ca
     if (TriggerBatch* batch = session_.internal_queries().trigger_batch) batch->blocks.clear();
     TRY(require(*TRY(sequence(oid)), privilege::kUpdate));
     RelationPtr relation = TRY(locked_sequence(oid));
-    if (session_.transaction().read_only() && !relation->temporary) {
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute setval() in a read-only transaction");
-    }
+    if (!relation->temporary) TRY(require_writable("setval()", session_));
     SequenceId id{oid, relation->sequence->generation};
     TRY(session_.storage().sequences().setval(session_.sequence_cache(), id,
                                               options_of(*relation->sequence), value, is_called,

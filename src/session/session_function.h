@@ -16,6 +16,10 @@ inline Oid oid_at(const std::vector<Value>& arguments, std::size_t at) {
 inline Value no_text() {
     return Value::null({type_oid::kText});
 }
+/// Returns the result of a function that returns void.
+inline Value void_value() {
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
 
 using SessionCall = Result<Value> (*)(Backend& session, const std::vector<Value>& arguments);
 

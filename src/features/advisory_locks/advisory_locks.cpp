@@ -1,4 +1,5 @@
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "txn/locks/advisory_tag.h"
 #include "txn/locks/lock_manager.h"
 
@@ -17,16 +18,12 @@ LockTag tag_of(CatalogView& session, const LockArguments& arguments) {
                         static_cast<std::uint32_t>(arguments[1].as<std::int32_t>()));
 }
 
-Value locked_value() {
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
-}
-
 template <RelationLockMode mode, LockDuration duration, WaitPolicy policy>
 Result<Value> advisory_lock(SessionContext& session, const LockArguments& arguments) {
     LockOutcome outcome = TRY(session.storage().transactions().lock_manager().acquire_advisory(
         session.process().slot->locks(), tag_of(session, arguments),
         static_cast<std::uint8_t>(mode), duration, policy, session.cancel_token()));
-    if (policy == WaitPolicy::kBlock) return locked_value();
+    if (policy == WaitPolicy::kBlock) return void_value();
     return Value::boolean(outcome != LockOutcome::kNotAvailable);
 }
 
@@ -36,10 +33,8 @@ Result<Value> advisory_unlock(SessionContext& session, const LockArguments& argu
         session.process().slot->locks(), tag_of(session, arguments),
         static_cast<std::uint8_t>(mode));
     if (!held) {
-        session.notice(
-            error(SqlState::kWarning, "you don't own a lock of type {}", relation_lock_name(mode))
-                .severity(Severity::kWarning)
-                .diagnostic());
+        warn(error(SqlState::kWarning, "you don't own a lock of type {}", relation_lock_name(mode)),
+             session);
     }
     return Value::boolean(held);
 }
@@ -47,7 +42,7 @@ Result<Value> advisory_unlock(SessionContext& session, const LockArguments& argu
 Result<Value> advisory_unlock_all(SessionContext& session) {
     session.storage().transactions().lock_manager().release_all_advisory(
         session.process().slot->locks());
-    return locked_value();
+    return void_value();
 }
 
 constexpr auto kExclusiveMode = RelationLockMode::kExclusive;

@@ -93,14 +93,14 @@ Result<Value> bt_index_check(SessionContext& session, const std::vector<Value>& 
         // Decoding the rows looks up every chunk that they refer to.
         TRY(scan_rows(table, session,
                       [](const Chunk&, const std::string_view*) { return Status(); }));
-        return Value::of<std::string_view>({type_oid::kVoid}, "");
+        return void_value();
     }
     if (!table || std::ranges::count(table->indexes, oid, &IndexDescriptor::oid) == 0)
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
                      session.eval().relation_name(oid));
     TRY(verify_ordered_index(table, *std::ranges::find(table->indexes, oid, &IndexDescriptor::oid),
                              session));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 /// Locks the table, and returns its newest descriptor.
@@ -202,7 +202,7 @@ Result<Value> check_relation(SessionContext& session, const std::vector<Value>& 
     const RelationPtr table = TRY(table_to_check(oid_at(arguments, 0), session));
     const ScopedRoleSwitch owner(table->owner, session);
     TRY(RowVerifier(table, session).run());
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> check_foreign_key(SessionContext& session, const std::vector<Value>& arguments) {
@@ -213,7 +213,7 @@ Result<Value> check_foreign_key(SessionContext& session, const std::vector<Value
         const ScopedRoleSwitch owner(table->owner, session);
         TRY(verify_foreign_key(foreign_key_use(table, i, session.catalog()),
                                session.internal_queries(), session.eval().format()));
-        return Value::of<std::string_view>({type_oid::kVoid}, "");
+        return void_value();
     }
     return error(SqlState::kUndefinedObject, "foreign key \"{}\" for table \"{}\" does not exist",
                  name, table->name);

@@ -5,6 +5,7 @@
 #include "security/hash.h"
 #include "security/secure_random.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 namespace {
@@ -12,9 +13,7 @@ namespace {
 /// Returns the role if the caller may change its password.
 Result<RoleDescriptor> role_for_token_change(StatementContext& session, std::string_view name,
                                              std::string_view function) {
-    if (session.transaction().read_only())
-        return error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute aerolith.{}() in a read-only transaction", function);
+    TRY(require_writable(fmt::format("aerolith.{}()", function), session));
     const RoleDescriptor* role = session.catalog().find_role(name);
     if (!role) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
     TRY(check_may_alter(*role, {}, session));

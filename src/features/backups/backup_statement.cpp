@@ -12,6 +12,7 @@
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 #include "session/system_time.h"
 #include "types/boolean/boolean.h"
@@ -106,9 +107,7 @@ Status check_may_run(const ast::BackupStatement& statement, SessionContext& sess
     if (stands_alone && (session.in_transaction_block() || session.call_stack().is_running()))
         return error(SqlState::kActiveSqlTransaction,
                      "{} cannot run inside a transaction block or a function", command);
-    if (statement.verb == BackupVerb::kRestore && session.transaction().read_only())
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute RESTORE in a read-only transaction");
+    if (statement.verb == BackupVerb::kRestore) TRY(require_writable("RESTORE", session));
     return {};
 }
 
@@ -283,11 +282,7 @@ Result<std::string> execute_backup(const ast::Statement& syntax, SessionContext&
     const std::vector<ResultField> fields = backup_fields(syntax);
     session.eval().return_home();
     TRY(client.describe_rows(fields, {}));
-    for (const std::vector<Value>& summary : summaries) {
-        Chunk row{{}, 1};
-        for (const Value& value : summary) row.columns.push_back(Vector::constant(value));
-        TRY(client.send_rows(row, {}));
-    }
+    for (const std::vector<Value>& summary : summaries) TRY(send_row(summary, client));
     return command_of(statement.verb);
 }
 

@@ -4,6 +4,7 @@
 #include "ddl/statement_context.h"
 #include "functions/misc/lock_catalog_row.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 namespace {
@@ -34,9 +35,7 @@ Result<Value> lock_catalog_row(StatementContext& session, const std::vector<Valu
     const auto [mode, words] = kStrengths[arguments[2].as<std::int32_t>()];
     const WaitPolicy policy = kPolicies[arguments[3].as<std::int32_t>()];
     Transaction& transaction = session.transaction();
-    if (transaction.read_only())
-        return error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute SELECT FOR {} in a read-only transaction", words);
+    TRY(require_writable(fmt::format("SELECT FOR {}", words), session));
 
     const std::string key = defining_descriptor_key(static_cast<ObjectClass>(catalog.object_class),
                                                     oid_at(arguments, 1), session);

@@ -3,6 +3,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_store.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 namespace {
@@ -44,9 +45,7 @@ Result<Value> update_catalog(StatementContext& session, const std::vector<Value>
     if (!authority_of(session).is_superuser(session.current_role()))
         return error(SqlState::kInsufficientPrivilege, "permission denied for table {}",
                      column.table);
-    if (session.transaction().read_only())
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute UPDATE in a read-only transaction");
+    TRY(require_writable("UPDATE", session));
     if (value.is_null())
         return error(SqlState::kNotNullViolation,
                      "null value in column \"{}\" of relation \"{}\" violates not-null constraint",

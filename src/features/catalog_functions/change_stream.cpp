@@ -42,7 +42,7 @@ Result<Value> reset_slot_statistics(SessionContext& session, const std::vector<V
         TRY(stream.reset_statistics(name, session.cancel_token()));
         found = true;
     }
-    if (found) return Value::of<std::string_view>({type_oid::kVoid}, "");
+    if (found) return void_value();
     return error(SqlState::kInvalidParameterValue, "replication slot \"{}\" does not exist",
                  wanted.as<std::string_view>());
 }

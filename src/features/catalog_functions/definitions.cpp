@@ -23,6 +23,7 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "session/state/stored_text.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -307,12 +308,7 @@ Result<Value> get_statistics_expressions(CatalogView& session,
     const auto object =
         session.catalog().objects<StatisticsDescriptor>().find(oid_at(arguments, 0));
     if (!object || object->expressions.empty()) return Value::null({type_oid::kTextArray});
-    ArrayBuilder array(type_oid::kText);
-    for (const std::string& text : TRY(shown_trees(session, {object->oid}, false)))
-        array.add_value(Value::text(text));
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
+    return text_array(TRY(shown_trees(session, {object->oid}, false)));
 }
 
 constexpr FunctionSpec kDefinitionFunctions[] = {

@@ -211,7 +211,7 @@ Result<Value> notify(SessionNotifications& notifications, const std::vector<Valu
         return arguments[at].is_null() ? std::string_view() : arguments[at].as<std::string_view>();
     };
     TRY(notifications.send(text(0), text(1)));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> null_text() {
@@ -233,9 +233,7 @@ Result<Value> connection_address(SessionContext& session) {
     const SessionOptions& options = session.process().options;
     if (options.client_port < 0) return Value::null(kInet);
     const std::string& text = options.*address;  // inet has no zones
-    std::string bytes;
-    TRY(type_info(kInet.oid).parse(text.substr(0, text.find('%')), -1, session.format(), bytes));
-    return Value::of<std::string_view>(kInet, bytes);
+    return parse_typed(text.substr(0, text.find('%')), kInet, session.format());
 }
 /// Returns 0 if the session has no temporary schema yet.
 Result<Value> my_temp_schema(CatalogView& session) {
@@ -249,15 +247,14 @@ Result<Value> is_false() {
 Result<Value> setting_flags(SessionContext& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<std::string_view, std::string_view> kFlags[] = {
 #include "postgresql/setting_flags.def"
+#include "session/state/statement_support.h"
     };
     const SettingSpec* spec = session.settings().find(arguments[0].as<std::string_view>());
     if (!spec) return Value::null({type_oid::kTextArray});
     std::string_view flags = find_setting(spec->name) ? "{}" : "{NO_SHOW_ALL,NOT_IN_SAMPLE}";
     for (const auto& [name, listed] : kFlags)
         if (name == spec->name) flags = listed;
-    std::string bytes;
-    TRY(type_info(type_oid::kTextArray).parse(flags, -1, session.format(), bytes));
-    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
+    return parse_typed(flags, {type_oid::kTextArray}, session.format());
 }
 Result<Value> reload_configuration(SessionContext& session) {
     // Reload synchronously, so that the next statement sees the new values.
@@ -287,7 +284,7 @@ Result<Value> extension_config_dump(StatementContext& session,
                                     const std::vector<Value>& arguments) {
     TRY(mark_configuration_table(oid_at(arguments, 0), arguments[1].as<std::string_view>(),
                                  session));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 constexpr FunctionSpec kNodeFunctions[] = {

@@ -1,5 +1,6 @@
 #include "session/run/local_reads.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "txn/node/cluster_node.h"
 #include "txn/sequences/sequence_table.h"
 
@@ -8,11 +9,7 @@ namespace {
 
 Result<SequenceState> state_of(SessionContext& session, const RelationDescriptor& relation) {
     const SequenceDescriptor& sequence = *relation.sequence;
-    SequenceOptions options;
-    options.start = sequence.restart.value_or(sequence.start);
-    options.increment = sequence.increment;
-    options.min = sequence.minimum;
-    options.max = sequence.maximum;
+    const SequenceOptions options = options_of(sequence);
     const SequenceId id{relation.oid, sequence.generation};
     NodeStorage& storage = session.storage();
     // Use the logged state, as after a crash: no value that was handed out is beyond it.

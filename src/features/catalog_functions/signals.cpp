@@ -2,6 +2,7 @@
 
 #include "catalog/authority.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 
@@ -15,10 +16,8 @@ Result<Value> stop_session(SessionContext& session, const std::vector<Value>& ar
         TRY(check_may_stop(session, found->role, reason));
         if (sessions.stop(process_id, reason, session.cancel_token())) return Value::boolean(true);
     }
-    session.notice(
-        error(SqlState::kWarning, "PID {} is not a PostgreSQL backend process", process_id)
-            .severity(Severity::kWarning)
-            .diagnostic());
+    warn(error(SqlState::kWarning, "PID {} is not a PostgreSQL backend process", process_id),
+         session);
     return Value::boolean(false);
 }
 

@@ -5,18 +5,11 @@
 #include "features/catalog_functions/addresses.h"
 #include "functions/set/value_rows.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "types/array/array.h"
 
 namespace aerolith {
 namespace {
-
-Value array_of_names(const std::vector<std::string>& names) {
-    ArrayBuilder array(type_oid::kText);
-    for (const std::string& name : names) array.add(Datum::of<std::string_view>(name));
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
-}
 
 Result<std::vector<std::string>> names_in_array(const Value& value) {
     const ArrayView array(value.as<std::string_view>());
@@ -61,7 +54,7 @@ Result<Value> summarize_brin(CatalogView& session, const std::vector<Value>& arg
 
 Result<Value> desummarize_brin(CatalogView& session, const std::vector<Value>& arguments) {
     TRY(summarize_brin(session, arguments));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 /// Produces one row, like get_object_address(); see SessionRows for the calling convention.
@@ -73,7 +66,7 @@ Result<Value> identify_as_address(CatalogView& session, const std::vector<Value>
     if (address.type.empty()) return no_text();
     const std::int64_t column = arguments[4].as<std::int64_t>();
     if (column == 0) return Value::text(address.type);
-    return array_of_names(column == 1 ? address.names : address.arguments);
+    return text_array(column == 1 ? address.names : address.arguments);
 }
 
 Result<Value> get_object_address(StatementContext& session, const std::vector<Value>& arguments) {

@@ -6,17 +6,12 @@
 #include "features/changefeeds/feed_run.h"
 #include "session/jobs/stream_jobs.h"
 #include "session/routines/routine_calls.h"
+#include "session/state/statement_support.h"
 #include "session/state/stream_access.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
 namespace {
-
-Status send_feed_row(std::initializer_list<Value> values, Client& client) {
-    Chunk row{{}, 1};
-    for (const Value& value : values) row.columns.push_back(Vector::constant(value));
-    return client.send_rows(row, {});
-}
 
 class ClientFeedSink final : public FeedSink {
   public:
@@ -33,11 +28,12 @@ class ClientFeedSink final : public FeedSink {
     Status send(const FeedMessage& message) {
         constexpr Type kJson{type_oid::kJson};
         if (!request_.uses_copy)
-            return send_feed_row({Value::text(message.topic),
-                                  message.key ? Value::of<std::string_view>(kJson, *message.key)
-                                              : Value::null(kJson),
-                                  Value::of<std::string_view>(kJson, message.value)},
-                                 client_);
+            return send_row(
+                std::array{Value::text(message.topic),
+                           message.key ? Value::of<std::string_view>(kJson, *message.key)
+                                       : Value::null(kJson),
+                           Value::of<std::string_view>(kJson, message.value)},
+                client_);
         std::string line;
         message.append_json(line);
         return client_.send_copy_data(line + '\n');
@@ -117,9 +113,7 @@ Result<std::string> execute_create_changefeed(const ast::Statement& syntax, Sess
     if (session.in_transaction_block() || session.call_stack().is_running())
         return Error(SqlState::kActiveSqlTransaction,
                      "CREATE CHANGEFEED cannot run inside a transaction block or a function");
-    if (statement.sink && session.transaction().read_only())
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute CREATE CHANGEFEED in a read-only transaction");
+    if (statement.sink) TRY(require_writable("CREATE CHANGEFEED", session));
     FeedRequest request = TRY(define_feed(statement, session));
     const FeedDefinition& feed = request.feed;
     if (feed.sink)
@@ -143,7 +137,7 @@ Result<std::string> execute_create_changefeed(const ast::Statement& syntax, Sess
     if (feed.sink) {
         session.eval().return_home();
         TRY(client.describe_rows(fields, {}));
-        TRY(send_feed_row({Value::int8(static_cast<std::int64_t>(record.number))}, client));
+        TRY(send_row(std::array{Value::int8(static_cast<std::int64_t>(record.number))}, client));
     }
     return std::string("CREATE CHANGEFEED");
 }

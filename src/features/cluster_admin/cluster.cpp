@@ -1,5 +1,6 @@
 #include "executor/rows/table_format.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/cluster_node_receipts.h"
 #include "txn/node/repair_groups.h"
@@ -49,7 +50,7 @@ Result<Value> change_node(CatalogView& session, const std::vector<Value>& argume
     const RaftNode node = TRY(node_number(arguments[0]));
     ClusterAdministration administration = cluster->administration();
     TRY((administration.*verb)(node, &session.cancel_token()));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> remove_node(CatalogView& session, const std::vector<Value>& arguments) {
@@ -57,7 +58,7 @@ Result<Value> remove_node(CatalogView& session, const std::vector<Value>& argume
     const RaftNode node = TRY(node_number(arguments[0]));
     TRY(cluster->administration().remove_node(node, &session.cancel_token(),
                                               [](const std::string&) {}));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> repair_lost_groups(StatementContext& session, const std::vector<Value>& arguments) {
@@ -74,7 +75,7 @@ Result<Value> repair_lost_groups(StatementContext& session, const std::vector<Va
     TRY(repair_groups(
         *cluster, session.storage().store(), lost, session.cancel_token(),
         [&](const std::string& progress) { session.notice(Severity::kNotice, progress); }));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> label_node(CatalogView& session, const std::vector<Value>& arguments) {
@@ -82,20 +83,20 @@ Result<Value> label_node(CatalogView& session, const std::vector<Value>& argumen
     const RaftNode node = TRY(node_number(arguments[0]));
     const NodeLabels changes = TRY(parse_labels(arguments[1].as<std::string_view>()));
     TRY(cluster->administration().label_node(node, changes, &session.cancel_token()));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> set_replication(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().set_replication(arguments[0].as<std::string_view>(),
                                                   &session.cancel_token()));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> upgrade(CatalogView& session, const std::vector<Value>&) {
     ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().upgrade(&session.cancel_token()));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> last_commit(SessionTransaction& transaction, const std::vector<Value>&) {
@@ -129,12 +130,7 @@ Result<Value> read_as(CatalogView& session, const Value& given, Type type) {
     if (given.type().oid == type.oid) return given;
     std::string text;
     type_info(given.type().oid).print(given.datum(), session.format(), text);
-    const TypeInfo& info = type_info(type.oid);
-    std::string bytes;
-    const Datum datum = TRY(info.parse(text, type.typmod, session.format(), bytes));
-    return Value::from(
-        type, info.physical,
-        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : datum);
+    return parse_typed(text, type, session.format());
 }
 
 /// Returns the storage key of the row with the primary key `values`. A value of another type is converted to the

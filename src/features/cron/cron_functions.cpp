@@ -126,7 +126,7 @@ Result<Value> alter_cron_job(SessionContext& session, StatementRunner& runner,
         "database = coalesce($4, database), username = coalesce($5, username), "
         "active = coalesce($6, active) WHERE jobid = $1 AND ($7 OR username = $8) RETURNING jobid",
         parameters, session, runner));
-    if (!changed.is_null()) return Value::of<std::string_view>({type_oid::kVoid}, "");
+    if (!changed.is_null()) return void_value();
     return error(SqlState::kInternalError, "Job {} does not exist or you don't own it",
                  arguments[0].as<std::int64_t>());
 }

@@ -2,15 +2,14 @@
 #include "features/database_copy/copy_database.h"
 #include "features/database_copy/template_source.h"
 #include "session/routines/routine_calls.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
 
 Result<std::string> execute_create_database(const ast::Statement& syntax, SessionContext& session) {
     const std::string command = "CREATE DATABASE";
-    if (session.transaction().read_only())
-        return error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute {} in a read-only transaction", command);
+    TRY(require_writable(command, session));
     // The copy commits on its own, so an enclosing statement could not roll it back.
     if (session.call_stack().is_running())
         return error(SqlState::kActiveSqlTransaction, "{} cannot be executed from a function",

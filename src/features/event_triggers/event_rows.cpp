@@ -5,6 +5,7 @@
 #include "features/catalog_functions/addresses.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/all.h"
+#include "session/state/statement_support.h"
 #include "types/array/array.h"
 
 namespace aerolith {
@@ -18,14 +19,6 @@ Value oid_column(Oid oid) {
 
 Value text_or_null(std::string_view text) {
     return text.empty() ? Value::null({type_oid::kText}) : Value::text(text);
-}
-
-Value text_array(const std::vector<std::string>& texts) {
-    ArrayBuilder array(type_oid::kText);
-    for (const std::string& text : texts) array.add(Datum::of(std::string_view(text)));
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
 }
 
 std::string in_capitals(std::string_view text) {

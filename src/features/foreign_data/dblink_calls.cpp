@@ -6,6 +6,7 @@
 #include "features/foreign_data/remote_links.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "types/array/array.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -175,12 +176,10 @@ Result<Value> error_message(SessionContext& session, RemoteLinks& remote,
 Result<Value> link_names(RemoteLinks& remote, const Arguments&) {
     const auto& links = remote.named;
     if (links.size() == links.count(std::nullopt)) return Value::null({type_oid::kTextArray});
-    ArrayBuilder names(type_oid::kText);
+    std::vector<std::string> names;
     for (const auto& [name, link] : links)
-        if (name) names.add(Datum::of<std::string_view>(*name));
-    std::string bytes;
-    names.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
+        if (name) names.push_back(*name);
+    return text_array(names);
 }
 
 /// Returns the rows of a result. Those of a command are its tag.

@@ -3,6 +3,7 @@
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/objects/large_object.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 namespace {
@@ -40,12 +41,6 @@ Status require(const LargeObjectDescriptor& object, Privileges needed, SessionCo
                  object.oid);
 }
 
-Status require_writable(std::string_view function, CatalogView& session) {
-    if (!session.transaction().read_only()) return {};
-    return error(SqlState::kReadOnlySqlTransaction,
-                 "cannot execute {}() in a read-only transaction", function);
-}
-
 Status check_target(std::int64_t target, std::string_view what) {
     if (target >= 0 && target <= LargeObjectStore::kMaxBytes) return {};
     return error(SqlState::kInvalidParameterValue, "invalid large object {} target: {}", what,
@@ -75,17 +70,17 @@ Result<std::string> read_at(const Snapshot& snapshot, Oid object, std::int64_t o
 // --- Objects
 
 Result<Value> lo_creat(StatementContext& session, const ObjectArguments&) {
-    TRY(require_writable("lo_creat", session));
+    TRY(require_writable("lo_creat()", session));
     return oid_value(TRY(LargeObjectStore(session).create(kInvalidOid, session)));
 }
 
 Result<Value> lo_create(StatementContext& session, const ObjectArguments& arguments) {
-    TRY(require_writable("lo_create", session));
+    TRY(require_writable("lo_create()", session));
     return oid_value(TRY(LargeObjectStore(session).create(object_oid(arguments[0]), session)));
 }
 
 Result<Value> lo_from_bytea(StatementContext& session, const ObjectArguments& arguments) {
-    TRY(require_writable("lo_from_bytea", session));
+    TRY(require_writable("lo_from_bytea()", session));
     LargeObjectStore objects(session);
     const Oid object = TRY(objects.create(object_oid(arguments[0]), session));
     TRY(objects.write(object, 0, arguments[1].as<std::string_view>()));
@@ -94,7 +89,7 @@ Result<Value> lo_from_bytea(StatementContext& session, const ObjectArguments& ar
 
 Result<Value> lo_unlink(SessionContext& session, SessionTransaction& transaction,
                         const ObjectArguments& arguments) {
-    TRY(require_writable("lo_unlink", session));
+    TRY(require_writable("lo_unlink()", session));
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
     const LargeObjectDescriptor object = TRY(objects.get(objects.now(), oid));
@@ -122,14 +117,14 @@ Result<Value> lo_get(SessionContext& session, SessionTransaction& transaction,
 
 Result<Value> lo_put(SessionContext& session, SessionTransaction& transaction,
                      const ObjectArguments& arguments) {
-    TRY(require_writable("lo_put", session));
+    TRY(require_writable("lo_put()", session));
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
     const auto offset = arguments[1].as<std::int64_t>();
     TRY(require(TRY(objects.get(objects.now(), oid)), privilege::kUpdate, session, transaction));
     TRY(check_target(offset, "seek"));
     TRY(write_at(oid, offset, arguments[2].as<std::string_view>(), objects));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 // --- Descriptors
@@ -181,7 +176,7 @@ Result<Value> loread(CatalogView& session, SessionTransaction& transaction,
 
 Result<Value> lowrite(CatalogView& session, SessionTransaction& transaction,
                       const ObjectArguments& arguments) {
-    TRY(require_writable("lowrite", session));
+    TRY(require_writable("lowrite()", session));
     OpenObject* open = TRY(writer_of(transaction, arguments));
     const auto bytes = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);
@@ -241,7 +236,7 @@ Result<Value> lo_tell64(SessionTransaction& transaction, const ObjectArguments& 
 
 Result<Value> truncate(CatalogView& session, SessionTransaction& transaction,
                        const ObjectArguments& arguments, std::int64_t size) {
-    TRY(require_writable("lo_truncate", session));
+    TRY(require_writable("lo_truncate()", session));
     const OpenObject* open = TRY(writer_of(transaction, arguments));
     TRY(check_target(size, "truncation"));
     TRY(LargeObjectStore(session).resize(open->object, size));
@@ -268,7 +263,7 @@ Error file_error(const Error& cause, std::string_view failed, std::string_view p
 }
 
 Result<Value> lo_import(StatementContext& session, const ObjectArguments& arguments) {
-    TRY(require_writable("lo_import", session));
+    TRY(require_writable("lo_import()", session));
     const auto path = arguments[0].as<std::string_view>();
     Result<std::unique_ptr<File>> file = open_server_file(path, true);
     if (!file.ok()) return file_error(file.error(), "open", path);

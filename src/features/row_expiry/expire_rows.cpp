@@ -6,15 +6,14 @@
 #include "session/jobs/job_session.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 namespace {
 
 /// The job commits in a session of its own, which must not have to wait for the caller's locks.
 Status check_may_run_job(SessionContext& session) {
-    if (session.transaction().read_only())
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute aerolith.expire_rows() in a read-only transaction");
+    TRY(require_writable("aerolith.expire_rows()", session));
     if (session.in_transaction_block() || session.call_stack().is_running() ||
         session.transaction().has_writes())
         return Error(

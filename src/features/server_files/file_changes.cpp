@@ -43,7 +43,7 @@ Result<Value> sync_server_file(StatementContext& session, const std::vector<Valu
                          arguments[0].as<std::string_view>(), system_reason(file.error()));
         TRY((*file)->sync_data());
     }
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> unlink_server_file(StatementContext& session, const std::vector<Value>& arguments) {

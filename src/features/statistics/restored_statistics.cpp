@@ -5,6 +5,7 @@
 
 #include "ddl/access/authorize.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "types/array/array.h"
 #include "types/range/user_order.h"
 
@@ -283,7 +284,7 @@ Result<Value> clear_relation_statistics(StatementContext& session,
         TRY(session.store().erase(ObjectClass::kStatistics, place.table->oid));
         TRY(session.catalog_changed());
     }
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> clear_column_statistics(StatementContext& session,
@@ -301,7 +302,7 @@ Result<Value> clear_column_statistics(StatementContext& session,
             statistics.columns.erase(number);
         TRY(store_statistics(place.table->oid, statistics, session));
     }
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 constexpr FunctionSpec kRestoredStatisticsCalls[] = {

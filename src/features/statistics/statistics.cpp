@@ -130,7 +130,7 @@ Result<Value> sessions_in(StatementContext& session, const std::vector<Value>& a
 }
 
 Result<Value> nothing_to_do() {
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 Result<Value> clear_snapshot(SessionStatistics& statistics) {

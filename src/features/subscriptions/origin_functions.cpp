@@ -10,10 +10,6 @@ namespace {
 
 using OriginArguments = std::vector<Value>;
 
-Value origin_void() {
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
-}
-
 Value origin_lsn_value(const std::optional<OriginRecord>& origin) {
     constexpr Oid kPgLsnType = 3220;
     if (!origin || origin->remote_lsn == 0) return Value::null({kPgLsnType});
@@ -79,7 +75,7 @@ Result<Value> origin_drop(CatalogView& session, ReplayState& replay,
                      origin.id);
     TRY(claim_origin(origin, session, replay));
     TRY(SubscriptionStore(session.transaction()).erase<OriginRecord>(origin.id));
-    return origin_void();
+    return void_value();
 }
 
 Result<Value> origin_oid(CatalogView& session, const OriginArguments& arguments) {
@@ -97,13 +93,13 @@ Result<Value> origin_session_setup(CatalogView& session, ReplayState& replay,
                      "cannot setup replication origin when one is already setup");
     replay.claim = TRY(claim_origin(origin, session, replay));
     replay.origin = {origin.id, origin.name};
-    return origin_void();
+    return void_value();
 }
 
 Result<Value> origin_session_reset(ReplayState& replay) {
     TRY(require_session_origin(replay));
     replay = {};
-    return origin_void();
+    return void_value();
 }
 
 Result<Value> origin_session_is_setup(ReplayState& replay) {
@@ -123,14 +119,14 @@ Result<Value> origin_xact_setup(ReplayState& replay, const OriginArguments& argu
     origin.commit_micros =
         std::min(arguments[1].as<std::int64_t>(), INT64_MAX - kUnixMicrosAt2000) +
         kUnixMicrosAt2000;
-    return origin_void();
+    return void_value();
 }
 
 Result<Value> origin_xact_reset(ReplayState& replay) {
     ChangeOrigin& origin = replay.origin;
     origin.lsn = 0;
     origin.commit_micros = 0;
-    return origin_void();
+    return void_value();
 }
 
 Result<Value> origin_advance(CatalogView& session, ReplayState& replay,
@@ -139,7 +135,7 @@ Result<Value> origin_advance(CatalogView& session, ReplayState& replay,
     TRY(claim_origin(origin, session, replay));
     origin.remote_lsn = static_cast<std::uint64_t>(arguments[1].as<std::int64_t>());
     TRY(SubscriptionStore(session.transaction()).put(origin));
-    return origin_void();
+    return void_value();
 }
 
 Result<Value> origin_progress(CatalogView& session, const OriginArguments& arguments) {
@@ -159,7 +155,7 @@ Result<Value> reset_subscription_stats(CatalogView& session, const OriginArgumen
         status->reset_time = system_clock().wall_micros();
         TRY(store.put(*status));
     }
-    return origin_void();
+    return void_value();
 }
 
 constexpr FunctionSpec kOriginCalls[] = {

@@ -12,6 +12,7 @@
 #include "parser/ast/subscription.h"
 #include "replication/stream/lsn.h"
 #include "session/routines/routine_calls.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -269,9 +270,7 @@ class SubscriptionCommand {
 Result<std::string> execute_subscription(const ast::Statement& statement, SessionContext& session,
                                          SessionTransaction& transaction, RoutineCalls& routines) {
     const std::string tag = event_tag(statement);
-    if (session.transaction().read_only())
-        return error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute {} in a read-only transaction", tag);
+    TRY(require_writable(tag, session));
     transaction.has_queried = true;
     transaction.committed_steps.clear();
     return with_event_triggers(

@@ -19,6 +19,7 @@
 #include "features/catalog_functions/programs.h"
 #include "session/state/session_context.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 #include "session/state/stored_text.h"
 
 namespace aerolith {
@@ -62,13 +63,6 @@ Error replaced_meanwhile(std::string_view kind, std::string_view name) {
                  "{} \"{}\" was replaced while the table was being restored", kind, name);
 }
 
-void warn_of_restored(std::string message, std::string hint, StatementContext& session) {
-    session.notice(Error(SqlState::kWarning, std::move(message))
-                       .severity(Severity::kWarning)
-                       .hint(std::move(hint))
-                       .diagnostic());
-}
-
 Result<bool> DependentObjects::attempt(const RelationDescriptor& old, std::string_view kind,
                                        std::string_view name, const std::function<Status()>& add,
                                        const Printer& print) {
@@ -81,10 +75,10 @@ Result<bool> DependentObjects::attempt(const RelationDescriptor& old, std::strin
         const auto search_path = session_.catalog_state().without_search_path();
         if (const Result<std::string> sql = print(); sql.ok()) hint = "Its definition was: " + *sql;
     }
-    warn_of_restored(fmt::format("{}{} of table \"{}\" was not restored: {}", kind,
-                                 name.empty() ? "" : fmt::format(" \"{}\"", name), old.name,
-                                 added.error().message()),
-                     std::move(hint), session_);
+    warn(error(SqlState::kWarning, "{}{} of table \"{}\" was not restored: {}", kind,
+               name.empty() ? "" : fmt::format(" \"{}\"", name), old.name, added.error().message())
+             .hint(std::move(hint)),
+         session_);
     TRY(session_.refresh_catalog());
     return false;
 }

@@ -82,7 +82,5 @@ Status add_past_index(const RelationDescriptor& old, IndexDescriptor index, bool
                       StatementContext& session);
 /// Returns the error 55006 for a schema or relation that a function has renamed or dropped during the statement.
 Error replaced_meanwhile(std::string_view kind, std::string_view name);
-/// Sends a warning about an object that was not restored, or not completely.
-void warn_of_restored(std::string message, std::string hint, StatementContext& session);
 
 }  // namespace aerolith

@@ -15,6 +15,7 @@
 #include "session/run/statement_runner.h"
 #include "session/state/session_context.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 namespace {
@@ -137,9 +138,9 @@ class Revival {
             if (server.ok())
                 references_.add(old->oid, *server);
             else
-                warn_of_restored(fmt::format("foreign table \"{}\" was not restored: {}",
-                                             table->name, server.error().message()),
-                                 {}, session_);
+                warn(error(SqlState::kWarning, "foreign table \"{}\" was not restored: {}",
+                           table->name, server.error().message()),
+                     session_);
             return !server.ok();
         });
     }
@@ -340,10 +341,12 @@ class Revival {
         } else if (const auto last = last_values_.find(old.oid); last != last_values_.end()) {
             state.last_value = last->second;
         } else {
-            warn_of_restored(
-                fmt::format("sequence \"{}\" restarts from its start value", made->name),
-                "Its column has no integer value to continue from. Use setval() to set its "
-                "position.",
+            warn(
+                error(SqlState::kWarning, "sequence \"{}\" restarts from its start value",
+                      made->name)
+                    .hint(
+                        "Its column has no integer value to continue from. Use setval() to set its "
+                        "position."),
                 session_);
             return {};
         }

@@ -2,6 +2,7 @@
 #include "features/undrop/past_tables.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 #include "storage/mvcc/version_scan.h"
 
@@ -61,9 +62,7 @@ Status undrop(const RelationPtr& table, const CatalogPtr& then, const Snapshot& 
 Result<std::string> execute_undrop(const ast::Statement& syntax, SessionContext& session,
                                    SessionTransaction& transaction, UtilityRunner& utilities) {
     const ast::TableAs& asked = syntax.as<ast::UndropStatement>().table;
-    if (session.transaction().read_only())
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute UNDROP TABLE in a read-only transaction");
+    TRY(require_writable("UNDROP TABLE", session));
     if (!asked.name.database.empty() && asked.name.database != session.database_name())
         return not_supported("UNDROP TABLE in another database", asked.name.location);
     TRY(session.transaction().begin_statement());

@@ -8,6 +8,7 @@
 #include "planner/bind/literal_parameters.h"
 #include "session/run/prepare.h"
 #include "session/state/session_context.h"
+#include "session/state/statement_support.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -43,14 +44,7 @@ Result<Value> literal_value(const QueryPattern::Literal& literal, bool is_negate
                             const FormatSettings& format) {
     using Kind = QueryPattern::Literal::Kind;
     const std::string_view token = literal.token;
-    if (literal.kind == Kind::kString) {
-        const TypeInfo& info = type_info(type);
-        std::string bytes;
-        const Datum datum = TRY(info.parse(joined_string(token), -1, format, bytes));
-        return Value::from(
-            {type}, info.physical,
-            info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : datum);
-    }
+    if (literal.kind == Kind::kString) return parse_typed(joined_string(token), {type}, format);
     std::int32_t number = 0;
     if (literal.kind == Kind::kInteger &&
         std::from_chars(token.begin(), token.end(), number).ptr == token.end())

@@ -19,6 +19,7 @@
 #include "session/run/local_reads.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/text/database_encoding.h"
@@ -151,9 +152,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
                               SessionContext& session, StatementRunner& runner, Client& peer,
                               CopyFile* file, Job& job, const RelationPtr& replica = nullptr) {
     RelationPtr table = replica ? replica : TRY(find_copy_target(statement, session));
-    if (session.transaction().read_only() && !table->temporary)
-        return Error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute COPY FROM in a read-only transaction");
+    if (!table->temporary) TRY(require_writable("COPY FROM", session));
     if (options.freeze && table->partition_key)
         return Error(SqlState::kFeatureNotSupported,
                      "cannot perform COPY FREEZE on a partitioned table");

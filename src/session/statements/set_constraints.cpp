@@ -1,5 +1,6 @@
 #include "parser/ast/transaction.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -66,13 +67,10 @@ Status set_constraints(const ast::SetConstraintsStatement& statement, CatalogVie
 Result<std::string> execute_set_constraints(const ast::Statement& syntax, StatementContext& session,
                                             SessionTransaction& transaction) {
     const auto& statement = syntax.as<ast::SetConstraintsStatement>();
-    if (!session.in_transaction_block()) {
-        Diagnostic warning;
-        warning.severity = Severity::kWarning;
-        warning.state = SqlState::kNoActiveSqlTransaction;
-        warning.message = "SET CONSTRAINTS can only be used in transaction blocks";
-        session.notice(std::move(warning));
-    }
+    if (!session.in_transaction_block())
+        warn(Error(SqlState::kNoActiveSqlTransaction,
+                   "SET CONSTRAINTS can only be used in transaction blocks"),
+             session);
     TRY(set_constraints(statement, session, transaction.constraints()));
     return std::string("SET CONSTRAINTS");
 }

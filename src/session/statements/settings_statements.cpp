@@ -7,6 +7,7 @@
 #include "parser/ast/setting.h"
 #include "session/state/session_hooks.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 #include "session/statements/transaction_statements.h"
 #include "types/datetime/interval.h"
@@ -93,11 +94,9 @@ Result<std::string> execute_set(const ast::Statement& syntax, SessionContext& se
     const auto& statement = syntax.as<ast::SetStatement>();
     auto outside_block = [&](std::string_view command) {
         if (session.in_transaction_block()) return;
-        Diagnostic warning;
-        warning.severity = Severity::kWarning;
-        warning.state = SqlState::kNoActiveSqlTransaction;
-        warning.message = fmt::format("{} can only be used in transaction blocks", command);
-        session.notice(std::move(warning));
+        warn(error(SqlState::kNoActiveSqlTransaction, "{} can only be used in transaction blocks",
+                   command),
+             session);
     };
     switch (statement.set_kind) {
         case ast::SetKind::kValue: {

@@ -7,6 +7,7 @@
 #include "security/secure_random.h"
 #include "session/state/session_context.h"
 #include "session/state/session_transaction.h"
+#include "session/state/statement_support.h"
 
 namespace aerolith {
 
@@ -16,10 +17,6 @@ IsolationLevel isolation_of(ast::IsolationLevel level) {
     if (level == ast::IsolationLevel::kSerializable) return IsolationLevel::kSerializable;
     return level == ast::IsolationLevel::kRepeatableRead ? IsolationLevel::kRepeatableRead
                                                          : IsolationLevel::kReadCommitted;
-}
-
-void warn(SqlState state, std::string message, StatementContext& session) {
-    session.notice(Error(state, std::move(message)).severity(Severity::kWarning).diagnostic());
 }
 
 Status only_in_block(std::string_view command, SessionTransaction& transaction) {
@@ -33,7 +30,8 @@ Result<std::string> end_block(bool commits, bool chain, StatementContext& sessio
                               SessionTransaction& transaction) {
     if (chain) TRY(only_in_block(commits ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN", transaction));
     if (!transaction.is_in_block())
-        warn(SqlState::kNoActiveSqlTransaction, "there is no transaction in progress", session);
+        warn(Error(SqlState::kNoActiveSqlTransaction, "there is no transaction in progress"),
+             session);
     const TransactionOptions options =
         chain ? transaction.current().options() : TransactionOptions();
     commits = commits && transaction.state() != TransactionState::kFailed;
@@ -134,7 +132,8 @@ Result<std::string> execute_transaction(const ast::Statement& syntax, SessionCon
         case Kind::kBegin:
         case Kind::kStart:
             if (transaction.state() == TransactionState::kBlock)
-                warn(SqlState::kActiveSqlTransaction, "there is already a transaction in progress",
+                warn(Error(SqlState::kActiveSqlTransaction,
+                           "there is already a transaction in progress"),
                      session);
             else
                 TRY(transaction.begin_block());

@@ -53,7 +53,7 @@ SlotRows call_advance_slot(std::span<const Value> arguments, SessionContext& ses
 
 Result<Value> call_drop_slot(SessionContext& session, const std::vector<Value>& arguments) {
     TRY(drop_client_slot(arguments[0].as<std::string_view>(), false, session));
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return void_value();
 }
 
 SlotRows call_publication_tables(std::span<const Value> arguments, CatalogView& session) {
