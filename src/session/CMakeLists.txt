@@ -1,4 +1,4 @@
-aerolith_library(session DEPENDS aerolith_replication aerolith_backup aerolith_monitoring aerolith_plpgsql aerolith_copy
+aerolith_library(session DEPENDS aerolith_replication aerolith_monitoring aerolith_plpgsql aerolith_copy
     aerolith_portal aerolith_ddl OpenSSL::Crypto
   PCH session
   SPLIT_AT monitor/ se

@@ -95,9 +95,9 @@ static void watch_disk(Instance::Parts& parts) {
     parts.storage->disk_space().refresh();
     std::error_code failure;
     const auto disk = std::filesystem::space(parts.options.data_directory, failure);
-    if (failure || !parts.options.storage.report) return;
+    if (failure) return;
     if (const std::optional<std::string> warning = parts.disk.look(disk.capacity, disk.available))
-        parts.options.storage.report(Severity::kWarning, *warning);
+        parts.report(Severity::kWarning, *warning);
 }
 
 static void watch_clock(Instance::Parts& parts) {
@@ -106,14 +106,14 @@ static void watch_clock(Instance::Parts& parts) {
     observe_system_clock();
     const std::int64_t offset = wall_clock().offset();
     const bool is_wrong = std::abs(offset) > WallClock::kTolerance;
-    const auto& report = parts.options.storage.report;
-    if (std::exchange(parts.has_wrong_clock, is_wrong) == is_wrong || !report) return;
-    if (!is_wrong) return report(Severity::kLog, "the node uses this machine's clock again");
-    report(Severity::kWarning,
-           fmt::format("this machine's clock is {:.1f} s {} the time that the node uses: check its "
-                       "time synchronization, and see \"Clocks\" in the manual",
-                       static_cast<double>(std::abs(offset)) / 1e9,
-                       offset > 0 ? "ahead of" : "behind"));
+    if (std::exchange(parts.has_wrong_clock, is_wrong) == is_wrong) return;
+    if (!is_wrong) return parts.report(Severity::kLog, "the node uses this machine's clock again");
+    parts.report(
+        Severity::kWarning,
+        fmt::format("this machine's clock is {:.1f} s {} the time that the node uses: check its "
+                    "time synchronization, and see \"Clocks\" in the manual",
+                    static_cast<double>(std::abs(offset)) / 1e9,
+                    offset > 0 ? "ahead of" : "behind"));
 }
 
 static void drop_false_removal_note(Instance::Parts& parts) {
@@ -128,21 +128,11 @@ static void send_traces(Instance::Parts& parts) {
     const ClusterNode* cluster = parts.storage->cluster();
     const Status sent = parts.traces.step(parts.setting_files->value("aerolith.otlp_endpoint"),
                                           cluster ? cluster->configuration().node : 1);
-    if (sent.ok() || !parts.options.storage.report) return;
+    if (sent.ok()) return;
     const Diagnostic& failure = sent.error().diagnostic();
-    parts.options.storage.report(Severity::kWarning,
-                                 fmt::format("could not export traces, spans were dropped: {}. {}",
-                                             failure.message, failure.detail));
-}
-
-static BackupPlan backup_plan(const SettingFiles& settings) {
-    return {settings.value("aerolith.backup_to"),
-            {settings.value("aerolith.backup_passphrase_file"),
-             settings.value("aerolith.backup_key_file")},
-            std::chrono::seconds(settings.integer("aerolith.backup_interval")),
-            static_cast<std::size_t>(settings.integer("aerolith.backup_keep")),
-            std::chrono::milliseconds(settings.integer("aerolith.archive_interval")),
-            static_cast<double>(settings.integer("aerolith.backup_busy_share")) / 100};
+    parts.report(Severity::kWarning,
+                 fmt::format("could not export traces, spans were dropped: {}. {}", failure.message,
+                             failure.detail));
 }
 
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
@@ -246,12 +236,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->lock_wait_logger = start_lock_wait_logger(*parts);
     parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);
     const auto leads = [parts = parts.get()] { return parts->has_joined.load() && parts->leads(); };
-    const auto report = [parts = parts.get()](Severity severity, const std::string& text) {
-        if (parts->options.storage.report) parts->options.storage.report(severity, text);
-    };
-    parts->backups = std::make_unique<BackupScheduler>(BackupScheduler::Host{
-        *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
-        leads, report});
+    const auto report = std::bind_front(&Parts::report, parts.get());
     parts->changes = open_change_stream(
         {parts->storage->transactions(), std::bind_front(&Parts::catalog, parts.get()),
          std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});

@@ -5,7 +5,6 @@
 #include <mutex>
 #include <set>
 
-#include "backup/backup_scheduler.h"
 #include "catalog/catalog.h"
 #include "executor/context.h"
 #include "executor/distributed/fragment_service.h"
@@ -107,7 +106,6 @@ struct Instance::Parts {
     std::unique_ptr<Service> sampler;  // samples sessions, checks the disk and clock, sends traces
     std::unique_ptr<Service> lock_wait_logger;
     std::unique_ptr<AutoAnalyzer> analyzer;
-    std::unique_ptr<BackupScheduler> backups;
     std::shared_ptr<JobScheduler> job_scheduler;
     std::shared_ptr<ChangeStream> changes;
     std::shared_ptr<class NotificationReader> notification_reader;
@@ -128,6 +126,10 @@ struct Instance::Parts {
     Result<std::shared_ptr<Catalog>> read_catalog(Oid database, Timestamp moment);
     /// Waits until the initial catalog exists. The node that founds the cluster creates it.
     Status await_first_catalog();
+    /// Writes a line to the server log.
+    void report(Severity severity, const std::string& text) const {
+        if (options.storage.report) options.storage.report(severity, text);
+    }
     /// Returns true if this node is the cluster leader or runs in single-node mode.
     bool leads() const;
     /// Returns one sample for each local session that is executing a statement.

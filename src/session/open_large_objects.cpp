@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-std::int32_t OpenLargeObjects::open(Descriptor descriptor, Transaction& transaction) {
-    if (descriptor.snapshot) transaction.pin(*descriptor.snapshot);
+std::int32_t OpenLargeObjects::open(Descriptor descriptor) {
+    if (descriptor.snapshot) session_.transaction().pin(*descriptor.snapshot);
     auto place = std::ranges::find_if(descriptors_, [](const auto& it) { return !it; });
     if (place == descriptors_.end()) place = descriptors_.emplace(place);
     *place = descriptor;
@@ -19,31 +19,27 @@ Result<OpenLargeObjects::Descriptor*> OpenLargeObjects::find(std::int32_t number
     return &*descriptors_[index];
 }
 
-void OpenLargeObjects::close(std::int32_t number, Transaction& transaction) {
+void OpenLargeObjects::close(std::int32_t number) {
     std::optional<Descriptor>& descriptor = descriptors_[static_cast<std::size_t>(number)];
-    if (descriptor->snapshot) transaction.unpin(*descriptor->snapshot);
+    if (descriptor->snapshot) session_.transaction().unpin(*descriptor->snapshot);
     descriptor.reset();
 }
 
 template <class Condition>
-void OpenLargeObjects::close_if(Condition condition, Transaction& transaction) {
+void OpenLargeObjects::close_if(Condition condition) {
     for (std::size_t i = 0; i < descriptors_.size(); ++i) {
-        if (descriptors_[i] && condition(*descriptors_[i]))
-            close(static_cast<std::int32_t>(i), transaction);
+        if (descriptors_[i] && condition(*descriptors_[i])) close(static_cast<std::int32_t>(i));
     }
 }
 
-void OpenLargeObjects::close_object(Oid object, Transaction& transaction) {
-    close_if([&](const Descriptor& open) { return open.object == object; }, transaction);
+void OpenLargeObjects::close_object(Oid object) {
+    close_if([&](const Descriptor& open) { return open.object == object; });
 }
 
-void OpenLargeObjects::roll_back(std::size_t savepoints, Transaction& transaction) {
-    close_if([&](const Descriptor& open) { return open.savepoints > savepoints; }, transaction);
-}
-
-void OpenLargeObjects::release(std::size_t savepoints) {
+void OpenLargeObjects::end_savepoint(std::size_t position, bool keeps) {
+    if (!keeps) return close_if([&](const Descriptor& open) { return open.savepoints > position; });
     for (std::optional<Descriptor>& open : descriptors_) {
-        if (open) open->savepoints = std::min(open->savepoints, savepoints);
+        if (open) open->savepoints = std::min(open->savepoints, position);
     }
 }
 

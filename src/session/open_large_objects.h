@@ -4,13 +4,15 @@
 #include <optional>
 #include <vector>
 
+#include "ddl/catalog/catalog_view.h"
+#include "session/state/session_hooks.h"
 #include "txn/transaction.h"
 
 namespace aerolith {
 
 /// The large object descriptors of a session. Like file descriptors they are small integers. Each is valid until the
 /// transaction ends or rolls back to a savepoint before its lo_open().
-class OpenLargeObjects {
+class OpenLargeObjects final : public SessionHooks {
   public:
     struct Descriptor {
         Oid object = kInvalidOid;
@@ -20,23 +22,24 @@ class OpenLargeObjects {
         std::size_t savepoints = 0;  ///< savepoint depth at lo_open()
     };
 
+    explicit OpenLargeObjects(CatalogView& session) : session_(session) {}
+
     /// Pins the descriptor's snapshot, if any, and returns the lowest unused descriptor number.
-    std::int32_t open(Descriptor descriptor, Transaction& transaction);
+    std::int32_t open(Descriptor descriptor);
     /// Returns the descriptor. Fails with 42704 if `number` is not open.
     Result<Descriptor*> find(std::int32_t number);
-    void close(std::int32_t number, Transaction& transaction);
-    void close_object(Oid object, Transaction& transaction);
-    /// Handles ROLLBACK TO: closes the descriptors opened at a savepoint depth above `savepoints`.
-    void roll_back(std::size_t savepoints, Transaction& transaction);
-    /// Handles RELEASE: moves the descriptors of deeper savepoints to depth `savepoints`.
-    void release(std::size_t savepoints);
-    /// Discards all descriptors. Called when the transaction has ended.
-    void clear() { descriptors_.clear(); }
+    void close(std::int32_t number);
+    void close_object(Oid object);
+
+    /// ROLLBACK TO closes the descriptors of deeper savepoints. RELEASE moves them to depth `position`.
+    void end_savepoint(std::size_t position, bool keeps) override;
+    void end_transaction() override { descriptors_.clear(); }
 
   private:
     template <class Condition>
-    void close_if(Condition condition, Transaction& transaction);
+    void close_if(Condition condition);
 
+    CatalogView& session_;
     std::vector<std::optional<Descriptor>> descriptors_;
 };
 

@@ -105,7 +105,7 @@ void NodeAudit::on_rejected_login(const SessionOptions& asked, const Error& fail
 
 void NodeAudit::alert(const SessionOptions& asked, std::string message) {
     ++login_alerts;
-    if (node_.options.storage.report) node_.options.storage.report(Severity::kWarning, message);
+    node_.report(Severity::kWarning, message);
     record_login(asked, {.command = "LOGIN ALERT", .detail = std::move(message)});
 }
 
@@ -140,9 +140,8 @@ Status NodeAudit::record_settings() {
     for (const auto& [name, value] : node_.setting_files->values()) {
         if (!is_audit_setting(name)) continue;
         settings += fmt::format("{}{} = '{}'", settings.empty() ? "" : ", ", name, value);
-        if (const auto warning = audit_setting_warning(name, value);
-            warning && node_.options.storage.report)
-            node_.options.storage.report(Severity::kWarning, *warning);
+        if (const auto warning = audit_setting_warning(name, value))
+            node_.report(Severity::kWarning, *warning);
     }
     const ClusterNode* cluster = node_.storage->cluster();
     const std::uint64_t self = cluster ? cluster->configuration().node : 1;
@@ -179,8 +178,7 @@ bool NodeAudit::is_unwritable() const {
 
 void NodeAudit::report_unwritten(const AuditRecord& record, std::string_view cause) {
     ++unwritten_records;
-    if (!node_.options.storage.report) return;
-    node_.options.storage.report(
+    node_.report(
         Severity::kWarning,
         fmt::format("could not write an audit record: {}: class={} command={} object={} login={} "
                     "client={} statement={}",

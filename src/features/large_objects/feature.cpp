@@ -1,11 +1,13 @@
 #include "session/feature.h"
+#include "session/open_large_objects.h"
 
 namespace aerolith {
 
 std::span<const FunctionSpec> large_object_calls();
 
 Feature large_objects_feature() {
-    return {.functions = {large_object_calls()}};
+    return {.functions = {large_object_calls()},
+            .session_hooks = make_session_hooks<OpenLargeObjects, CatalogView>};
 }
 
 }  // namespace aerolith

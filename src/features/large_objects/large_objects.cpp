@@ -2,6 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/objects/large_object.h"
+#include "session/open_large_objects.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 
@@ -87,7 +88,7 @@ Result<Value> lo_from_bytea(StatementContext& session, const ObjectArguments& ar
     return oid_value(object);
 }
 
-Result<Value> lo_unlink(SessionContext& session, SessionTransaction& transaction,
+Result<Value> lo_unlink(SessionContext& session, OpenLargeObjects& descriptors,
                         const ObjectArguments& arguments) {
     TRY(require_writable("lo_unlink()", session));
     LargeObjectStore objects(session);
@@ -95,7 +96,7 @@ Result<Value> lo_unlink(SessionContext& session, SessionTransaction& transaction
     const LargeObjectDescriptor object = TRY(objects.get(objects.now(), oid));
     if (!asks_no_privileges(session.settings())) TRY(require_owner(object, session));
     TRY(objects.erase(oid));
-    transaction.large_objects().close_object(oid, session.transaction());
+    descriptors.close_object(oid);
     return Value::int4(1);
 }
 
@@ -129,13 +130,12 @@ Result<Value> lo_put(SessionContext& session, SessionTransaction& transaction,
 
 // --- Descriptors
 
-Result<OpenObject*> descriptor_of(SessionTransaction& transaction,
-                                  const ObjectArguments& arguments) {
-    return transaction.large_objects().find(arguments[0].as<std::int32_t>());
+Result<OpenObject*> descriptor_of(OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
+    return descriptors.find(arguments[0].as<std::int32_t>());
 }
 
-Result<OpenObject*> writer_of(SessionTransaction& transaction, const ObjectArguments& arguments) {
-    OpenObject* open = TRY(descriptor_of(transaction, arguments));
+Result<OpenObject*> writer_of(OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
+    OpenObject* open = TRY(descriptor_of(descriptors, arguments));
     if (!open->snapshot) return open;
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "large object descriptor {} was not opened for writing",
@@ -143,7 +143,7 @@ Result<OpenObject*> writer_of(SessionTransaction& transaction, const ObjectArgum
 }
 
 Result<Value> lo_open(SessionContext& session, SessionTransaction& transaction,
-                      const ObjectArguments& arguments) {
+                      OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
     const Oid oid = object_oid(arguments[0]);
     const auto mode = arguments[1].as<std::int32_t>();
     if ((mode & (kForReading | kForWriting)) == 0)
@@ -155,18 +155,18 @@ Result<Value> lo_open(SessionContext& session, SessionTransaction& transaction,
     const LargeObjectDescriptor object = TRY(objects.get(seen_by(open, objects), oid));
     TRY(require(object, privilege::kSelect, session, transaction));
     if (!open.snapshot) TRY(require(object, privilege::kUpdate, session, transaction));
-    return Value::int4(transaction.large_objects().open(open, session.transaction()));
+    return Value::int4(descriptors.open(open));
 }
 
-Result<Value> lo_close(SessionTransaction& transaction, const ObjectArguments& arguments) {
-    TRY(descriptor_of(transaction, arguments));
-    transaction.large_objects().close(arguments[0].as<std::int32_t>(), transaction.current());
+Result<Value> lo_close(OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
+    TRY(descriptor_of(descriptors, arguments));
+    descriptors.close(arguments[0].as<std::int32_t>());
     return Value::int4(0);
 }
 
-Result<Value> loread(CatalogView& session, SessionTransaction& transaction,
+Result<Value> loread(CatalogView& session, OpenLargeObjects& descriptors,
                      const ObjectArguments& arguments) {
-    OpenObject* open = TRY(descriptor_of(transaction, arguments));
+    OpenObject* open = TRY(descriptor_of(descriptors, arguments));
     LargeObjectStore objects(session);
     const std::string bytes = TRY(read_at(seen_by(*open, objects), open->object, open->position,
                                           arguments[1].as<std::int32_t>(), objects));
@@ -174,10 +174,10 @@ Result<Value> loread(CatalogView& session, SessionTransaction& transaction,
     return bytes_value(bytes);
 }
 
-Result<Value> lowrite(CatalogView& session, SessionTransaction& transaction,
+Result<Value> lowrite(CatalogView& session, OpenLargeObjects& descriptors,
                       const ObjectArguments& arguments) {
     TRY(require_writable("lowrite()", session));
-    OpenObject* open = TRY(writer_of(transaction, arguments));
+    OpenObject* open = TRY(writer_of(descriptors, arguments));
     const auto bytes = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);
     TRY(write_at(open->object, open->position, bytes, objects));
@@ -185,10 +185,10 @@ Result<Value> lowrite(CatalogView& session, SessionTransaction& transaction,
     return Value::int4(static_cast<std::int32_t>(bytes.size()));
 }
 
-Result<std::int64_t> seek(CatalogView& session, SessionTransaction& transaction,
+Result<std::int64_t> seek(CatalogView& session, OpenLargeObjects& descriptors,
                           const ObjectArguments& arguments, std::int64_t offset) {
     enum Whence : std::int32_t { kFromStart, kFromHere, kFromEnd };
-    OpenObject* open = TRY(descriptor_of(transaction, arguments));
+    OpenObject* open = TRY(descriptor_of(descriptors, arguments));
     const auto whence = arguments[2].as<std::int32_t>();
     std::int64_t from = 0;
     if (whence == kFromHere) {
@@ -214,43 +214,43 @@ Result<Value> narrow(std::int64_t position, std::string_view function,
                  arguments[0].as<std::int32_t>());
 }
 
-Result<Value> lo_lseek(CatalogView& session, SessionTransaction& transaction,
+Result<Value> lo_lseek(CatalogView& session, OpenLargeObjects& descriptors,
                        const ObjectArguments& arguments) {
     const std::int64_t position =
-        TRY(seek(session, transaction, arguments, arguments[1].as<std::int32_t>()));
+        TRY(seek(session, descriptors, arguments, arguments[1].as<std::int32_t>()));
     return narrow(position, "lo_lseek", arguments);
 }
 
-Result<Value> lo_lseek64(CatalogView& session, SessionTransaction& transaction,
+Result<Value> lo_lseek64(CatalogView& session, OpenLargeObjects& descriptors,
                          const ObjectArguments& arguments) {
-    return Value::int8(TRY(seek(session, transaction, arguments, arguments[1].as<std::int64_t>())));
+    return Value::int8(TRY(seek(session, descriptors, arguments, arguments[1].as<std::int64_t>())));
 }
 
-Result<Value> lo_tell(SessionTransaction& transaction, const ObjectArguments& arguments) {
-    return narrow(TRY(descriptor_of(transaction, arguments))->position, "lo_tell", arguments);
+Result<Value> lo_tell(OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
+    return narrow(TRY(descriptor_of(descriptors, arguments))->position, "lo_tell", arguments);
 }
 
-Result<Value> lo_tell64(SessionTransaction& transaction, const ObjectArguments& arguments) {
-    return Value::int8(TRY(descriptor_of(transaction, arguments))->position);
+Result<Value> lo_tell64(OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
+    return Value::int8(TRY(descriptor_of(descriptors, arguments))->position);
 }
 
-Result<Value> truncate(CatalogView& session, SessionTransaction& transaction,
+Result<Value> truncate(CatalogView& session, OpenLargeObjects& descriptors,
                        const ObjectArguments& arguments, std::int64_t size) {
     TRY(require_writable("lo_truncate()", session));
-    const OpenObject* open = TRY(writer_of(transaction, arguments));
+    const OpenObject* open = TRY(writer_of(descriptors, arguments));
     TRY(check_target(size, "truncation"));
     TRY(LargeObjectStore(session).resize(open->object, size));
     return Value::int4(0);
 }
 
-Result<Value> lo_truncate(CatalogView& session, SessionTransaction& transaction,
+Result<Value> lo_truncate(CatalogView& session, OpenLargeObjects& descriptors,
                           const ObjectArguments& arguments) {
-    return truncate(session, transaction, arguments, arguments[1].as<std::int32_t>());
+    return truncate(session, descriptors, arguments, arguments[1].as<std::int32_t>());
 }
 
-Result<Value> lo_truncate64(CatalogView& session, SessionTransaction& transaction,
+Result<Value> lo_truncate64(CatalogView& session, OpenLargeObjects& descriptors,
                             const ObjectArguments& arguments) {
-    return truncate(session, transaction, arguments, arguments[1].as<std::int64_t>());
+    return truncate(session, descriptors, arguments, arguments[1].as<std::int64_t>());
 }
 
 // --- Server-side files

@@ -46,7 +46,7 @@ void LedgerCheckpointScheduler::stop() {
 }
 
 void LedgerCheckpointScheduler::warn(const std::string& message) const {
-    if (node_.options.storage.report) node_.options.storage.report(Severity::kWarning, message);
+    node_.report(Severity::kWarning, message);
 }
 
 void LedgerCheckpointScheduler::step() {

@@ -1,4 +1,5 @@
 #include "session/feature.h"
+#include "backup/object_store.h"
 #include "features/ledger/checkpoint_scheduler.h"
 #include "features/ledger/ledger_access.h"
 #include "features/ledger/ledger_signing.h"
@@ -21,6 +22,11 @@ class LedgerHooks final : public SessionHooks {
     SessionContext& session_;
 };
 
+Status check_ledger_setting(std::string_view name, std::string_view value) {
+    if (name == "aerolith.ledger_checkpoint_to" && !value.empty()) return check_place(value);
+    return {};
+}
+
 }  // namespace
 
 Feature ledger_feature() {
@@ -28,6 +34,7 @@ Feature ledger_feature() {
             .set_functions = {ledger_sets()},
             .node_hooks = make_node_hooks<LedgerCheckpointScheduler>,
             .session_hooks = make_session_hooks<LedgerHooks, SessionContext>,
+            .check_setting = check_ledger_setting,
             .sign = sign_ledger_checkpoint};
 }
 

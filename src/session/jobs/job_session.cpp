@@ -111,10 +111,9 @@ void run_in_session(DurableJob& job, Instance::Parts& node) {
         CancelToken never;
         done = job.run(never, [&] { return std::move(done); });
     }
-    if (!node.options.storage.report) return;
-    node.options.storage.report(done.ok() ? Severity::kLog : Severity::kWarning,
-                                fmt::format("job {}: {}", job.stored().record.number,
-                                            done.ok() ? "done" : done.error().message()));
+    node.report(done.ok() ? Severity::kLog : Severity::kWarning,
+                fmt::format("job {}: {}", job.stored().record.number,
+                            done.ok() ? "done" : done.error().message()));
 }
 
 }  // namespace aerolith

@@ -50,8 +50,7 @@ AutoAnalyzer::~AutoAnalyzer() {
 }
 
 void AutoAnalyzer::report(Severity severity, const std::string& text) const {
-    if (node_.options.storage.report && !stop_.is_cancelled())
-        node_.options.storage.report(severity, text);
+    if (!stop_.is_cancelled()) node_.report(severity, text);
 }
 
 bool AutoAnalyzer::step() {

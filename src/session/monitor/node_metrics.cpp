@@ -2,10 +2,8 @@
 
 #include <filesystem>
 
-#include "backup/backup.h"
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
-#include "jobs/job_table.h"
 #include "monitoring/api_counters.h"
 #include "replication/stream/change_stream.h"
 #include "runtime/io_counts.h"
@@ -119,31 +117,6 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
              "1 if writes are rejected because the disk of the data directory is full.");
     list.add("disk_reserved_bytes", guard.reserved_bytes(), "B",
              "Space that is reserved for DROP, TRUNCATE, VACUUM and a restart on a full disk.");
-}
-
-/// Returns the seconds since the start of the newest successful BACKUP job on record, for any destination, or nullopt
-/// if there is none.
-std::optional<std::int64_t> age_of_last_backup_job(NodeStorage& storage) {
-    const Result<std::vector<StoredJob>> stored = JobTable(storage.transactions()).list();
-    if (!stored.ok()) return std::nullopt;
-    std::int64_t started = 0;
-    for (const StoredJob& job : *stored)
-        if (job.record.kind == BackupTask::kJob && job.record.state == JobState::kDone)
-            started = std::max(started, job.record.started);
-    if (started == 0) return std::nullopt;
-    return std::max<std::int64_t>(system_clock().wall_micros() - started, 0) / 1'000'000;
-}
-
-void add_backups(Instance::Parts& parts, MetricList& list) {
-    if (const auto age = age_of_last_backup_job(*parts.storage))
-        list.add("last_backup_age", static_cast<std::uint64_t>(*age), "s",
-                 "Time since the last successful backup began, scheduled or manual.");
-    if (const auto age = parts.backups->backup_age())
-        list.add("backup_age", static_cast<std::uint64_t>(*age), "s",
-                 "Age of the newest backup in aerolith.backup_to. Only the leader reports it.");
-    if (const auto age = parts.backups->archive_age())
-        list.add("archive_age", static_cast<std::uint64_t>(*age), "s",
-                 "Time since the archive last had all commits. Only the leader reports it.");
 }
 
 void add_replication_slots(ChangeStream& stream, MetricList& list) {
@@ -304,10 +277,6 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_fast_paths(list);
     list.count("spans_lost", spans().lost(), "",
                "Number of trace spans that were not delivered to the collector.");
-    list.add("backup_configured", !parts.setting_files->value("aerolith.backup_to").empty(), "",
-             "1 if aerolith.backup_to is set, so that this node takes scheduled backups while it "
-             "is the leader.");
-    add_backups(parts, list);
     add_replication_slots(*parts.changes, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",

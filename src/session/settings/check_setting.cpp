@@ -1,4 +1,3 @@
-#include "backup/object_store.h"
 #include "common/fast_paths.h"
 #include "common/name_list.h"
 #include "planner/rules/rule.h"
@@ -7,7 +6,6 @@
 #include "session/settings/preload_libraries.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
-#include "types/datetime/zone.h"
 #include "types/text/encoding.h"
 
 namespace aerolith {
@@ -64,9 +62,6 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
         return check_format_locale(spec, value);
     if (spec.name == "session_preload_libraries" || spec.name == "local_preload_libraries")
         return check_preload_libraries(value);
-    if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
-    if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
-    if (spec.name == "aerolith.ledger_checkpoint_to" && !value.empty()) return check_place(value);
     for (const Feature& feature : installed_features())
         if (feature.check_setting) TRY(feature.check_setting(spec.name, value));
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));

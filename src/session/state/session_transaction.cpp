@@ -113,7 +113,6 @@ void SessionTransaction::finish(bool committed) noexcept {
         const std::lock_guard lock(process.activity->mutex);
         process.activity->exported_snapshots.clear();
     }
-    large_objects_.clear();
     forgotten_sequences_.clear();
     constraints_.end_transaction();
     notifications_.end_transaction(committed, session_.cancel_token());
@@ -334,7 +333,6 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
     portals_.close_after(savepoint.last_portal);
     statistics_.counts().roll_back_to(position);
     features_.notify(&SessionHooks::end_savepoint, position, false);
-    large_objects_.roll_back(position, *transaction_);
     transaction_->rollback_to(savepoint.id);
     SessionCatalog& catalog = session_.catalog_state();
     catalog.own_changes_undone(catalog.has_own_changes());
@@ -350,7 +348,6 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
 void SessionTransaction::release(std::size_t position) {
     transaction_->release(savepoints_[position].id);
     session_.settings().show_transaction(transaction_->options());
-    large_objects_.release(position);
     statistics_.counts().release(position);
     features_.notify(&SessionHooks::end_savepoint, position, true);
     savepoints_.resize(position);

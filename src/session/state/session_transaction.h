@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "session/deferred_checks.h"
-#include "session/open_large_objects.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/sequences/sequence_source.h"
 #include "txn/transaction.h"
@@ -114,7 +113,6 @@ class SessionTransaction {
     void note_export(std::string snapshot);
 
     SessionConstraints& constraints() { return constraints_; }
-    OpenLargeObjects& large_objects() { return large_objects_; }
     void discard_on_commit(SequenceId sequence) { forgotten_sequences_.push_back(sequence); }
     /// Returns the Raft log index of the session's last committed write transaction, or 0 if there is none or it is
     /// unknown.
@@ -160,7 +158,6 @@ class SessionTransaction {
     SavepointId base_savepoint_ = 0;
     std::vector<NamedSavepoint> savepoints_;
     std::vector<SequenceId> forgotten_sequences_;
-    OpenLargeObjects large_objects_;
     std::uint64_t last_log_index_ = 0;
     std::set<std::pair<std::uint64_t, Oid>> history_readers_;
     std::int64_t durable_id_ = 0;
