@@ -1,5 +1,5 @@
 #include "session/feature.h"
-#include "session/open_large_objects.h"
+#include "features/large_objects/open_large_objects.h"
 
 namespace aerolith {
 

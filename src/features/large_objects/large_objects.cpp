@@ -2,7 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/objects/large_object.h"
-#include "session/open_large_objects.h"
+#include "features/large_objects/open_large_objects.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 

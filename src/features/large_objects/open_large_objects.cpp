@@ -1,4 +1,4 @@
-#include "session/open_large_objects.h"
+#include "features/large_objects/open_large_objects.h"
 
 #include <algorithm>
 
