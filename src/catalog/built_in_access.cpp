@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "catalog/plpgsql_oids.h"
+#include "catalog/languages.h"
 #include "catalog/predefined_roles.h"
 #include "catalog/system_columns.h"
 #include "functions/registry.h"
@@ -35,11 +35,6 @@ constexpr DeclaredRule kDeclaredRules[] = {
 #undef RELATION
 #undef SETTING
 };
-
-constexpr Language kLanguages[] = {{12, "internal", false},
-                                   {13, "c", false},
-                                   {14, "sql", true},
-                                   {kPlpgsqlLanguage, "plpgsql", true}};
 
 std::string with_argument_types(std::string_view name, const Signature& signature) {
     std::vector<std::string> types;
@@ -146,16 +141,6 @@ const BuiltInFunction* find_built_in_function(Oid oid) {
     const std::vector<BuiltInFunction>& all = built_in_functions();
     const auto found = std::ranges::lower_bound(all, oid, {}, &BuiltInFunction::oid);
     return found != all.end() && found->oid == oid ? &*found : nullptr;
-}
-
-const Language* find_language(std::string_view name) {
-    const auto* found = std::ranges::find(kLanguages, name, &Language::name);
-    return found == std::end(kLanguages) ? nullptr : found;
-}
-
-const Language* find_language(Oid oid) {
-    const auto* found = std::ranges::find(kLanguages, oid, &Language::oid);
-    return found == std::end(kLanguages) ? nullptr : found;
 }
 
 std::optional<Acl> initial_built_in_acl(AclKind kind, Oid object) {

@@ -49,15 +49,6 @@ const std::vector<BuiltInFunction>& built_in_functions();
 /// Returns the built-in function with this OID, or null if there is none.
 const BuiltInFunction* find_built_in_function(Oid oid);
 
-struct Language {
-    Oid oid;
-    std::string_view name;
-    bool is_trusted;  ///< if false, only superusers may use it
-};
-/// Returns the procedural language, or null if it does not exist.
-const Language* find_language(std::string_view name);
-const Language* find_language(Oid oid);
-
 /// Returns the ACL that the object has in a new database; nullopt means default_acl(). `kind` is kFunction, kTable,
 /// kLanguage or kType.
 std::optional<Acl> initial_built_in_acl(AclKind kind, Oid object);

@@ -1,7 +1,7 @@
 #include "catalog/handler_descriptors.h"
 
-#include "catalog/built_in_access.h"
 #include "catalog/index_methods.h"
+#include "catalog/languages.h"
 #include "functions/full_text/dictionaries/templates.h"
 
 namespace aerolith {

@@ -1,8 +1,40 @@
 #include "catalog/languages.h"
 
-#include "catalog/built_in_access.h"
-
 namespace aerolith {
+namespace {
+
+Error missing_language(const FunctionDescriptor& function) {
+    return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", function.language);
+}
+
+}  // namespace
+
+std::vector<Language>& installed_languages() {
+    static auto* const all = new std::vector<Language>;
+    return *all;
+}
+
+const Language* find_language(std::string_view name) {
+    const auto found = std::ranges::find(installed_languages(), name, &Language::name);
+    return found == installed_languages().end() ? nullptr : &*found;
+}
+
+const Language* find_language(Oid oid) {
+    const auto found = std::ranges::find(installed_languages(), oid, &Language::oid);
+    return found == installed_languages().end() ? nullptr : &*found;
+}
+
+const Language& language_of(const FunctionDescriptor& function) {
+    static constexpr Language kMissing{
+        .validate = [](FunctionDescriptor& routine, std::string_view, const Catalog&) -> Status {
+            return missing_language(routine).hint(
+                "Use CREATE EXTENSION to load the language into the database.");
+        },
+        .compile = [](const FunctionDescriptor& routine, std::vector<Oid>, FunctionSql&, bool)
+            -> Result<std::shared_ptr<plpgsql::Program>> { return missing_language(routine); }};
+    const Language* found = find_language(function.language);
+    return found ? *found : kMissing;
+}
 
 Oid language_oid(std::string_view name, const Catalog& catalog) {
     if (const auto* built_in = find_language(name)) return built_in->oid;

@@ -114,10 +114,10 @@ std::vector<Value> Activation::row_of(std::uint32_t record) const {
 }
 
 std::string Activation::context_line(const Step* step) const {
-    if (!program.is_plpgsql)
+    if (!program.is_procedural)
         return fmt::format("SQL function \"{}\"", program.name.substr(0, program.name.rfind('(')));
     if (!step) step = program.body.get();
-    return fmt::format("PL/pgSQL function {} line {} {}{}", program.name, step->line,
+    return fmt::format("{} function {} line {} {}{}", program.language, program.name, step->line,
                        doing.empty() ? "at " : "", doing.empty() ? step->name() : doing);
 }
 

@@ -20,7 +20,8 @@ class CallFrame {
         std::string lines = function.context_line(step);
         for (const CallFrame* frame = function.sql.call_stack; frame; frame = frame->outer_) {
             const Activation& caller = frame->function_;
-            if (&caller == &function || (frame->statement_ && !caller.program.is_plpgsql)) continue;
+            if (&caller == &function || (frame->statement_ && !caller.program.is_procedural))
+                continue;
             lines += '\n';
             lines += frame->statement_ ? frame->statement_->context_line()
                                        : caller.context_line(caller.current);

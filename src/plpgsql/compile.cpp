@@ -1,12 +1,12 @@
 #include "plpgsql/compile.h"
 
+#include "catalog/library_symbols.h"
 #include "catalog/trigger_types.h"
 #include "common/scoped_value.h"
 #include "parser/plpgsql/plpgsql.h"
 #include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
 #include "plpgsql/capturing_client.h"
-#include "plpgsql/compiler.h"
 #include "plpgsql/result_rows.h"
 #include "types/type_info.h"
 #include "types/user_defined/alias_type.h"
@@ -145,25 +145,12 @@ class AliasBody final : public plpgsql::Step {
     plpgsql::StepPtr query_;
 };
 
-Result<std::shared_ptr<Program>> compile_alias(FunctionDescriptor function, std::vector<Oid> types,
-                                               FunctionSql& sql, bool checks) {
-    function.body = TRY(query_of_alias(function, sql.catalog()));
-    function.language = "sql";
-    function.result = representation_of(function.result);
-    const std::vector<Oid> declared = function.input_types();
-    for (std::size_t i = 0; i < types.size(); ++i)
-        if (!is_polymorphic(declared.at(i))) types[i] = representation_of(types[i]);
-    std::shared_ptr<Program> program = TRY(compile(function, std::move(types), sql, checks));
-    program->body = std::make_unique<AliasBody>(std::move(program->body));
-    return program;
-}
-
 void declare_parameters(const FunctionDescriptor& function, const std::vector<Oid>& types,
                         Compiler& compiler) {
     Program& program = compiler.program();
     compiler.open_scope(function.name);
     // $1 is the first argument in SQL, and the first parameter in PL/pgSQL.
-    const bool counts_inputs = function.language == "sql";
+    const bool counts_inputs = !program.is_procedural;
     program.slots =
         static_cast<std::uint32_t>(counts_inputs ? types.size() : function.parameters.size());
     std::uint32_t input = 0;
@@ -225,7 +212,6 @@ Status read_sql(const FunctionDescriptor& function, Compiler& compiler) {
             static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length))));
     }
     Program& program = compiler.program();
-    program.is_plpgsql = false;
     program.conflict = Variables::Conflict::kColumn;
     program.outputs.clear();  // the query's result supplies their values
     program.body = std::move(body);
@@ -262,38 +248,11 @@ Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
     return {};
 }
 
-}  // namespace
-
-bool is_row(Oid type) {
-    const TypeInfo* info = find_type(type);
-    return type == type_oid::kRecord || (info && info->kind == 'c');
-}
-
-Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std::vector<Oid> types,
-                                         FunctionSql& sql, bool checks) {
-    if (is_function_alias(function)) return compile_alias(function, std::move(types), sql, checks);
-    if (function.result == kEventTriggerType && !function.parameters.empty())
-        return Error(SqlState::kInvalidFunctionDefinition,
-                     "event trigger functions cannot have declared arguments");
-    // A column of pg_stats has the type anyarray, which no call can resolve further.
-    if (const auto open = std::ranges::find_if(types, is_polymorphic);
-        !checks && open != types.end())
-        return error(SqlState::kFeatureNotSupported, "function {} cannot accept type {}",
-                     function.name, format_type({*open}));
-    auto program = std::make_shared<Program>();
-    program->name = function.name + "(";
-    for (Oid type : function.input_types())
-        program->name += (program->name.ends_with('(') ? "" : ",") + format_type({type});
-    program->name += ")";
-    Compiler compiler(*program, sql, function.returns_set,
-                      {function.result == kEventTriggerType ? type_oid::kVoid : function.result});
-    compiler.is_trigger = function.result == kTriggerType;
-    compiler.checks = checks;
-    declare_parameters(function, types, compiler);
-    TRY(function.language == "sql" ? read_sql(function, compiler)
-                                   : read_plpgsql(function, compiler));
-    if (!checks || program->is_plpgsql || std::ranges::any_of(types, is_polymorphic))
-        return program;
+Result<std::shared_ptr<Program>> compile_sql(const FunctionDescriptor& function,
+                                             std::vector<Oid> types, FunctionSql& sql,
+                                             bool checks) {
+    std::shared_ptr<Program> program = TRY(compile_with(read_sql, function, types, sql, checks));
+    if (!checks || std::ranges::any_of(types, is_polymorphic)) return program;
     Activation call(*program, sql);
     call.result_type = {function.result};
     for (std::uint32_t argument : program->arguments)
@@ -306,6 +265,160 @@ Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std
     if (failure.diagnostic().internal_query.empty())
         failure.diagnostic().context = fmt::format("SQL function \"{}\"", function.name);
     return failure;
+}
+
+Result<std::shared_ptr<Program>> compile_plpgsql(const FunctionDescriptor& function,
+                                                 std::vector<Oid> types, FunctionSql& sql,
+                                                 bool checks) {
+    return compile_with(read_plpgsql, function, std::move(types), sql, checks);
+}
+
+Result<std::shared_ptr<Program>> compile_alias(const FunctionDescriptor& alias,
+                                               std::vector<Oid> types, FunctionSql& sql,
+                                               bool checks) {
+    FunctionDescriptor function = alias;
+    function.body = TRY(query_of_alias(alias, sql.catalog()));
+    function.result = representation_of(function.result);
+    const std::vector<Oid> declared = function.input_types();
+    for (std::size_t i = 0; i < types.size(); ++i)
+        if (!is_polymorphic(declared.at(i))) types[i] = representation_of(types[i]);
+    std::shared_ptr<Program> program = TRY(compile_sql(function, std::move(types), sql, checks));
+    program->body = std::make_unique<AliasBody>(std::move(program->body));
+    return program;
+}
+
+/// A call of a native function that this server has goes straight to its kernel (Routine::native).
+Result<std::shared_ptr<Program>> compile_native(const FunctionDescriptor& function,
+                                                std::vector<Oid>, FunctionSql&, bool) {
+    if (library_symbol_of(function)) return not_supported("calling a language handler");
+    return error(SqlState::kUndefinedFunction,
+                 "could not find function \"{}\" in this server version", function.body);
+}
+
+Status check_no_symbol(const FunctionDescriptor& function, std::string_view symbol) {
+    if (symbol.empty()) return {};
+    return error(SqlState::kInvalidFunctionDefinition,
+                 "only one AS item needed for language \"{}\"", function.language);
+}
+
+Status validate_alias(FunctionDescriptor& function, std::string_view symbol,
+                      const Catalog& catalog) {
+    TRY(check_no_symbol(function, symbol));
+    if (function.body.empty()) function.body = function.name;
+    return check_function_alias(function, catalog);
+}
+
+/// Accepts only kLibrarySymbols, because native code trusts its arguments.
+Status validate_native(FunctionDescriptor& function, std::string_view symbol, const Catalog&) {
+    for (const LibrarySymbol& known : kLibrarySymbols) {
+        if (known.symbol != symbol ||
+            (known.library != function.body && known.library != "$libdir/" + function.body))
+            continue;
+        if (!known.fits(function))
+            return error(SqlState::kInvalidFunctionDefinition,
+                         "a function for \"{}\" must be strict and match {}", known.symbol,
+                         known.declaration);
+        function.body = known.declaration;
+        return {};
+    }
+    return not_supported(fmt::format("a function in language \"{}\"", function.language));
+}
+
+}  // namespace
+
+std::vector<Language> built_in_languages() {
+    using enum Language::Kind;
+    return {{.oid = kInternalLanguage,
+             .name = "internal",
+             .kind = kLinked,
+             .is_trusted = false,
+             .validate = validate_alias,
+             .compile = compile_alias,
+             .validator = 2246},
+            {.oid = 13,
+             .name = kNativeLanguage,
+             .kind = kLinked,
+             .is_trusted = false,
+             .validate = validate_native,
+             .compile = compile_native,
+             .validator = 2247},
+            {.oid = 14,
+             .name = "sql",
+             .title = "SQL",
+             .kind = kSql,
+             .validate = validate_signature,
+             .compile = compile_sql,
+             .validator = 2248},
+            {.oid = kPlpgsqlLanguage,
+             .name = "plpgsql",
+             .title = "PL/pgSQL",
+             .validate = validate_signature,
+             .compile = compile_plpgsql,
+             .handler = kPlpgsqlCallHandler,
+             .inline_handler = kPlpgsqlInlineHandler,
+             .validator = kPlpgsqlValidator}};
+}
+
+Status validate_signature(FunctionDescriptor& function, std::string_view symbol, const Catalog&) {
+    TRY(check_no_symbol(function, symbol));
+    const Language& language = language_of(function);
+    const bool is_sql = language.kind == Language::Kind::kSql;
+    const auto is_unusable = [](Oid type) {
+        return type_info(type).kind == 'p' && !is_polymorphic(type) && type != type_oid::kRecord;
+    };
+    const auto refuse = [&](std::string_view verb, Oid type) {
+        return error(is_sql ? SqlState::kInvalidFunctionDefinition : SqlState::kFeatureNotSupported,
+                     "{} functions cannot {} type {}", language.title, verb, format_type({type}));
+    };
+    const Oid result = function.result;
+    const bool is_trigger = result == kTriggerType || result == kEventTriggerType;
+    if (is_unusable(result) && result != type_oid::kVoid && (is_sql || !is_trigger))
+        return refuse("return", result);
+    for (const FunctionParameter& parameter : function.parameters) {
+        const Oid type = parameter.type;
+        if (is_sql && !parameter.is_input()) {
+            if (is_unusable(type) && type != type_oid::kVoid &&
+                type_info(type).element != type_oid::kRecord)
+                return refuse("have arguments of", type);
+        } else if (is_unusable(type) || (is_sql && type == type_oid::kRecord)) {
+            return refuse(is_sql ? "have arguments of" : "accept", type);
+        }
+    }
+    return {};
+}
+
+bool is_row(Oid type) {
+    const TypeInfo* info = find_type(type);
+    return type == type_oid::kRecord || (info && info->kind == 'c');
+}
+
+Result<std::shared_ptr<Program>> compile_with(BodyReader read_body,
+                                              const FunctionDescriptor& function,
+                                              std::vector<Oid> types, FunctionSql& sql,
+                                              bool checks) {
+    if (function.result == kEventTriggerType && !function.parameters.empty())
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     "event trigger functions cannot have declared arguments");
+    // A column of pg_stats has the type anyarray, which no call can resolve further.
+    if (const auto open = std::ranges::find_if(types, is_polymorphic);
+        !checks && open != types.end())
+        return error(SqlState::kFeatureNotSupported, "function {} cannot accept type {}",
+                     function.name, format_type({*open}));
+    auto program = std::make_shared<Program>();
+    const Language& language = language_of(function);
+    program->language = language.title;
+    program->is_procedural = language.kind == Language::Kind::kProcedural;
+    program->name = function.name + "(";
+    for (Oid type : function.input_types())
+        program->name += (program->name.ends_with('(') ? "" : ",") + format_type({type});
+    program->name += ")";
+    Compiler compiler(*program, sql, function.returns_set,
+                      {function.result == kEventTriggerType ? type_oid::kVoid : function.result});
+    compiler.is_trigger = function.result == kTriggerType;
+    compiler.checks = checks;
+    declare_parameters(function, types, compiler);
+    TRY(read_body(function, compiler));
+    return program;
 }
 
 }  // namespace aerolith

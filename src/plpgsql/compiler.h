@@ -56,7 +56,7 @@ class Compiler {
     const Scope* scope_ = nullptr;
 };
 
-/// The exception thrown by Compiler::fail(). It never escapes from compile().
+/// The exception thrown by Compiler::fail(). It never escapes from Language::compile.
 struct CompileFailure {
     Error error;
 };

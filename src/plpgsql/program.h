@@ -52,7 +52,7 @@ struct Scope {
     std::map<std::string, std::uint32_t> variables;
 };
 
-/// A compiled SQL or PL/pgSQL function, shared by all its calls in a session.
+/// A compiled function of any language, shared by all its calls in a session.
 struct Program {
     std::string name;  // "f(integer)", for messages
     Function tree;     // the syntax tree, which the steps point into
@@ -64,8 +64,9 @@ struct Program {
     std::vector<std::uint32_t> parameters;  // the variables of $1, $2, ...
     std::vector<std::uint32_t> arguments;   // the variables of the input parameters
     std::vector<std::uint32_t> argument_slots;
-    std::vector<RowTypeField> columns;  // the result row formed by the OUT parameters
-    bool is_plpgsql = true;             // false for a SQL function
+    std::vector<RowTypeField> columns;       // the result row formed by the OUT parameters
+    std::string_view language = "PL/pgSQL";  // Language::title
+    bool is_procedural = true;               // false for a SQL function
     Oid routine = kInvalidOid;
     bool is_procedure = false;
     bool prints_strict_params = false;

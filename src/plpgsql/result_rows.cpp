@@ -8,7 +8,7 @@ namespace aerolith::plpgsql {
 Status ResultRows::check(std::size_t columns) const {
     const std::size_t wanted = function_.result_columns.size();
     if (columns == wanted) return {};
-    if (!function_.program.is_plpgsql)
+    if (!function_.program.is_procedural)
         return error(SqlState::kInvalidFunctionDefinition,
                      "return type mismatch in function declared to return {}",
                      format_type(function_.result_type))
@@ -68,7 +68,7 @@ Result<std::vector<Value>> ResultRows::reshaped(const Chunk& chunk, std::size_t 
 }
 
 Result<bool> ResultRows::push(Chunk& chunk) {
-    if (!function_.program.is_plpgsql && is_reshaped(chunk)) {
+    if (!function_.program.is_procedural && is_reshaped(chunk)) {
         for (std::size_t at = 0; at < chunk.size; ++at) TRY(add(TRY(reshaped(chunk, at))));
         return true;
     }

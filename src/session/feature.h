@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/languages.h"
 #include "functions/function.h"
 #include "session/backend/components.h"
 #include "session/instance.h"
@@ -37,6 +38,7 @@ struct Feature {
     std::vector<std::span<const FunctionSpec>> functions = {};
     std::vector<std::span<const SetFunctionSpec>> set_functions = {};
     std::vector<BuiltInExtension (*)()> extensions = {};
+    std::vector<Language> languages = {};
     std::vector<FeatureStatement> statements = {};
     std::vector<JobKind> jobs = {};
     std::unique_ptr<NodeHooks> (*node_hooks)(Instance& instance) = nullptr;

@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/languages.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/handlers.h"

@@ -1,5 +1,6 @@
 #include "ddl/access/built_in_objects.h"
 
+#include "catalog/languages.h"
 #include "ddl/access/authorize.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/objects.h"

@@ -1,7 +1,7 @@
 #include "parser/ast/routine.h"
 
-#include "catalog/built_in_access.h"
 #include "catalog/internal_aggregates.h"
+#include "catalog/languages.h"
 #include "catalog/library_symbols.h"
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
@@ -53,42 +53,17 @@ Status invalid(std::string message) {
     return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
 }
 
-/// Rejects the pseudo-types that the routine's language cannot represent.
-Status check_pseudo_types(const FunctionDescriptor& function) {
-    if (library_symbol_of(function)) return {};
-    const bool is_sql = function.language == "sql";
-    const auto is_unusable = [](Oid type) {
-        return type_info(type).kind == 'p' && !is_polymorphic(type) && type != type_oid::kRecord;
-    };
-    const auto refuse = [&](std::string_view verb, Oid type) {
-        return error(is_sql ? SqlState::kInvalidFunctionDefinition : SqlState::kFeatureNotSupported,
-                     "{} functions cannot {} type {}", is_sql ? "SQL" : "PL/pgSQL", verb,
-                     format_type({type}));
-    };
-    const Oid result = function.result;
-    const bool is_trigger = result == kTriggerType || result == kEventTriggerType;
-    if (is_unusable(result) && result != type_oid::kVoid && (is_sql || !is_trigger))
-        return refuse("return", result);
-    for (const FunctionParameter& parameter : function.parameters) {
-        const Oid type = parameter.type;
-        if (is_sql && !parameter.is_input()) {
-            if (is_unusable(type) && type != type_oid::kVoid &&
-                type_info(type).element != type_oid::kRecord)
-                return refuse("have arguments of", type);
-        } else if (is_unusable(type) || (is_sql && type == type_oid::kRecord)) {
-            return refuse(is_sql ? "have arguments of" : "accept", type);
-        }
-    }
-    return {};
-}
-
 class RoutineMaker {
   public:
     RoutineMaker(const ast::CreateRoutineStatement& statement, StatementContext& context)
         : statement_(statement),
           context_(context),
           environment_(context.bind_environment()),
-          binder_(environment_, parameters_) {}
+          binder_(environment_, parameters_) {
+        for (const ast::RoutineOption& option : statement.options)
+            if (option.kind == OptionKind::kLanguage)
+                written_language_ = find_language(option.text);
+    }
 
     Result<FunctionDescriptor> make() {
         function_.name = statement_.name.base();
@@ -107,7 +82,7 @@ class RoutineMaker {
         for (const ast::RoutineOption& option : statement_.options)
             TRY(apply_routine_option(option, function_, statement_.is_procedure, context_));
         if (statement_.has_standard_body) {
-            if (!function_.language.empty() && function_.language != "sql")
+            if (!function_.language.empty() && language_of(function_).kind != Language::Kind::kSql)
                 return invalid("inline SQL function body only valid for language SQL").take_error();
             if (!function_.body.empty())
                 return invalid("duplicate function body specified").take_error();
@@ -125,29 +100,16 @@ class RoutineMaker {
             function_.user_language = language->oid;
             function_.language = "plpgsql";
         }
-        const bool is_linked = is_function_alias(function_) || TRY(link_library_symbol());
-        if (!is_linked && find_language(function_.language) &&
-            !find_language(function_.language)->is_trusted)
-            return not_supported(fmt::format("a function in language \"{}\"", function_.language));
-        if (function_.language != "sql" && function_.language != "plpgsql" && !is_linked) {
-            return error(SqlState::kUndefinedObject, "language \"{}\" does not exist",
-                         function_.language)
-                .hint("Use CREATE EXTENSION to load the language into the database.");
-        }
-        for (const ast::RoutineOption& option : statement_.options)
-            if (option.kind == OptionKind::kAs && !option.text2.empty() &&
-                function_.language != kNativeLanguage)
-                return error(SqlState::kInvalidFunctionDefinition,
-                             "only one AS item needed for language \"{}\"", function_.language);
-        if (is_function_alias(function_) && function_.body.empty()) function_.body = function_.name;
-        TRY(is_function_alias(function_) ? check_function_alias(function_, context_.catalog())
-                                         : check_pseudo_types(function_));
-        const bool has_body = std::ranges::any_of(
-            statement_.options, [](const auto& option) { return option.kind == OptionKind::kAs; });
+        const auto as =
+            std::ranges::find(statement_.options, OptionKind::kAs, &ast::RoutineOption::kind);
+        const bool has_body = as != statement_.options.end();
+        const Language& language = language_of(function_);
+        TRY(language.validate(function_, has_body ? as->text2 : "", context_.catalog()));
         if (!has_body && !statement_.has_standard_body)
             return invalid("no function body specified").take_error();
-        if (is_linked && std::ranges::count(statement_.options, OptionKind::kCost,
-                                            &ast::RoutineOption::kind) == 0)
+        if (language.kind == Language::Kind::kLinked &&
+            std::ranges::count(statement_.options, OptionKind::kCost, &ast::RoutineOption::kind) ==
+                0)
             function_.cost = 1;
         if (function_.returns_set && function_.rows == 0) function_.rows = 1000;
         return std::move(function_);
@@ -160,25 +122,6 @@ class RoutineMaker {
     }
 
   private:
-    /// Returns false unless the statement declares one of kLibrarySymbols. The native code trusts its arguments.
-    Result<bool> link_library_symbol() {
-        const auto as =
-            std::ranges::find(statement_.options, OptionKind::kAs, &ast::RoutineOption::kind);
-        if (function_.language != kNativeLanguage || as == statement_.options.end()) return false;
-        for (const LibrarySymbol& known : kLibrarySymbols) {
-            if (known.symbol != as->text2 ||
-                (known.library != as->text && known.library != fmt::format("$libdir/{}", as->text)))
-                continue;
-            if (!known.fits(function_))
-                return error(SqlState::kInvalidFunctionDefinition,
-                             "a function for \"{}\" must be strict and match {}", known.symbol,
-                             known.declaration);
-            function_.body = known.declaration;
-            return true;
-        }
-        return false;
-    }
-
     Result<Type> type_of(const ast::RoutineType& type) {
         if (!type.is_reference) {
             if (const Oid shell = TRY(find_shell_type(*type.name, context_)))
@@ -213,13 +156,16 @@ class RoutineMaker {
     /// Returns the actual type, or internal for any other function.
     Oid opaque_result() {
         Oid actual = kInternalStateType;
-        if (statement_.parameters.empty() && has_language("plpgsql")) actual = kTriggerType;
-        if (statement_.parameters.empty() && has_language(kNativeLanguage))
+        if (statement_.parameters.empty() && is_written_in(Language::Kind::kProcedural))
+            actual = kTriggerType;
+        if (written_language_ && written_language_->oid == kInternalLanguage) {
+            for (const ast::RoutineOption& option : statement_.options)
+                if (option.kind == OptionKind::kAs)
+                    if (const TypeFunction* support = find_type_function(option.text))
+                        actual = support->result;
+        } else if (statement_.parameters.empty() && is_written_in(Language::Kind::kLinked)) {
             actual = built_in_type_named("language_handler");
-        for (const ast::RoutineOption& option : statement_.options)
-            if (option.kind == OptionKind::kAs && has_language("internal"))
-                if (const TypeFunction* support = find_type_function(option.text))
-                    actual = support->result;
+        }
         context_.notice(Severity::kWarning,
                         fmt::format("changing return type of function {} from opaque to {}",
                                     function_.name, format_type({actual})));
@@ -228,18 +174,17 @@ class RoutineMaker {
 
     Result<Type> use_shell(Oid shell, bool is_result) {
         const std::string name = display_type_name(shell, context_);
-        if (!has_language("internal") && !has_language(kNativeLanguage))
+        if (!is_written_in(Language::Kind::kLinked))
             return error(SqlState::kInvalidFunctionDefinition, "{}function cannot {} shell type {}",
-                         has_language("sql") ? "SQL " : "", is_result ? "return" : "accept", name);
+                         is_written_in(Language::Kind::kSql) ? "SQL " : "",
+                         is_result ? "return" : "accept", name);
         context_.notice(Severity::kNotice, fmt::format("{} type {} is only a shell",
                                                        is_result ? "return" : "argument", name));
         return Type{shell};
     }
 
-    bool has_language(std::string_view name) const {
-        return std::ranges::any_of(statement_.options, [&](const ast::RoutineOption& option) {
-            return option.kind == OptionKind::kLanguage && option.text == name;
-        });
+    bool is_written_in(Language::Kind kind) const {
+        return written_language_ && written_language_->kind == kind;
     }
 
     Status add_parameter(const ast::RoutineParameter& parameter) {
@@ -260,7 +205,8 @@ class RoutineMaker {
                     "procedure OUT parameters cannot appear after one with a default value");
             // In SQL functions, an input and an output parameter may share a name.
             const bool meet = (made.is_input() && other.is_input()) ||
-                              (made.is_output() && other.is_output()) || has_language("plpgsql");
+                              (made.is_output() && other.is_output()) ||
+                              is_written_in(Language::Kind::kProcedural);
             if (meet && !made.name.empty() && other.name == made.name)
                 return error(SqlState::kInvalidFunctionDefinition,
                              "parameter name \"{}\" used more than once", made.name);
@@ -311,6 +257,7 @@ class RoutineMaker {
     BindEnvironment environment_;
     ParameterTypes parameters_;
     Binder binder_;
+    const Language* written_language_ = nullptr;  // if LANGUAGE names an installed language
     FunctionDescriptor function_;
 };
 

@@ -170,8 +170,8 @@ class AddressList {
         for (const auto& [oid, trigger] : catalog_.objects<EventTriggerDescriptor>())
             add_named(trigger->kCatalog, *trigger, "event trigger");
         for (const RelationPtr& toast : toast_tables({}, catalog_)) add_toast(*toast);
-        for (const char* name : {"internal", "c", "sql", "plpgsql"})
-            add_named(kLanguageClass, *find_language(name), "language");
+        for (const Language& language : installed_languages())
+            add_named(kLanguageClass, language, "language");
         for (const TypeInfo* type : all_types()) {
             const std::string name = type_name(type->oid);
             all.push_back({TypeDescriptor::kCatalog,

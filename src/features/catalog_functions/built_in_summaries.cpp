@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/languages.h"
 #include "features/catalog_functions/built_in_objects.h"
 #include "functions/full_text/dictionaries/templates.h"
 #include "functions/registry.h"

@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/languages.h"
 #include "catalog/maintain_privilege.h"
 #include "catalog/parameter_acl.h"
 #include "catalog/row_security.h"

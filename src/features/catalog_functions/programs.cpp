@@ -2,6 +2,7 @@
 
 #include "catalog/foreign_key_triggers.h"
 #include "catalog/internal_aggregates.h"
+#include "catalog/languages.h"
 #include "catalog/library_symbols.h"
 #include "features/catalog_functions/built_in_objects.h"
 #include "functions/text/text_functions.h"
@@ -82,7 +83,7 @@ std::string attributes(CatalogView& session, const FunctionDescriptor& function)
     if (function.strict) text += " STRICT";
     if (function.security_definer) text += " SECURITY DEFINER";
     if (function.leakproof) text += " LEAKPROOF";
-    const bool is_compiled = function.language == "internal" || function.language == "c";
+    const bool is_compiled = language_of(function).kind == Language::Kind::kLinked;
     if (function.cost != (is_compiled ? 1.0f : 100.0f))
         text += fmt::format(" COST {:g}", function.cost);
     if (function.rows > 0 && function.rows != 1000)

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "catalog/catalog.h"
+#include "catalog/languages.h"
 #include "functions/type_functions.h"
 
 namespace aerolith {
 
 /// Returns whether `function` has LANGUAGE internal. Its body is then PostgreSQL's symbol of a built-in function.
 inline bool is_function_alias(const FunctionDescriptor& function) {
-    return function.language == "internal" && !function.aggregate;
+    return language_of(function).oid == kInternalLanguage && !function.aggregate;
 }
 
 /// Returns the input, output or estimator function that `function` is an alias of, or null.

@@ -1,7 +1,5 @@
 #include "session/routines/routine_calls.h"
 
-#include "catalog/library_symbols.h"
-#include "catalog/native_code.h"
 #include "common/scoped_value.h"
 #include "executor/operators/later_runs.h"
 #include "executor/spill/row_spool.h"
@@ -114,11 +112,6 @@ class ReturnedRows final : public SetSource {
 Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine,
                                                           std::span<const Value> arguments) {
     const FunctionDescriptor& function = routine.descriptor;
-    if (function.language == kNativeLanguage) {
-        if (library_symbol_of(function)) return not_supported("calling a language handler");
-        return error(SqlState::kUndefinedFunction,
-                     "could not find function \"{}\" in this server version", function.body);
-    }
     const std::uint64_t catalog = sql_.catalog().number();
     auto type_of = [](const Value& argument) { return argument.type().oid; };
     const bool is_silent = concealment_.is_silent();
@@ -135,7 +128,8 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
         !is_same(known.source, function)) {
         Caller caller(session_, function);  // its SET clauses may affect the compiler
         TRY(caller.enter());
-        known.program = TRY(compile(function, {types.begin(), types.end()}, sql_, false));
+        known.program =
+            TRY(language_of(function).compile(function, {types.begin(), types.end()}, sql_, false));
         known.program->collation = routine.collation;
         known.source = function;
         known.catalog = catalog;
@@ -181,7 +175,7 @@ Status RoutineCalls::run(Program& program, const Routine& routine, Activation& f
     const ScopedValue depth(stack_.depth, stack_.depth + 1);
     const ScopedValue may_end(may_end_transaction_, function.in_procedure);
     const plpgsql::CallFrame frame(function);
-    const auto start = statistics_.begin_call(routine.descriptor.oid, program.is_plpgsql);
+    const auto start = statistics_.begin_call(routine.descriptor.oid, program.is_procedural);
     Result<plpgsql::Flow> flow = program.body->run(function);
     if (start.function != kInvalidOid && flow.ok()) statistics_.end_call(start);
     if (!flow.ok()) {
@@ -192,19 +186,19 @@ Status RoutineCalls::run(Program& program, const Routine& routine, Activation& f
         diagnostic.context += function.context_line(function.current);
         return failure;
     }
-    const bool needs_return = program.is_plpgsql && *flow != plpgsql::Flow::kReturn &&
+    const bool needs_return = program.is_procedural && *flow != plpgsql::Flow::kReturn &&
                               !function.rows && program.outputs.empty() &&
                               function.result_type.oid != type_oid::kVoid &&
                               function.result_type.oid != kInvalidOid;
     if (!needs_return) return {};
     return Error(SqlState::kFunctionExecutedNoReturnStatement,
                  "control reached end of function without RETURN")
-        .context(fmt::format("PL/pgSQL function {}", program.name));
+        .context(fmt::format("{} function {}", program.language, program.name));
 }
 
 Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
     const Program& program = function.program;
-    if (wanted.oid == type_oid::kVoid && program.is_plpgsql)
+    if (wanted.oid == type_oid::kVoid && program.is_procedural)
         return Value::of<std::string_view>(wanted, "");
     if (!program.outputs.empty()) {
         if (program.columns.empty())
@@ -231,7 +225,7 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
     }
     if (!function.result) return Value::null(wanted);
     if (function.result->type() == wanted) return std::move(*function.result);
-    if (program.is_plpgsql && is_row(wanted.oid) && !function.result->is_null() &&
+    if (program.is_procedural && is_row(wanted.oid) && !function.result->is_null() &&
         !is_row(base_type(function.result->type()).oid))
         return Error(SqlState::kDatatypeMismatch,
                      "cannot return non-composite value from function returning composite type");
@@ -409,16 +403,17 @@ Result<std::vector<Value>> RoutineCalls::call_procedure(const Routine& routine,
 Status RoutineCalls::run_block(std::string_view language, std::string_view body) {
     FunctionDescriptor block;
     block.name = "inline_code_block";
-    block.language = language.empty() ? "plpgsql" : language;
+    block.language = language;
     block.result = type_oid::kVoid;
     block.body = body;
-    if (block.language == "sql")
-        return Error(SqlState::kFeatureNotSupported,
-                     "language \"sql\" does not support inline code execution");
-    if (block.language != "plpgsql")
-        return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", block.language);
+    const Language& handler = language_of(block);
+    if (handler.oid == kInvalidOid)
+        return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", language);
+    if (handler.kind != Language::Kind::kProcedural)
+        return error(SqlState::kFeatureNotSupported,
+                     "language \"{}\" does not support inline code execution", language);
     const auto routine = std::make_shared<const Routine>(std::move(block));
-    Result<ProgramPtr> program = compile(routine->descriptor, {}, sql_, true);
+    Result<ProgramPtr> program = handler.compile(routine->descriptor, {}, sql_, true);
     if (!program.ok()) {
         Error failure = program.take_error();
         Diagnostic& diagnostic = failure.diagnostic();
@@ -451,7 +446,7 @@ Status RoutineCalls::fire(const Routine& routine, const DdlEvent& event) {
 Status RoutineCalls::check(const FunctionDescriptor& function) {
     Caller caller(session_, function);
     TRY(caller.enter());
-    TRY(compile(function, function.input_types(), sql_, true));
+    TRY(language_of(function).compile(function, function.input_types(), sql_, true));
     return {};
 }
 

@@ -26,7 +26,7 @@ struct DdlEvent {
     const std::vector<std::vector<Value>>& rows;
 };
 
-/// Executes the SQL and PL/pgSQL routines, triggers and domain checks of one session, and caches their compiled forms.
+/// Executes the routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
   public:
     RoutineCalls(SessionContext& session, SessionTransaction& transaction,

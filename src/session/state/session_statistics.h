@@ -36,9 +36,9 @@ class SessionStatistics {
         std::int64_t clock = 0, total_nanos = 0, all_self_nanos = 0;
     };
     /// Starts timing a call, if track_functions covers the function's language.
-    CallStart begin_call(Oid function, bool is_plpgsql) const {
+    CallStart begin_call(Oid function, bool is_procedural) const {
         const HotSettings& hot = settings_.hot();
-        if (!(is_plpgsql ? hot.counts_plpgsql_calls : hot.counts_sql_calls)) return {};
+        if (!(is_procedural ? hot.counts_plpgsql_calls : hot.counts_sql_calls)) return {};
         return {function, system_clock().monotonic_nanos(),
                 counts_.calls(function)[Count::kTotalNanos], all_self_nanos_};
     }

@@ -11,14 +11,14 @@ namespace aerolith {
 Result<std::string> execute_do(const ast::Statement& syntax, CatalogView& session,
                                RoutineCalls& routines) {
     const auto& statement = syntax.as<ast::DoStatement>();
-    TRY(require_language(statement.language.empty() ? "plpgsql" : statement.language, session));
-    const auto language =
-        session.catalog().objects<LanguageDescriptor>().find(kInvalidOid, statement.language);
+    const std::string_view name = statement.language.empty() ? "plpgsql" : statement.language;
+    TRY(require_language(name, session));
+    const auto language = session.catalog().objects<LanguageDescriptor>().find(kInvalidOid, name);
     if (language && !language->inline_handler)
         return error(SqlState::kFeatureNotSupported,
                      "language \"{}\" does not support inline code execution", language->name);
     TRY(session.transaction().begin_statement());
-    TRY(routines.run_block(language ? "plpgsql" : statement.language, statement.body));
+    TRY(routines.run_block(language ? "plpgsql" : name, statement.body));
     return std::string("DO");
 }
 

@@ -1,7 +1,7 @@
 #include "catalog/aerolith_schema.h"
 #include "catalog/authority.h"
 #include "catalog/built_in_access.h"
-#include "catalog/plpgsql_oids.h"
+#include "catalog/languages.h"
 #include "ddl/extensions/extension.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
@@ -61,16 +61,18 @@ Oid extension_of_server(CatalogView& session) {
 
 Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_language", emit);
-    auto language = [&](Oid oid, const char* name, Oid validator) -> RowBuilder& {
-        show_built_in_acl(row, "lanacl", context.session, AclKind::kLanguage, oid);
-        return row.set("oid", oid)
-            .set("lanname", name)
-            .set("lanowner", built_in_owner(context.session.catalog(), AclKind::kLanguage, oid))
-            .set("lanvalidator", validator);
-    };
-    TRY(language(12, "internal", 2246).emit());
-    TRY(language(13, "c", 2247).emit());
-    TRY(language(14, "sql", 2248).set("lanpltrusted", true).emit());
+    for (const Language& each : installed_languages()) {
+        if (each.oid == kPlpgsqlLanguage && !has_plpgsql(context.session)) continue;
+        show_built_in_acl(row, "lanacl", context.session, AclKind::kLanguage, each.oid);
+        row.set("oid", each.oid)
+            .set("lanname", each.name)
+            .set("lanowner",
+                 built_in_owner(context.session.catalog(), AclKind::kLanguage, each.oid))
+            .set("lanispl", each.kind == Language::Kind::kProcedural)
+            .set("lanpltrusted", each.is_trusted)
+            .set("lanplcallfoid", each.handler);
+        TRY(row.set("laninline", each.inline_handler).set("lanvalidator", each.validator).emit());
+    }
     for (const auto& [oid, each] : context.session.catalog().objects<LanguageDescriptor>()) {
         row.set("oid", oid).set("lanname", each->name).set("lanowner", each->owner);
         if (each->acl) row.set("lanacl", acl_array(context.session, *each->acl));
@@ -79,13 +81,7 @@ Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit&
             .set("lanplcallfoid", each->handler);
         TRY(row.set("laninline", each->inline_handler).set("lanvalidator", each->validator).emit());
     }
-    if (!has_plpgsql(context.session)) return {};
-    language(kPlpgsqlLanguage, "plpgsql", kPlpgsqlValidator)
-        .set("lanispl", true)
-        .set("lanpltrusted", true);
-    return row.set("lanplcallfoid", kPlpgsqlCallHandler)
-        .set("laninline", kPlpgsqlInlineHandler)
-        .emit();
+    return {};
 }
 
 }  // namespace aerolith

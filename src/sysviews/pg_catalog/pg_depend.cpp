@@ -1,7 +1,7 @@
 #include "catalog/built_in_access.h"
 #include "catalog/index_methods.h"
+#include "catalog/languages.h"
 #include "catalog/object_parts.h"
-#include "catalog/plpgsql_oids.h"
 #include "catalog/view_rule.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/extensions/extension.h"
@@ -38,7 +38,8 @@ Status add_dependencies(DependencyRows& rows, const FunctionDescriptor& function
     std::set<Oid> types{function.result};
     for (const FunctionParameter& parameter : function.parameters) types.insert(parameter.type);
     for (Oid type : types) TRY(rows.on_type(self, type));
-    if (function.language == "plpgsql" && !function.user_language && has_plpgsql(rows.session))
+    if (language_of(function).oid == kPlpgsqlLanguage && !function.user_language &&
+        has_plpgsql(rows.session))
         TRY(rows.add(self, {kClassOfLanguages, kPlpgsqlLanguage}));
     return rows.on_trees(self, function.trees());
 }

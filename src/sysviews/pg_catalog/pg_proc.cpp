@@ -1,8 +1,8 @@
 #include "catalog/built_in_access.h"
+#include "catalog/languages.h"
 #include "catalog/library_symbols.h"
 #include "catalog/native_code.h"
 #include "catalog/object_parts.h"
-#include "catalog/plpgsql_oids.h"
 #include "catalog/tree_owners.h"
 #include "functions/registry.h"
 #include "functions/type_functions.h"
@@ -15,8 +15,6 @@
 
 namespace aerolith {
 namespace {
-
-constexpr Oid kInternalLanguage = 12;
 
 struct ProcedureFacts {
     Oid oid;
@@ -52,14 +50,6 @@ Status emit_procedure(RowBuilder& row, CatalogView& session, const ObjectFilter&
         .emit();
 }
 
-Oid language_of(const FunctionDescriptor& function) {
-    constexpr Oid kC = 13, kSql = 14;
-    if (function.language == kNativeLanguage) return kC;
-    if (function.language == "internal") return kInternalLanguage;
-    if (function.user_language) return function.user_language;
-    return function.language == "sql" ? kSql : kPlpgsqlLanguage;
-}
-
 /// Sets the names, modes and types of all parameters, but only where they add information to the input types.
 void set_parameters(RowBuilder& row, const FunctionDescriptor& function) {
     std::vector<std::string> names, modes, types;
@@ -82,7 +72,8 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
         .set("pronamespace", function.schema)
         .set("proowner", function.owner)
         .set("prolang", creating_type(function.oid, session.catalog()) ? kInternalLanguage
-                                                                       : language_of(function))
+                        : function.user_language                       ? function.user_language
+                                                                       : language_of(function).oid)
         .set("procost", function.cost);
     row.set("prorows", function.rows)
         .set("provariadic", routine.scalar.signature.variadic_element)

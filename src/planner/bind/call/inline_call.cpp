@@ -1,5 +1,6 @@
 #include "planner/bind/call/inline_call.h"
 
+#include "catalog/languages.h"
 #include "catalog/tree_codec.h"
 #include "planner/bind/argument_names.h"
 #include "planner/bind/context/bind_context.h"
@@ -55,8 +56,8 @@ bool can_inline(const BindContext& context, const FunctionDescriptor& function,
         (context.uses.has_collations() ||
          (environment.variables && environment.variables->call_collation())))
         return false;
-    return function.language == "sql" && function.kind == 'f' && !function.strict &&
-           !function.security_definer && function.settings.empty() &&
+    return language_of(function).kind == Language::Kind::kSql && function.kind == 'f' &&
+           !function.strict && !function.security_definer && function.settings.empty() &&
            arguments.size() == inputs.size() && std::ranges::all_of(inputs, is_plain);
 }
 

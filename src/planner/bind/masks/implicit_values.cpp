@@ -1,5 +1,6 @@
 #include "planner/bind/masks/implicit_values.h"
 
+#include "catalog/languages.h"
 #include "catalog/routine.h"
 #include "catalog/trigger_types.h"
 #include "functions/misc/domain_value.h"
@@ -183,7 +184,7 @@ std::set<std::string> columns_set_by(const TriggerDescriptor& trigger,
                                      const RelationDescriptor& table, const Catalog& catalog) {
     const RoutinePtr routine = catalog.routines().find(trigger.function);
     std::optional<AssignedTriggerFields> fields;
-    if (routine && routine->descriptor.language == "plpgsql")
+    if (routine && language_of(routine->descriptor).oid == kPlpgsqlLanguage)
         if (const auto function = parse_plpgsql(routine->descriptor.body); function.ok())
             fields.emplace(trigger, *function);
     const auto is_set = [&](const std::string& name) {

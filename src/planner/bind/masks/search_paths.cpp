@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "catalog/languages.h"
 #include "catalog/routine.h"
 #include "common/qualified_name.h"
 
@@ -60,8 +61,7 @@ std::vector<RoutinePtr> name_resolving_functions(std::vector<ObjectUse> uses,
         if (!routine) continue;
         const FunctionDescriptor& function = routine->descriptor;
         if (std::ranges::any_of(function.settings, is_fixed_search_path) ||
-            (!function.standard_body &&
-             (function.language == "sql" || function.language == "plpgsql")))
+            (!function.standard_body && language_of(function).kind != Language::Kind::kLinked))
             found.push_back(std::move(routine));
         else
             std::ranges::for_each(function.statements, follow);
