@@ -5,44 +5,31 @@
 #include "common/assert.h"
 
 namespace aerolith {
-namespace {
 
-constexpr IndexMethod kIndexMethods[] = {
-    {.name = "btree",
-     .can_order = true,
-     .can_unique = true,
-     .can_include = true,
-     .can_multi_column = true},
-    {.name = "hash"},
-    {.name = "brin", .can_multi_column = true},
-    {.name = "gist", .can_include = true, .can_multi_column = true},
-    {.name = "spgist", .can_include = true},
-    {.name = "bloom", .can_multi_column = true, .extension = "bloom", .oid = 15980},
-    {.name = "gin", .kind = IndexKind::kInverted, .can_multi_column = true},
-    {.name = "hnsw", .kind = IndexKind::kVector, .extension = "vector", .oid = 15990},
-    {.name = "ivfflat", .kind = IndexKind::kVector, .extension = "vector", .oid = 15991},
-};
-
-}  // namespace
-
-std::span<const IndexMethod> index_methods() {
-    return kIndexMethods;
+std::vector<IndexMethod>& index_methods() {
+    static auto* const all = new std::vector<IndexMethod>;
+    return *all;
 }
 
 const IndexMethod* find_index_method(std::string_view name) {
-    const auto* found = std::ranges::find(kIndexMethods, name, &IndexMethod::name);
-    return found == std::end(kIndexMethods) ? nullptr : found;
+    const std::vector<IndexMethod>& all = index_methods();
+    const auto found = std::ranges::find(all, name, &IndexMethod::name);
+    return found == all.end() ? nullptr : &*found;
 }
 
 const IndexMethod& method_of(const IndexDescriptor& index) {
     const IndexMethod* method = find_index_method(index.method);
     ASSERT(method);
-    // Terms cannot be extracted from opaque columns, so such a GIN index has one entry per row.
-    static constexpr IndexMethod kOpaqueGin{.name = "gin", .can_multi_column = true};
-    if (method->kind == IndexKind::kInverted && !index.columns.empty() &&
-        index.columns[0].form == IndexColumn::Form::kOpaque)
-        return kOpaqueGin;
     return *method;
+}
+
+const IndexKind& kind_of(const IndexDescriptor& index) {
+    using enum IndexColumn::Form;
+    const IndexMethod& method = method_of(index);
+    const IndexColumn::Form form = index.columns.empty() ? kPlain : index.columns[0].form;
+    return form == kTerms    ? *method.kind_for_terms
+           : form == kOpaque ? *method.kind_for_opaque
+                             : *method.kind;
 }
 
 }  // namespace aerolith

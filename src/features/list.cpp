@@ -1,5 +1,6 @@
 #include "features/list.h"
 
+#include "ddl/indexes/built_in_methods.h"
 #include "plpgsql/compile.h"
 #include "session/feature.h"
 
@@ -10,7 +11,7 @@ namespace aerolith {
 #undef AEROLITH_FEATURE
 
 void install_all_features() {
-    install_feature({.languages = built_in_languages()});
+    install_feature({.index_methods = built_in_index_methods(), .languages = built_in_languages()});
 #define AEROLITH_FEATURE(name) install_feature(name##_feature());
 #include "features/list.def"
 #undef AEROLITH_FEATURE

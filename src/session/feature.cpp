@@ -14,6 +14,7 @@ void install_feature(Feature feature) {
     std::ranges::copy(feature.functions, std::back_inserter(added_families().scalars));
     std::ranges::copy(feature.set_functions, std::back_inserter(added_families().sets));
     std::ranges::copy(feature.extensions, std::back_inserter(added_extensions()));
+    std::ranges::copy(feature.index_methods, std::back_inserter(index_methods()));
     std::ranges::copy(feature.languages, std::back_inserter(installed_languages()));
     feature_list().push_back(std::move(feature));
 }

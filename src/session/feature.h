@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/index_methods.h"
 #include "catalog/languages.h"
 #include "functions/function.h"
 #include "session/backend/components.h"
@@ -38,6 +39,7 @@ struct Feature {
     std::vector<std::span<const FunctionSpec>> functions = {};
     std::vector<std::span<const SetFunctionSpec>> set_functions = {};
     std::vector<BuiltInExtension (*)()> extensions = {};
+    std::vector<IndexMethod> index_methods = {};
     std::vector<Language> languages = {};
     std::vector<FeatureStatement> statements = {};
     std::vector<JobKind> jobs = {};

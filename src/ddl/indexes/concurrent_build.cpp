@@ -9,12 +9,8 @@
 #include "ddl/command_progress.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
-#include "ddl/indexes/inverted_build.h"
-#include "ddl/indexes/vector_index.h"
 #include "ddl/maintenance/table_job.h"
 #include "ddl/names.h"
-#include "executor/inverted/pending_merge.h"
-#include "executor/inverted/run_builder.h"
 #include "executor/rows/ordered_writer.h"
 #include "jobs/durable_job.h"
 #include "runtime/failpoint.h"
@@ -28,14 +24,6 @@ struct BuildTask {
     Oid table = kInvalidOid, index = kInvalidOid, replaced = kInvalidOid;
 
     void fields(auto& archive) { archive(table, index, replaced); }
-};
-
-struct BuildProgress {
-    IndexId storage = 0;   // the index storage being filled
-    std::string position;  // rows before this key are indexed...
-    Keys busy;             // ...except these, which were locked by writers
-
-    void fields(auto& archive) { archive(storage, position, busy); }
 };
 
 class ConcurrentBuild {
@@ -54,7 +42,7 @@ class ConcurrentBuild {
         CommandProgress::follow(job_.shown(), *table_, context_);
         set_estimated_row_total(*table_, context_.catalog(), context_.storage(),
                                 context_.cancel_token(), job_.shown());
-        if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
+        if (!index_.valid) TRY(kind_of(index_).encode_entry ? fill() : fill_in_steps());
         return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
     }
 
@@ -62,54 +50,19 @@ class ConcurrentBuild {
     /// Rows locked per transaction. Batches are smaller with remote locks, which take longer to acquire.
     static constexpr std::size_t kBatch = 1000;
 
-    Status fill_inverted() {
+    Status fill_in_steps() {
         for (;;) {
-            std::optional<BuildProgress> next;
+            IndexBuildProgress next;
+            bool is_done = false;
             TRY(in_transaction([&]() -> Status {
-                next = TRY(step_inverted());
-                return next ? Status() : make_valid();
+                TRY(hold_table());
+                next = progress_;
+                is_done = TRY(kind_of(index_).build_step(table_, index_, next, context_, job_));
+                return is_done ? make_valid() : Status();
             }));
-            if (!next) return {};
-            TRY(job_.save(progress_ = std::move(*next)));
+            if (is_done) return {};
+            TRY(job_.save(progress_ = std::move(next)));
         }
-    }
-
-    /// Runs one build step. Returns the progress to save once the step has committed, or nullopt when the build is
-    /// done. Repeating a step is harmless.
-    Result<std::optional<BuildProgress>> step_inverted() {
-        using Next = std::optional<BuildProgress>;
-        TRY(hold_table());
-        const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
-        if (progress_.storage != index_.storage) {
-            if (runs_for(all) == 1) {
-                const ScopedRoleSwitch owner(table_->owner, context_);
-                TRY(rebuild_inverted(table_, index_, context_, job_.shown()));
-                return Next();
-            }
-            const bool is_clear = TRY(clear_inverted(index_, context_));
-            Status is_ours = job_.guard(context_.transaction());
-            if (!is_ours.ok()) TRY(context_.restart_transaction());
-            TRY(std::move(is_ours));
-            return Next({is_clear ? index_.storage : 0, all.start});
-        }
-        if (progress_.position == all.end) {
-            TRY(merge_runs(index_.storage, *context_.make_exec_context()));
-            return Next();
-        }
-        const KeySpan rest{all.contains(progress_.position) ? progress_.position : all.start,
-                           all.end};
-        const KeySpan span = TRY(context_.transaction().divide(rest, runs_for(rest))).front();
-        const ScopedRoleSwitch owner(table_->owner, context_);
-        TRY(add_inverted_run(table_, index_, span, context_, job_.shown()));
-        return Next({index_.storage, span.end});
-    }
-
-    /// Returns the number of runs needed for each to cover about maintenance_work_mem of table data.
-    std::size_t runs_for(const KeySpan& rows) const {
-        constexpr std::size_t kMax = 256;
-        NodeStorage& storage = context_.storage();
-        return std::min(
-            kMax, 1 + storage.approximate_bytes(rows) / RunBuilder::memory_of(context_.eval()));
     }
 
     Status fill() {
@@ -131,7 +84,8 @@ class ConcurrentBuild {
                 return is_there ? add_entries({key}, WaitPolicy::kBlock) : Status();
             }));
         }
-        if (is_vector_index(index_)) TRY(build_vector_graph(*table_, index_, {}, context_));
+        if (const auto after_build = kind_of(index_).after_build)
+            TRY(after_build(*table_, index_, {}, context_));
         return in_transaction([&] { return make_valid(); });
     }
 
@@ -227,7 +181,7 @@ class ConcurrentBuild {
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
         IndexKeys computed(table_, *exec);
         const TableFormatPtr format = table_format(table_);
-        OrderedWriter writer({*format, computed, *exec}, index_);
+        OrderedWriter writer({*format, computed, *exec}, index_, kind_of(index_).encode_entry);
         auto add = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
             // A row inserted meanwhile was indexed by its writer.
             std::vector<IndexedRow> held;
@@ -267,7 +221,7 @@ class ConcurrentBuild {
     const BuildTask task_;
     StatementContext& context_;
     DurableJob& job_;
-    BuildProgress progress_;
+    IndexBuildProgress progress_;
     RelationPtr table_;
     IndexDescriptor index_;
 };

@@ -6,10 +6,8 @@
 #include "catalog/key_equality.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
-#include "ddl/indexes/inverted_build.h"
 #include "ddl/indexes/packed_entries.h"
 #include "ddl/indexes/sorted_entries.h"
-#include "ddl/indexes/vector_index.h"
 #include "ddl/maintenance/gather_rows.h"
 #include "ddl/maintenance/table_job.h"
 #include "ddl/sharding/replica_placement.h"
@@ -44,6 +42,7 @@ class EntryGatherer final : public IndexRowConsumer {
                   std::size_t threads)
         : table_(table),
           index_(index),
+          kind_(kind_of(index)),
           entries_(entries),
           packed_(packed),
           spilled_(spilled),
@@ -52,13 +51,13 @@ class EntryGatherer final : public IndexRowConsumer {
     Status add(const IndexedRow& row) override {
         const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
         if (!computed.included) return {};
-        table_.format.index_entry(index_, row.rows, row.row, row.key, computed.values, entry_);
+        kind_.encode_entry(table_.format, index_, row, computed.values, entry_);
         entries_.add(entry_.key, entry_.value);
         return bound_memory();
     }
 
     Status add_all(const Chunk& rows, const std::string_view* keys) override {
-        if (!integers_.encode(table_.format, index_, rows, keys))
+        if (!kind_.is_ordered || !integers_.encode(table_.format, index_, rows, keys))
             return IndexRowConsumer::add_all(rows, keys);
         packed_.add(integers_.entries(), {integers_.key_bytes(), integers_.entry_bytes()});
         return bound_memory();
@@ -77,6 +76,7 @@ class EntryGatherer final : public IndexRowConsumer {
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
+    const IndexKind& kind_;
     IndexEntryBuffer& entries_;
     PackedEntries& packed_;
     SortedBatches& spilled_;
@@ -149,10 +149,11 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
     if (!duplicate.first.empty())
         return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
                                 context);
-    const auto read = [&](const CachedIndex::EntryVisitor& each) {
+    const auto read = [&](const IndexEntryVisitor& each) {
         return entries ? entries->read(each) : spilled.read(each);
     };
-    if (is_vector_index(index)) TRY(build_vector_graph(*table, index, read, context));
+    if (const auto after_build = kind_of(index).after_build)
+        TRY(after_build(*table, index, read, context));
     if (!is_run) return {};
     return transaction.put_run(std::move(span), std::move(entries));
 }
@@ -196,8 +197,8 @@ Status build_index(const RelationPtr& table, const IndexDescriptor& index,
     TRY(place_table_replicas(*table, context));
     const ScopedRoleSwitch owner(table->owner, context);
     return run_as_table_job("index build", index.name, *table, context, [&](Job& job) {
-        return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
-                                                      : fill_index(table, index, context, job);
+        const IndexKind& kind = kind_of(index);
+        return (kind.encode_entry ? fill_index : kind.build)(table, index, context, job);
     });
 }
 

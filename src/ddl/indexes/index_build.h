@@ -6,6 +6,15 @@ namespace aerolith {
 
 class DurableJob;
 
+/// The saved position of a concurrent build.
+struct IndexBuildProgress {
+    IndexId storage = 0;            ///< the index storage being filled
+    std::string position;           ///< rows before this key are indexed...
+    std::vector<std::string> busy;  ///< ...except these, which were locked by writers
+
+    void fields(auto& archive) { archive(storage, position, busy); }
+};
+
 /// Fills an index that the table's descriptor already has. Fails with 23505 on duplicates.
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context);

@@ -93,7 +93,7 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
     choose_opaque_columns(index, !excluding.empty(), context_.catalog());
     warn_of_unused_classes(index, context_);
     refresh_collation_versions(index);
-    if (kind_of(index) != IndexKind::kOrdered) return {};
+    if (!kind_of(index).is_ordered) return {};
     for (IndexColumn& column : index.columns) {
         if (is_opaque(column) && index.unique) {
             column.sort_collation = TRY(key_rules(column)).order;

@@ -5,7 +5,9 @@
 #include "ddl/indexes/table_terms.h"
 #include "ddl/maintenance/table_job.h"
 #include "executor/inverted/pending_list.h"
+#include "executor/inverted/pending_merge.h"
 #include "executor/inverted/posting_keys.h"
+#include "jobs/durable_job.h"
 
 namespace aerolith {
 namespace {
@@ -30,18 +32,8 @@ Result<bool> erase_parts(IndexId storage, ExecContext& context) {
                           kMaxTailKeys);
 }
 
-}  // namespace
-
-Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
-                      StatementContext& context, Job& job) {
-    return add_inverted_run(table, index, KeySpan::of_prefix(index_prefix(table->storage)), context,
-                            job);
-}
-
-Result<bool> clear_inverted(const IndexDescriptor& index, StatementContext& context) {
-    return erase_parts(index.storage, *context.make_exec_context());
-}
-
+/// Adds one sorted run with the postings of the rows in `span`.
+/// REQUIRES: the snapshot is later than the commit of the previous erase_parts() or add_inverted_run().
 Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                         StatementContext& context, Job& job) {
     const LatestRowsSnapshot newest(context);
@@ -51,6 +43,12 @@ Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, 
                           maintenance_workers(*table, context));
 }
 
+/// Rebuilds the index online: replaces all index entries that the transaction's snapshot sees with one sorted run built
+/// from the rows at that snapshot. Takes no row locks and allows concurrent writes. Terms that a row gains after the
+/// snapshot are in the index's tail (the postings stored one per key), and any such key erased here is covered by the
+/// run.
+/// REQUIRES: every transaction that writes to the table after the snapshot maintains the index, and no pending-list
+/// merge runs concurrently.
 Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
                         StatementContext& context, Job& job) {
     const Snapshot snapshot = context.transaction().advance_command();
@@ -62,6 +60,50 @@ Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
     // Writers that did not see a new index yet may have left stale terms in its tail.
     return run->write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp(), *exec,
                           maintenance_workers(*table, context));
+}
+
+/// Returns the number of runs needed for each to cover about maintenance_work_mem of table data.
+std::size_t runs_for(const KeySpan& rows, StatementContext& context) {
+    constexpr std::size_t kMax = 256;
+    return std::min(kMax, 1 + context.storage().approximate_bytes(rows) /
+                                  RunBuilder::memory_of(context.eval()));
+}
+
+}  // namespace
+
+Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                      StatementContext& context, Job& job) {
+    return add_inverted_run(table, index, KeySpan::of_prefix(index_prefix(table->storage)), context,
+                            job);
+}
+
+Result<bool> step_inverted_build(const RelationPtr& table, const IndexDescriptor& index,
+                                 IndexBuildProgress& progress, StatementContext& context,
+                                 DurableJob& job) {
+    const KeySpan all = KeySpan::of_prefix(index_prefix(table->storage));
+    if (progress.storage != index.storage) {
+        if (runs_for(all, context) == 1) {
+            const ScopedRoleSwitch owner(table->owner, context);
+            TRY(rebuild_inverted(table, index, context, job.shown()));
+            return true;
+        }
+        const bool is_clear = TRY(erase_parts(index.storage, *context.make_exec_context()));
+        Status is_ours = job.guard(context.transaction());
+        if (!is_ours.ok()) TRY(context.restart_transaction());
+        TRY(std::move(is_ours));
+        progress = {is_clear ? index.storage : 0, all.start};
+        return false;
+    }
+    if (progress.position == all.end) {
+        TRY(merge_runs(index.storage, *context.make_exec_context()));
+        return true;
+    }
+    const KeySpan rest{all.contains(progress.position) ? progress.position : all.start, all.end};
+    const KeySpan span = TRY(context.transaction().divide(rest, runs_for(rest, context))).front();
+    const ScopedRoleSwitch owner(table->owner, context);
+    TRY(add_inverted_run(table, index, span, context, job.shown()));
+    progress = {index.storage, span.end};
+    return false;
 }
 
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context) {

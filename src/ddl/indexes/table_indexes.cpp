@@ -13,10 +13,10 @@
 #include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/indexes/built_in_methods.h"
 #include "ddl/indexes/exclusion_operators.h"
 #include "ddl/indexes/generated_names.h"
 #include "ddl/indexes/user_classes.h"
-#include "ddl/indexes/vector_index.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/operator_family.h"
 #include "ddl/objects/tablespace.h"
@@ -141,6 +141,18 @@ Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
         .hint(
             "You must specify an operator class for the index or define a default operator class "
             "for the data type.");
+}
+
+/// Returns true, and stores no name, if `name` selects the default class that an installed extension has for the type.
+bool accept_default_extension_class(IndexColumn& part, const IndexDescriptor& index,
+                                    std::string_view name, StatementContext& context) {
+    const OperatorClass* added = find_extension_class(
+        {.type = part.type, .operator_class = std::string(name)}, index.method);
+    const bool is_default = added && added->is_default &&
+                            has_extension(added->extension, context) &&
+                            added == find_extension_class({.type = part.type}, index.method);
+    if (is_default) part.operator_class.clear();
+    return is_default;
 }
 
 Status check_period_column(const IndexDescriptor& index, const RelationDescriptor& table) {
@@ -286,7 +298,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
         TRY(index_storage({syntax.with_options, syntax.tablespace, index.method}, context_));
     index.tablespace =
         TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
-    if (kind_of(index) != IndexKind::kOrdered)
+    if (!kind_of(index).is_ordered)
         return error(SqlState::kFeatureNotSupported,
                      "access method \"{}\" does not support exclusion constraints", index.method);
     index.oid = TRY(context_.new_oid());
@@ -410,29 +422,31 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
     if (part.user_class)
         return check_class_accepts(*operator_class_by_oid(part.user_class, context_.catalog()),
                                    part.type, context_.catalog());
-    if (is_vector_index(index)) return accept_vector_column(part, index, name);
-    const OperatorClass* added = find_extension_class(
-        {.type = part.type, .operator_class = std::string(name)}, index.method);
-    if (added && added->is_default && has_extension(added->extension, context_) &&
-        added == find_extension_class({.type = part.type}, index.method)) {
-        part.operator_class.clear();
-        return {};
-    }
-    const OperatorClass* gist =
-        find_extension_class({.type = part.type, .operator_class = std::string(name)}, "gist");
-    if (index.method == "gin" || (!name.empty() && gist && gist->terms)) {
-        part.operator_class = name;
-        const DatabaseDescriptor& database =
-            *context_.catalog().databases().at(context_.database());
-        const OperatorClass* found = TRY(operator_class_in(database, part, index.method));
-        if (found->is_default) part.operator_class.clear();
-        return {};
-    }
+    return method_of(index).kind->accept_column(part, index, name, context_);
+}
+
+Status accept_inverted_column(IndexColumn& part, const IndexDescriptor& index,
+                              std::string_view name, StatementContext& context) {
+    if (accept_default_extension_class(part, index, name, context)) return {};
+    part.operator_class = name;
+    const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
+    const OperatorClass* found = TRY(operator_class_in(database, part, index.method));
+    if (found->is_default) part.operator_class.clear();
+    return {};
+}
+
+Status accept_ordered_column(IndexColumn& part, const IndexDescriptor& index, std::string_view name,
+                             StatementContext& context) {
+    if (accept_default_extension_class(part, index, name, context)) return {};
+    const IndexColumn named{.type = part.type, .operator_class = std::string(name)};
+    const OperatorClass* gist = find_extension_class(named, "gist");
+    if (!name.empty() && gist && gist->terms)
+        return accept_inverted_column(part, index, name, context);
     if (!name.empty() && !name.ends_with("_ops")) {
         return error(SqlState::kUndefinedObject,
                      "operator class \"{}\" does not exist for access method \"btree\"", name);
     }
-    TRY(check_takes_type(index, part.type, !name.empty(), context_));
+    TRY(check_takes_type(index, part.type, !name.empty(), context));
     // Strings are ordered bytewise anyway, so these classes only affect the printed definition.
     if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
         name == "bpchar_pattern_ops") {
@@ -443,7 +457,9 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
                          format_type({type}));
         part.operator_class = name;
     }
-    if (added && !added->is_default) part.operator_class = name;
+    if (const OperatorClass* added = find_extension_class(named, index.method);
+        added && !added->is_default)
+        part.operator_class = name;
     if (index.method == "brin" &&
         (name.ends_with("_minmax_multi_ops") || name.ends_with("_bloom_ops")))
         part.operator_class = name;
@@ -487,12 +503,9 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     TRY(check_method(index, index.unique));
     TRY(choose_forms(index));
     index.stores_included = can_store_included(index);
-    if (kind_of(index) == IndexKind::kInverted) {
-        constexpr std::size_t kMaxColumns = 32;
-        if (index.columns.size() > kMaxColumns)
-            return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
-                         kMaxColumns);
-    }
+    if (const std::size_t limit = kind_of(index).max_columns; index.columns.size() > limit)
+        return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
+                     limit);
     index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "idx",
                                                    table_.schema, context_, own_names())
                                      : std::string(syntax.name);

@@ -12,7 +12,7 @@
 namespace aerolith {
 
 Status accept_vector_column(IndexColumn& column, const IndexDescriptor& index,
-                            std::string_view name) {
+                            std::string_view name, StatementContext&) {
     constexpr Oid kVarbit = 1562;
     column.operator_class = name;
     const Type type = base_type(column.type);
@@ -51,7 +51,7 @@ Status accept_vector_column(IndexColumn& column, const IndexDescriptor& index,
 }
 
 Status build_vector_graph(const RelationDescriptor& table, const IndexDescriptor& index,
-                          const CachedIndex::EntrySource& entries, StatementContext& context) {
+                          const IndexEntrySource& entries, StatementContext& context) {
     const VectorSpace space = VectorSpace::of(index);
     VectorCache* cache = context.make_exec_context()->node.vectors;
     // Otherwise the first search of each range builds its graph, on a node that stores the range.

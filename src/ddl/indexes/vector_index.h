@@ -1,7 +1,7 @@
 #pragma once
 
+#include "catalog/index_kind.h"
 #include "ddl/statement_context.h"
-#include "executor/vectors/cached_index.h"
 
 namespace aerolith {
 
@@ -9,11 +9,10 @@ namespace aerolith {
 /// default. Fails with 42704 or 42804 if no such class accepts the column, with 22023 if the column has no dimensions
 /// or the index's options conflict, and with 54000 if it has too many dimensions.
 Status accept_vector_column(IndexColumn& column, const IndexDescriptor& index,
-                            std::string_view name);
+                            std::string_view name, StatementContext& context);
 
-/// Builds this node's graph of a new vector index, so that the first search need not wait for it. `entries` are those
-/// that the transaction is writing, and is empty if they have been committed.
+/// Builds this node's graph of a new vector index, so that the first search need not wait for it.
 Status build_vector_graph(const RelationDescriptor& table, const IndexDescriptor& index,
-                          const CachedIndex::EntrySource& entries, StatementContext& context);
+                          const IndexEntrySource& entries, StatementContext& context);
 
 }  // namespace aerolith

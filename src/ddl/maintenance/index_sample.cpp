@@ -13,8 +13,7 @@ namespace {
 
 /// Returns the number of leading key columns to decode: up to the last expression that can be reached.
 std::size_t sampled_key_columns(const IndexDescriptor& index) {
-    if (!index.valid || index.too_new || index.predicate || kind_of(index) != IndexKind::kOrdered)
-        return 0;
+    if (!index.valid || index.too_new || index.predicate || !kind_of(index).is_ordered) return 0;
     std::size_t count = 0;
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         const IndexColumn& column = index.columns[i];

@@ -10,7 +10,6 @@
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
-#include "ddl/indexes/inverted_build.h"
 #include "ddl/maintenance/analyze.h"
 #include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
@@ -215,14 +214,15 @@ bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
 }
 
 /// Compacts each index in a separate transaction. Skips locked tables unless `waits` is true.
-Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool waits,
-                                StatementContext& context) {
+Status vacuum_indexes(const std::vector<RelationPtr>& tables, bool waits,
+                      StatementContext& context) {
     if (context.transaction().read_only() || context.storage().disk_space().is_full()) return {};
     for (const RelationPtr& table : tables) {
         for (const IndexDescriptor& index : table->indexes) {
-            if (kind_of(index) != IndexKind::kInverted || !may_vacuum(*table, context)) continue;
-            TRY(compact_inverted(table->oid, index.oid,
-                                 waits ? WaitPolicy::kBlock : WaitPolicy::kSkipLocked, context));
+            const auto vacuum = kind_of(index).vacuum;
+            if (!vacuum || !may_vacuum(*table, context)) continue;
+            TRY(vacuum(table->oid, index.oid, waits ? WaitPolicy::kBlock : WaitPolicy::kSkipLocked,
+                       context));
             TRY(context.next_transaction());
         }
     }
@@ -396,8 +396,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
         }
     }
     if (statement.is_vacuum && options.index_cleanup)
-        TRY(compact_inverted_indexes(tables, !statement.relations.empty() && !options.skip_locked,
-                                     context));
+        TRY(vacuum_indexes(tables, !statement.relations.empty() && !options.skip_locked, context));
     tables = TRY(update_table_statistics(tables, statement, options, context));
     if (statement.is_vacuum && (statement.relations.empty() || !tables.empty())) {
         if (TRY(drop_abandoned_copies(context.catalog(), JobTable(context.storage().transactions()),

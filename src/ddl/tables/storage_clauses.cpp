@@ -1,12 +1,12 @@
 #include "ddl/tables/storage_clauses.h"
 
-#include <array>
 #include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 #include <optional>
 
 #include "catalog/conflict_resolution.h"
 #include "catalog/incremental_view.h"
+#include "catalog/index_methods.h"
 #include "catalog/toast_tables.h"
 #include "common/qualified_name.h"
 #include "ddl/catalog/retention_option.h"
@@ -19,31 +19,7 @@
 namespace aerolith {
 namespace {
 
-/// Bounds and default of one storage parameter; PostgreSQL 15 manual, CREATE TABLE and CREATE
-/// INDEX, "Storage Parameters".
-struct Parameter {
-    enum class Kind : std::uint8_t {
-        kInteger,
-        kReal,
-        kBoolean,
-        kSharding,
-        kSegments,
-        kConflictResolution,
-        kName,
-        kRetention,
-        kLedger,
-        kAssigned,  // appears in dumps, but the server chooses a new value
-        kExpiry,    // validated by change_expiry()
-        kTimeZone,  // validated by change_incremental_options()
-        kDate,      // validated by save_ledger_retention()
-        kOther
-    };
-    std::string_view name;
-    Kind kind;
-    std::int64_t lowest = 0, highest = 0;
-    std::int64_t standard = 0;
-    bool never_warns = false;  // set for every parameter that has an effect
-};
+using Parameter = StorageParameter;
 
 constexpr Parameter kTableParameters[] = {
     {"fillfactor", Parameter::Kind::kInteger, 10, 100, 100},
@@ -93,30 +69,6 @@ constexpr Parameter kTableParameters[] = {
     {"autovacuum_multixact_freeze_min_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_max_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_table_age", Parameter::Kind::kOther},
-};
-constexpr Parameter kBtreeParameters[] = {
-    {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
-    {"vacuum_cleanup_index_scale_factor", Parameter::Kind::kReal, 0, 10'000'000'000, -1},
-    {"deduplicate_items", Parameter::Kind::kBoolean, 0, 1, 1},
-};
-constexpr Parameter kHashParameters[] = {{"fillfactor", Parameter::Kind::kInteger, 10, 100, 75}};
-constexpr Parameter kGinParameters[] = {
-    {"fastupdate", Parameter::Kind::kBoolean, 0, 1, 1, true},
-    {"gin_pending_list_limit", Parameter::Kind::kInteger, 64, INT32_MAX, 0, true},
-};
-constexpr Parameter kGistParameters[] = {
-    {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
-    {"buffering", Parameter::Kind::kOther},
-};
-constexpr Parameter kHnswParameters[] = {
-    {"m", Parameter::Kind::kInteger, 2, 100, 16, true},
-    {"ef_construction", Parameter::Kind::kInteger, 4, 1000, 64, true},
-};
-constexpr Parameter kIvfflatParameters[] = {
-    {"lists", Parameter::Kind::kInteger, 1, 32768, 100, true}};
-constexpr Parameter kBrinParameters[] = {
-    {"pages_per_range", Parameter::Kind::kInteger, 1, 131072, 128},
-    {"autosummarize", Parameter::Kind::kBoolean, 0, 1, 0},
 };
 
 template <class Number>
@@ -232,17 +184,6 @@ Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
     return texts;
 }
 
-Result<std::vector<std::string>> read_bloom_parameters(ast::List<ast::Option> options,
-                                                       StatementContext& context) {
-    std::array<std::string, 32> columns;
-    std::vector<Parameter> known{{"length", Parameter::Kind::kInteger, 1, 4096, 80}};
-    for (std::string& name : columns) {
-        name = fmt::format("col{}", known.size());
-        known.push_back({name, Parameter::Kind::kInteger, 1, 4095, 2});
-    }
-    return read_parameters(options, known, context);
-}
-
 }  // namespace
 
 bool option_is_on(const ast::Option& option) {
@@ -298,23 +239,11 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                                                StatementContext& context) {
     if (!clauses.tablespace.empty()) TRY(usable_tablespace(clauses.tablespace, context));
-    if (clauses.access_method == "hash")
-        return read_parameters(clauses.parameters, kHashParameters, context);
-    if (clauses.access_method == "gin")
-        return read_parameters(clauses.parameters, kGinParameters, context);
-    if (clauses.access_method == "gist" || clauses.access_method == "spgist")
-        return read_parameters(clauses.parameters, kGistParameters, context);
-    if (clauses.access_method == "bloom" && has_extension("bloom", context))
-        return read_bloom_parameters(clauses.parameters, context);
-    if (clauses.access_method == "brin")
-        return read_parameters(clauses.parameters, kBrinParameters, context);
-    if (clauses.access_method == "hnsw" && has_extension("vector", context))
-        return read_parameters(clauses.parameters, kHnswParameters, context);
-    if (clauses.access_method == "ivfflat" && has_extension("vector", context))
-        return read_parameters(clauses.parameters, kIvfflatParameters, context);
-    if (!clauses.access_method.empty() && clauses.access_method != "btree")
+    const IndexMethod* method =
+        find_index_method(clauses.access_method.empty() ? "btree" : clauses.access_method);
+    if (!method || (!method->extension.empty() && !has_extension(method->extension, context)))
         return unusable_index_method(clauses.access_method, context.catalog());
-    return read_parameters(clauses.parameters, kBtreeParameters, context);
+    return read_parameters(clauses.parameters, method->parameters, context);
 }
 
 Result<char> column_storage(std::string_view mode, Type type) {

@@ -1,5 +1,6 @@
 #include "executor/bitmap/index_search_result.h"
 
+#include "catalog/index_methods.h"
 #include "common/short_bytes.h"
 #include "executor/expression/evaluator.h"
 #include "executor/inverted/row_terms.h"
@@ -110,14 +111,8 @@ const PostingParts* IndexSearchResult::index_to_narrow() const {
 }
 
 Result<RowCursorPtr> IndexSearchResult::open_part(const RowSearch& search) {
-    if (search.kind == RowSearch::Kind::kRange) return open_range(*search.range);
-    if (search.kind == RowSearch::Kind::kTerms) {
-        TermQuery query = TRY(term_query_of(search.terms, context_));
-        PostingParts index =
-            TRY(PostingParts::read(search.index->storage, context_.transaction, context_.snapshot));
-        Terms& terms = terms_.emplace_back(std::move(query), std::move(index));
-        return open_term_rows(terms.query, terms.index, *scan_.table, room_, context_);
-    }
+    if (search.parts.empty())
+        return (search.index ? kind_of(*search.index).search : open_range)(search, *this);
     std::vector<RowCursorPtr> parts;
     for (const RowSearch& part : search.parts) {
         parts.push_back(TRY(open_part(part)));
@@ -127,21 +122,37 @@ Result<RowCursorPtr> IndexSearchResult::open_part(const RowSearch& search) {
                                                 : union_cursors(std::move(parts));
 }
 
-Result<RowCursorPtr> IndexSearchResult::open_range(const PhysicalScan& range) {
-    const TableFormatPtr format = table_format(range.table);
+Result<RowCursorPtr> IndexSearchResult::open_terms(const RowSearch& search,
+                                                   IndexSearchResult& result) {
+    ExecContext& context = result.context_;
+    TermQuery query = TRY(term_query_of(search.terms, context));
+    PostingParts index =
+        TRY(PostingParts::read(search.index->storage, context.transaction, context.snapshot));
+    Terms& terms = result.terms_.emplace_back(std::move(query), std::move(index));
+    return open_term_rows(terms.query, terms.index, *result.scan_.table, result.room_, context);
+}
+
+Result<RowCursorPtr> IndexSearchResult::open_range(const RowSearch& search,
+                                                   IndexSearchResult& result) {
+    return result.open_entries(search.index, TRY(key_spans(*search.range, result.context_)));
+}
+
+Result<RowCursorPtr> IndexSearchResult::open_entries(const IndexDescriptor* index,
+                                                     std::vector<KeySpan> spans) {
+    const TableFormatPtr format = table_format(scan_.table);
     auto rows = std::make_unique<SortedRowBuffer>();
     std::size_t left = room_;
     KeyValueBatch batch;
     EntryRows entry_rows(*format, context_);
     std::vector<std::string> keys;
-    for (KeySpan& span : TRY(key_spans(range, context_))) {
+    for (KeySpan& span : spans) {
         const auto entries = TRY(context_.transaction.scan(context_.snapshot, std::move(span)));
         do {
             TRY(context_.eval.check_interrupts());
             TRY(entries->next(batch, kVectorSize));
             keys.clear();
             for (std::size_t i = 0; i < batch.size(); ++i) {
-                if (range.index)
+                if (index)
                     TRY(entry_rows.append(batch.key(i), batch.value(i), keys));
                 else
                     keys.emplace_back(batch.key(i));

@@ -43,10 +43,17 @@ class IndexSearchResult {
     /// REQUIRES: !are_all(), and `span` is the span of the previous call or comes after it.
     Result<std::span<const std::string_view>> read(const KeySpan& span, std::size_t most);
 
+    /// Implement IndexKind::search for ordered and for inverted indexes.
+    static Result<RowCursorPtr> open_range(const RowSearch& search, IndexSearchResult& result);
+    static Result<RowCursorPtr> open_terms(const RowSearch& search, IndexSearchResult& result);
+    /// Returns the rows of the entries in `spans`, for an index with IndexKind::encode_entry. A null `index` stands
+    /// for the table's own key.
+    Result<RowCursorPtr> open_entries(const IndexDescriptor* index, std::vector<KeySpan> spans);
+    ExecContext& context() const { return context_; }
+
   private:
     IndexSearchResult(const PhysicalScan& scan, ExecContext& context);
     Result<RowCursorPtr> open_part(const RowSearch& search);
-    Result<RowCursorPtr> open_range(const PhysicalScan& range);
 
     struct Terms {
         TermQuery query;
@@ -57,7 +64,7 @@ class IndexSearchResult {
     RowKeys keys_;
     std::size_t room_;
     std::list<Terms> terms_;  // referenced by the cursors
-    PostingListCache kept_;  // posting lists cached for narrowed()
+    PostingListCache kept_;   // posting lists cached for narrowed()
     RowCursorPtr rows_;       // null when exhausted
     bool are_all_ = false, is_costly_ = false;
     std::optional<Timestamp> exact_through_;

@@ -25,9 +25,9 @@ ScanCounter::ScanCounter(const PhysicalScan& scan, const ExecContext& context)
     if (scan.search) {
         access_ = Access::kBitmap;
         add_searched_indexes(scan.search->rows, *scan.table, indexes_);
-    } else if (scan.vector_index) {
+    } else if (scan.nearest_index) {
         access_ = Access::kIndex;
-        indexes_.push_back(scan.vector_index->oid);
+        indexes_.push_back(scan.nearest_index->oid);
     } else if (const IndexDescriptor* index = scan.index ? scan.index : scan.table->primary_key();
                index && scan.uses_index()) {
         access_ = Access::kIndex;

@@ -57,7 +57,7 @@ void PendingListMerger::close_leftover_lists(Oid database, const Catalog& catalo
     const std::lock_guard lock(mutex_);
     for (const auto& [oid, table] : catalog.relations())
         for (const IndexDescriptor& index : table->indexes)
-            if (kind_of(index) == IndexKind::kInverted && !table->temporary)
+            if (kind_of(index).has_postings && !table->temporary)
                 indexes_[{database, oid, index.storage}].is_unfinished = true;
 }
 

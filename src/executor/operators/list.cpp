@@ -97,7 +97,7 @@ bool can_dry_run(const PhysicalNode& node) {
         return !as<PhysicalValues>(node).past && !as<PhysicalValues>(node).from_copy;
     if (node.kind != kScan) return std::ranges::count(kOperators, node.kind) > 0;
     const auto& scan = as<PhysicalScan>(node);
-    return !scan.search && !scan.distance && !scan.vector_index && !scan.range.skips_first;
+    return !scan.search && !scan.distance && !scan.nearest_index && !scan.range.skips_first;
 }
 
 class DryRunEnd final : public Operator {

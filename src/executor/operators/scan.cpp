@@ -1,3 +1,4 @@
+#include "catalog/index_methods.h"
 #include "executor/bitmap/bitmap_scan.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
@@ -104,7 +105,7 @@ class ScanOperator final : public ReusableOperator {
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
     if (node.search) return make_bitmap_scan(node, context);
-    if (node.vector_index) return make_vector_scan(node, context);
+    if (node.nearest_index) return kind_of(*node.nearest_index).nearest_scan(node, context);
     if (node.distance) return make_nearest_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
 }

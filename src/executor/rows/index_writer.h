@@ -22,7 +22,7 @@ struct IndexedTable {
     ExecContext& context;
 };
 
-/// Maintains the entries of one index as rows change. There is one implementation per IndexKind.
+/// Maintains the entries of one index as rows change.
 class IndexWriter {
   public:
     virtual ~IndexWriter() = default;
@@ -35,6 +35,7 @@ class IndexWriter {
     virtual Status end_load() { return {}; }
 };
 
+/// Returns the writer of the index's IndexKind.
 std::unique_ptr<IndexWriter> make_index_writer(const IndexedTable& table,
                                                const IndexDescriptor& index);
 

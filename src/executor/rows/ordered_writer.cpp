@@ -7,9 +7,11 @@
 
 namespace aerolith {
 
-OrderedWriter::OrderedWriter(const IndexedTable& table, const IndexDescriptor& index)
+OrderedWriter::OrderedWriter(const IndexedTable& table, const IndexDescriptor& index,
+                             decltype(IndexKind::encode_entry) encode)
     : table_(table),
       index_(index),
+      encode_(encode),
       claims_(table.format, table.context.transaction),
       stale_(table, index) {
     predicate_may_change_ = index.valid && may_change_result(index.predicate);
@@ -76,8 +78,9 @@ Result<OrderedWriter::Entry> OrderedWriter::entry_of(const IndexedRow* row) {
     if (!row) return Entry();
     IndexKeys::Values computed = TRY(table_.computed.compute(index_, row->rows, row->row));
     if (!computed.included) return Entry{{}, {}, computed.is_unknown};
-    return Entry{table_.format.index_entry(index_, row->rows, row->row, row->key, computed.values),
-                 std::move(computed.values)};
+    Entry entry{{}, std::move(computed.values)};
+    encode_(table_.format, index_, *row, entry.computed, entry);
+    return entry;
 }
 
 /// Until an index is valid a row may have no entry in it yet, and its key may be another row's.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/index_kind.h"
 #include "executor/rows/index_writer.h"
 #include "executor/rows/opaque_key_checker.h"
 #include "executor/rows/stale_entries.h"
@@ -7,10 +8,18 @@
 
 namespace aerolith {
 
-/// Maintains an ordered (B-tree) or vector index, with one entry per row. Fails with SQLSTATE 23505 on a duplicate unique key.
+/// Implements IndexKind::encode_entry for an ordered index.
+inline void encode_ordered_entry(const TableFormat& format, const IndexDescriptor& index,
+                                 const IndexedRow& row, const std::vector<Value>& computed,
+                                 IndexEntry& entry) {
+    format.index_entry(index, row.rows, row.row, row.key, computed, entry);
+}
+
+/// Maintains an index that has one entry per row. Fails with SQLSTATE 23505 on a duplicate unique key.
 class OrderedWriter final : public IndexWriter {
   public:
-    OrderedWriter(const IndexedTable& table, const IndexDescriptor& index);
+    OrderedWriter(const IndexedTable& table, const IndexDescriptor& index,
+                  decltype(IndexKind::encode_entry) encode = encode_ordered_entry);
 
     Status change(const IndexedRow* before, const IndexedRow* after) override;
     /// Adds the entries of those rows that have none yet, for CREATE INDEX CONCURRENTLY. Returns the keys of the rows
@@ -43,6 +52,7 @@ class OrderedWriter final : public IndexWriter {
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
+    const decltype(IndexKind::encode_entry) encode_;
     UniqueKeyChecker claims_;
     std::unique_ptr<OpaqueKeyChecker> opaque_keys_;
     RowBuffer buffer_;

@@ -3,7 +3,6 @@
 #include <boost/container/small_vector.hpp>
 
 #include "catalog/index_cover.h"
-#include "catalog/index_methods.h"
 #include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/system_columns.h"
@@ -247,6 +246,11 @@ void TableFormat::append_columns(const IndexDescriptor& index, const Chunk& chun
     }
 }
 
+RowValue TableFormat::stored_column(const Chunk& chunk, std::int16_t number,
+                                    std::size_t row) const {
+    return stored_value(chunk.columns.begin()[live_position_.begin()[number]], row);
+}
+
 TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const Chunk& chunk,
                                             std::size_t row, std::string_view row_key,
                                             const std::vector<Value>& computed) const {
@@ -262,18 +266,6 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     entry.key.clear();
     begin_index_key(*table_, index, entry.key);
     std::string_view suffix = row_key.substr(sizeof(IndexId));
-    if (is_vector_index(index)) [[unlikely]] {  // see vectors/vector_space.h
-        const std::int16_t number = index.columns[0].number;
-        RowValue value{true};
-        if (number != 0)
-            value = stored_value(chunk.columns.begin()[live_position_.begin()[number]], row);
-        else if (!computed[0].is_null())
-            value = {false, computed[0].as<std::string_view>()};
-        entry.key.append(suffix);
-        entry.unique = false;
-        EntryValue::encode(suffix, false, true, entry.value);
-        return EntryValue::append_column(0, value, entry.value);
-    }
     bool has_null = false;
     append_columns(index, chunk, row, computed, entry.key, has_null);
     end_index_key(*table_, index, entry.key);
@@ -285,10 +277,8 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     if (has_opaque_key) [[unlikely]]
         append_opaque_values(index, live_, chunk, row, computed, entry.value);
     if (!index.stores_included) return;
-    for (const std::int16_t number : stored_columns(index)) {
-        const Vector& column = chunk.columns.begin()[live_position_.begin()[number]];
-        EntryValue::append_column(number, stored_value(column, row), entry.value);
-    }
+    for (const std::int16_t number : stored_columns(index))
+        EntryValue::append_column(number, stored_column(chunk, number, row), entry.value);
 }
 
 Result<std::string> TableFormat::row_key_of(std::string_view entry_key,

@@ -14,6 +14,13 @@ namespace aerolith {
 
 class RowShape;
 
+/// An encoded index entry. For a unique entry, the row's key is in the value instead of the key.
+struct IndexEntry {
+    std::string key;
+    std::string value;
+    bool unique = false;  // the key must not occur twice
+};
+
 /// Encodes and decodes the stored rows and index entries of one table version. A row's layout version is the number of
 /// columns, including dropped ones, that the table had when the row was written; later columns are missing from it.
 /// Immutable. Plans keep it together with the table's descriptor.
@@ -31,6 +38,8 @@ class TableFormat {
                     std::string& out) const;
     /// Returns the attnums of the live (not dropped) columns, in the order that chunks have them.
     const std::vector<std::int16_t>& live_columns() const { return live_; }
+    /// Returns the stored form of one value of a chunk that has the live columns. It points into the chunk.
+    RowValue stored_column(const Chunk& chunk, std::int16_t number, std::size_t row) const;
 
     /// A column whose large values are stored out of line, as with TOAST.
     struct LargeColumn {
@@ -43,14 +52,9 @@ class TableFormat {
         return number > 0 && is_large_[static_cast<std::size_t>(number) - 1];
     }
 
-    /// An encoded index entry. For a unique entry, the row's key is in the value instead of the key.
-    struct Entry {
-        std::string key;
-        std::string value;
-        bool unique = false;  // the key must not occur twice
-    };
-    /// Returns the entry of a row. `row_key` is its full storage key, and `computed` holds the values of the index's
-    /// expression columns in order.
+    using Entry = IndexEntry;
+    /// Returns the entry of a row in an ordered index. `row_key` is its full storage key, and `computed` holds the
+    /// values of the index's expression columns in order.
     Entry index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                       std::string_view row_key, const std::vector<Value>& computed) const;
     /// Stores the index entry of a row in `entry`, reusing its memory. Otherwise like the overload that returns an

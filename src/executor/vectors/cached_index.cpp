@@ -100,7 +100,7 @@ void CachedIndex::measure() {
     unlinked_ = unlinked;
 }
 
-Status CachedIndex::read_entries(Timestamp at, const EntryVisitor& visit) const {
+Status CachedIndex::read_entries(Timestamp at, const IndexEntryVisitor& visit) const {
     MvccStore& store = transactions_.store();
     const auto cursor = store.scan(space_.span, at, Direction::kForward);
     KeyValueBatch batch;
@@ -113,8 +113,8 @@ Status CachedIndex::read_entries(Timestamp at, const EntryVisitor& visit) const 
     return Error(SqlState::kSnapshotTooOld, "snapshot too old");
 }
 
-Status CachedIndex::reconcile(VectorSegments& segments, const EntrySource& entries, Timestamp at,
-                              const Limits& limits) const {
+Status CachedIndex::reconcile(VectorSegments& segments, const IndexEntrySource& entries,
+                              Timestamp at, const Limits& limits) const {
     std::vector<std::vector<bool>> is_confirmed;
     for (const auto& segment : segments) is_confirmed.emplace_back(segment->size());
     const auto confirm = [&](std::string_view key, std::string_view code) {
@@ -175,7 +175,7 @@ Status CachedIndex::synchronize(Timestamp at, const std::function<VectorSegments
     if (transactions_.rows().is_in_group(space_.span.start))
         from = TRY(newest_stored_commit(store, space_.span, at, limits.check));
     TRY(reconcile(
-        segments, [&](const EntryVisitor& visit) { return read_entries(from, visit); }, from,
+        segments, [&](const IndexEntryVisitor& visit) { return read_entries(from, visit); }, from,
         limits));
     lock.lock();
     segments_ = std::move(segments);
@@ -186,7 +186,7 @@ Status CachedIndex::synchronize(Timestamp at, const std::function<VectorSegments
     return {};
 }
 
-Status CachedIndex::preload(const EntrySource& entries, const Limits& limits) {
+Status CachedIndex::preload(const IndexEntrySource& entries, const Limits& limits) {
     const Unmetered unmetered;
     VectorSegments segments;
     TRY(reconcile(segments, entries, {}, limits));

@@ -13,9 +13,6 @@ class TransactionManager;
 /// and have exactly the entries of every snapshot from then on. Thread-safe.
 class CachedIndex {
   public:
-    using EntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
-    /// Visits all entries of the range.
-    using EntrySource = std::function<Status(const EntryVisitor&)>;
     /// The limits of a long operation.
     struct Limits {
         MemoryCheck fits;
@@ -44,7 +41,7 @@ class CachedIndex {
                        const Limits& limits);
     /// Adds entries that are not committed yet. The index stays stale. Fails like synchronize().
     /// REQUIRES: no other thread uses the index.
-    Status preload(const EntrySource& entries, const Limits& limits);
+    Status preload(const IndexEntrySource& entries, const Limits& limits);
 
     /// Runs one merge. Returns false if none is due or another thread is running one.
     Result<bool> merge(const WorkerGroup& workers, const Limits& limits);
@@ -53,9 +50,9 @@ class CachedIndex {
 
   private:
     /// Makes the live nodes equal to `entries`, which are the entries at `at`.
-    Status reconcile(VectorSegments& segments, const EntrySource& entries, Timestamp at,
+    Status reconcile(VectorSegments& segments, const IndexEntrySource& entries, Timestamp at,
                      const Limits& limits) const;
-    Status read_entries(Timestamp at, const EntryVisitor& visit) const;
+    Status read_entries(Timestamp at, const IndexEntryVisitor& visit) const;
     // These require mutex_.
     Status apply(const std::vector<WriteFeed::Write>& writes);
     void merge_small_segments();

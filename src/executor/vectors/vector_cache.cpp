@@ -97,7 +97,7 @@ Status VectorCache::tolerate(Status outcome, const CachedIndex& index, const Che
     return {};
 }
 
-Status VectorCache::build(const VectorSpace& space, const CachedIndex::EntrySource& entries,
+Status VectorCache::build(const VectorSpace& space, const IndexEntrySource& entries,
                           TransactionId creator, const WorkerGroup& workers, const Check& check) {
     // The service does not see the index before it is built, and so cannot take the work from the statement.
     const auto index = std::make_shared<CachedIndex>(space, transactions_);

@@ -27,8 +27,8 @@ class VectorCache {
 
     /// Builds the graph of a new index, if it fits in memory. `entries` are the uncommitted entries of the transaction
     /// `creator`. If `entries` is empty, the entries have been committed. `check` may run on any of the threads.
-    Status build(const VectorSpace& space, const CachedIndex::EntrySource& entries,
-                 TransactionId creator, const WorkerGroup& workers, const Check& check);
+    Status build(const VectorSpace& space, const IndexEntrySource& entries, TransactionId creator,
+                 const WorkerGroup& workers, const Check& check);
 
     std::size_t bytes() const;
     /// Evicts the least recently used index, and keeps it from being loaded again for some seconds.

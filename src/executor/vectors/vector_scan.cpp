@@ -55,7 +55,7 @@ class VectorScanOperator final : public Operator {
         : node_(node),
           format_(table_format(node.table)),
           filter_(node.filter, context),
-          space_(VectorSpace::of(*node.vector_index)),
+          space_(VectorSpace::of(*node.nearest_index)),
           context_(context) {}
 
     Status run(PushTarget& parent) override {
@@ -97,11 +97,11 @@ class VectorScanOperator final : public Operator {
         if (!code || !context_.node.vectors) return {};
         VectorQuery query{std::string(*code), context_.snapshot.timestamp, target.wanted()};
         double width = kStandardWidth;
-        if (node_.vector_index->method == "hnsw")
+        if (node_.nearest_index->method == "hnsw")
             width = TRY(integer_setting("hnsw.ef_search"));
         else
             query.share = TRY(integer_setting("ivfflat.probes")) /
-                          integer_option(*node_.vector_index, "lists", kStandardLists);
+                          integer_option(*node_.nearest_index, "lists", kStandardLists);
         const double limit = std::max(kStandardLimit, static_cast<double>(query.count));
         if (!node_.filter.empty() || query.count == 1)
             query.count = std::max(query.count, static_cast<std::uint64_t>(node_.expected_rows));

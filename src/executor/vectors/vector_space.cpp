@@ -5,7 +5,7 @@
 #include "catalog/extension_points.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "executor/rows/entry_value.h"
-#include "executor/rows/table_format.h"
+#include "executor/rows/index_writer.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -19,6 +19,23 @@ const VectorDistance& distance_named(std::string_view operator_class) {
 }
 
 }  // namespace
+
+void encode_vector_entry(const TableFormat& format, const IndexDescriptor& index,
+                         const IndexedRow& row, const std::vector<Value>& computed,
+                         IndexEntry& entry) {
+    const std::int16_t number = index.columns[0].number;
+    RowValue value{true};
+    if (number != 0)
+        value = format.stored_column(row.rows, number, row.row);
+    else if (!computed[0].is_null())
+        value = {false, computed[0].as<std::string_view>()};
+    const std::string_view suffix = row.key.substr(sizeof(IndexId));
+    entry.key.clear();
+    begin_index_key(format.table(), index, entry.key);
+    entry.key.append(suffix);
+    EntryValue::encode(suffix, false, true, entry.value);
+    EntryValue::append_column(0, value, entry.value);
+}
 
 std::uint32_t integer_option(const IndexDescriptor& index, std::string_view name,
                              std::uint32_t otherwise) {

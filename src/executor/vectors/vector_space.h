@@ -1,6 +1,6 @@
 #pragma once
 
-#include "catalog/descriptors.h"
+#include "catalog/index_kind.h"
 #include "executor/vectors/graph.h"
 #include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
@@ -24,6 +24,11 @@ struct VectorSpace {
                 options.ef_construction);
     }
 };
+
+/// Implements IndexKind::encode_entry.
+void encode_vector_entry(const TableFormat& format, const IndexDescriptor& index,
+                         const IndexedRow& row, const std::vector<Value>& computed,
+                         IndexEntry& entry);
 
 /// Returns the value of an integer storage parameter of the index, or `otherwise` if it is not set.
 std::uint32_t integer_option(const IndexDescriptor& index, std::string_view name,

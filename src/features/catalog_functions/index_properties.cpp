@@ -17,8 +17,9 @@ Value no_answer() {
 
 /// Returns true if the index's declared access method does not have `property`.
 bool lacks(const IndexDescriptor& index, std::string_view property) {
-    if (kind_of(index) == IndexKind::kInverted) return property != "bitmap_scan";
-    if (is_vector_index(index)) return property != "index_scan";
+    if (const IndexKind& kind = kind_of(index); !kind.is_ordered)
+        return !(property == "bitmap_scan" && kind.search) &&
+               !(property == "index_scan" && kind.nearest_scan);
     const bool is_hash = index.method == "hash", is_brin = index.method == "brin";
     if (is_among(property, {"asc", "desc", "nulls_first", "nulls_last", "orderable", "returnable",
                             "search_array", "clusterable"}))

@@ -3,7 +3,6 @@
 #include "catalog/index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/indexes/inverted_build.h"
-#include "ddl/indexes/inverted_check.h"
 #include "executor/inverted/posting_keys.h"
 #include "session/session_function.h"
 
@@ -34,7 +33,7 @@ Result<Value> clean_pending_list(StatementContext& session, const std::vector<Va
     if (!place.index)
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
                      session.eval().relation_name(oid));
-    const bool is_inverted = kind_of(*place.index) == IndexKind::kInverted;
+    const bool is_inverted = kind_of(*place.index).has_postings;
     if ((!is_inverted && place.index->method != "gin") || place.table->partition_key)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a GIN index", place.index->name);
     TRY(require_owner(place, session));
@@ -53,23 +52,23 @@ constexpr FunctionSpec kInvertedIndexCalls[] = {
 
 }  // namespace
 
-Status check_inverted_indexes(SessionContext& session) {
-    auto is_inverted = [](const IndexDescriptor& index) {
-        return index.valid && kind_of(index) == IndexKind::kInverted;
+Status check_indexes(SessionContext& session) {
+    auto is_checked = [](const IndexDescriptor& index) {
+        return index.valid && kind_of(index).check;
     };
     const CatalogPtr catalog = session.catalog_state().current();
     Transaction& transaction = session.transaction();
     for (const auto& [oid, known] : catalog->relations()) {
         if (known->temporary || known->partition_key ||
-            std::ranges::none_of(known->indexes, is_inverted))
+            std::ranges::none_of(known->indexes, is_checked))
             continue;
         // Lock each table only while it is being checked.
         const SavepointId before = transaction.savepoint();
         TRY(transaction.lock_relation(oid, RelationLockMode::kAccessShare));
         const RelationPtr table = TRY(session.catalog_state().newest_relation(oid));
         for (std::size_t i = 0; table && i < table->indexes.size(); ++i)
-            if (is_inverted(table->indexes[i]))
-                TRY(check_inverted(table, table->indexes[i], session));
+            if (is_checked(table->indexes[i]))
+                TRY(kind_of(table->indexes[i]).check(table, table->indexes[i], session));
         transaction.undo_statement(before);
     }
     return {};

@@ -6,7 +6,7 @@ namespace aerolith {
 
 class SessionContext;
 
-/// Verifies the inverted (GIN) indexes of the session's database against their tables. Fails with XX002 on a mismatch.
-Status check_inverted_indexes(SessionContext& session);
+/// Runs IndexKind::check for the indexes of the session's database that have it. Fails with XX002 on a mismatch.
+Status check_indexes(SessionContext& session);
 
 }  // namespace aerolith

@@ -12,7 +12,7 @@ Result<Value> take_digests(CatalogView& session, const std::vector<Value>&) {
 
 Result<Value> scrub(SessionContext& session, const std::vector<Value>&) {
     const std::uint64_t rows = TRY(session.storage().run_scrub(session.cancel_token()));
-    TRY(check_inverted_indexes(session));
+    TRY(check_indexes(session));
     return Value::int8(static_cast<std::int64_t>(rows));
 }
 

@@ -45,9 +45,7 @@ Status DataCopier::add_table(const RelationDescriptor& old, const DatabaseSource
     for (const IndexId storage : old.storages()) ASSERT(numbers_.contains(storage));
     if (table->partition_key) return {};
     // The entries of other indexes contain commit timestamps.
-    const auto is_ordered = [](const IndexDescriptor& index) {
-        return kind_of(index) == IndexKind::kOrdered;
-    };
+    const auto is_ordered = [](const IndexDescriptor& index) { return kind_of(index).is_ordered; };
     if (needs_translation(*table) ||
         (source.is_from_future() && !std::ranges::all_of(table->indexes, is_ordered)))
         return stage(old, table);

@@ -28,7 +28,7 @@ std::shared_ptr<TermSelectivity> term_shares_of(const RelationDescriptor& table,
                                                 std::int16_t number,
                                                 const ColumnStatistics& statistics) {
     for (const IndexDescriptor& index : table.indexes) {
-        if (kind_of(index) != IndexKind::kInverted) continue;
+        if (!kind_of(index).has_postings) continue;
         const auto column = std::ranges::find(index.columns, number, &IndexColumn::number);
         if (column == index.columns.end()) continue;
         if (const auto served = operator_class_of(*column); served.ok() && !(*served)->uses_keys)

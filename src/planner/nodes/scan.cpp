@@ -60,7 +60,7 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
     } else if (by_ctid) {
         name_node(out, "Tid Scan");
     } else if (uses_index()) {
-        const std::string name = name_of(vector_index ? vector_index : index, *table);
+        const std::string name = name_of(nearest_index ? nearest_index : index, *table);
         name_node(out, index_only ? "Index Only Scan" : "Index Scan");
         out.title += fmt::format("{} using {}", reverse ? " Backward" : "", name);
         identify(out, "Scan Direction", reverse ? "Backward" : "Forward");

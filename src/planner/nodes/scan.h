@@ -71,9 +71,9 @@ struct PhysicalScan : PhysicalNode {
     double expected_rows = 0;  // rows read before the parent stops the scan; 0 if it does not
     // For a nearest-neighbor scan: the distance to sort by, over the output slots; else null
     ExprPtr distance;
-    /// The vector index that supplies the keys of the rows, in approximately ascending `distance` from `range.shape`.
-    /// Points into `table`. `index` is then null.
-    const IndexDescriptor* vector_index = nullptr;
+    /// The index whose IndexKind::nearest_scan returns the rows, in approximately ascending `distance` from
+    /// `range.shape`. Points into `table`. `index` is then null.
+    const IndexDescriptor* nearest_index = nullptr;
     /// A condition that reads no slots. If it is not true, no row can match and the scan is skipped. May be null.
     ExprPtr gate;
     /// For each output slot with a large jsonb document: the paths of the only nested values that must be read. Not
@@ -86,7 +86,7 @@ struct PhysicalScan : PhysicalNode {
     /// Returns whether EXPLAIN shows an index scan rather than a sequential scan. Meaningless if `search` or `by_ctid`
     /// is set.
     bool uses_index() const {
-        return index || vector_index || reverse || !range.equal.empty() || range.low || range.high;
+        return index || nearest_index || reverse || !range.equal.empty() || range.low || range.high;
     }
 
     void derive() override;

@@ -8,7 +8,6 @@
 #include "planner/logical/comparisons.h"
 #include "planner/physical/implication.h"
 #include "planner/physical/spatial_bounds.h"
-#include "planner/physical/vector_paths.h"
 
 namespace aerolith {
 namespace {
@@ -281,6 +280,18 @@ void copy_table_order(const AccessPath& table_key, AccessPath& path) {
 
 }  // namespace
 
+std::optional<AccessPath> ordered_index_path(const LogicalScan& scan,
+                                             const ConditionList& conditions,
+                                             const IndexDescriptor& index,
+                                             const IndexExpressions* expressions,
+                                             const Estimator& estimator) {
+    const RangeMatcher matcher(scan, conditions, estimator);
+    std::optional<AccessPath> path = ordered_path(scan, matcher, index, expressions);
+    matcher.add_spatial_bound(*path);
+    if (expressions) apply_predicate(*expressions, conditions, estimator, *path);
+    return path;
+}
+
 std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator) {
     const RelationDescriptor& table = *scan.table;
@@ -298,21 +309,12 @@ std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionLis
         if (!is_searchable(index, table)) continue;
         const IndexExpressions* expressions = expressions_of(scan, index);
         if (!has_all_matching_rows(conditions, index, expressions)) continue;
-        switch (kind_of(index)) {
-            case IndexKind::kOrdered:
-                paths.push_back(ordered_path(scan, matcher, index, expressions));
-                matcher.add_spatial_bound(paths.back());
-                if (expressions) apply_predicate(*expressions, conditions, estimator, paths.back());
-                break;
-            case IndexKind::kInverted:
-                if (auto path = inverted_path(scan, conditions, index, expressions, estimator)) {
-                    copy_table_order(paths.front(), *path);
-                    paths.push_back(std::move(*path));
-                }
-                break;
-            case IndexKind::kVector:  // see add_nearest_paths()
-                break;
-        }
+        const auto find_path = kind_of(index).path;
+        if (!find_path) continue;
+        std::optional<AccessPath> path = find_path(scan, conditions, index, expressions, estimator);
+        if (!path) continue;
+        if (path->search) copy_table_order(paths.front(), *path);
+        paths.push_back(std::move(*path));
     }
     return paths;
 }
@@ -338,10 +340,11 @@ void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
     if (first.precision != OrderKey::Precision::kRelaxed) return;
     for (const IndexDescriptor& index : scan.table->indexes) {
         const IndexExpressions* expressions = expressions_of(scan, index);
-        if (!is_vector_index(index) || !is_searchable(index, *scan.table) ||
+        const auto find_path = kind_of(index).nearest_path;
+        if (!find_path || !is_searchable(index, *scan.table) ||
             !has_all_matching_rows(conditions, index, expressions))
             continue;
-        std::optional<AccessPath> path = vector_path(scan, index, expressions, first);
+        std::optional<AccessPath> path = find_path(scan, index, expressions, first);
         if (!path) continue;
         if (expressions) apply_predicate(*expressions, conditions, estimator, *path);
         path->implied.clear();  // the scan may also read rows that are not in the index

@@ -29,7 +29,7 @@ struct AccessPath {
     std::optional<KeyColumn> spatial_key;
     const Expr* distance =
         nullptr;  ///< for a nearest-neighbor scan: the distance expression that the rows are sorted by
-    const IndexDescriptor* vector_index = nullptr;  ///< see PhysicalScan::vector_index
+    const IndexDescriptor* nearest_index = nullptr;  ///< see PhysicalScan::nearest_index
 };
 
 /// Returns whether the range has two bounds and depends on a parameter. The planner assumes that such a range is
@@ -49,8 +49,13 @@ std::vector<AccessPath> access_paths(const LogicalScan& scan, const ConditionLis
 std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator);
 
-/// Returns a path through an inverted (GIN) index, or nullopt if the index supports none of the conditions.
-/// `expressions` holds the index's bound key expressions and predicate, and is null if it has none.
+/// Implements IndexKind::path for an ordered index. There is always a path, because the order may be useful.
+std::optional<AccessPath> ordered_index_path(const LogicalScan& scan,
+                                             const ConditionList& conditions,
+                                             const IndexDescriptor& index,
+                                             const IndexExpressions* expressions,
+                                             const Estimator& estimator);
+/// Implements IndexKind::path for an inverted (GIN) index.
 std::optional<AccessPath> inverted_path(const LogicalScan& scan, const ConditionList& conditions,
                                         const IndexDescriptor& index,
                                         const IndexExpressions* expressions,
@@ -62,7 +67,7 @@ std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionLi
                                       const Estimator& estimator);
 
 /// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point, or
-/// is relaxed and the distance of a vector index.
+/// is relaxed and an IndexKind::nearest_path provides it.
 void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
                        const OrderKey& first, const Estimator& estimator,
                        std::vector<AccessPath>& paths);

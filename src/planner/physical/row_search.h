@@ -19,8 +19,8 @@ struct TermCondition {
     bool is_whole = true;
 };
 
-/// A search that yields a set of row keys: from an inverted index (kTerms), from a range of an ordered index (kRange),
-/// or as the intersection (kAll) or union (kAny) of the searches in `parts`.
+/// A search that yields a set of row keys: from an inverted index (kTerms), from any other index (kRange), or as the
+/// intersection (kAll) or union (kAny) of the searches in `parts`. IndexKind::search opens the first two.
 struct RowSearch {
     enum class Kind : std::uint8_t { kTerms, kRange, kAll, kAny };
     Kind kind = Kind::kTerms;
@@ -32,7 +32,7 @@ struct RowSearch {
     std::vector<ExprPtr> conditions;  ///< for EXPLAIN: the conditions searched
     std::vector<RowSearch> parts;
     double share = 1;  ///< the estimated fraction of the table's rows
-    double cost = 0;  ///< the cost of finding the keys, without reading the rows
+    double cost = 0;   ///< the cost of finding the keys, without reading the rows
 };
 
 /// A top-N full-text search: a sort above the scan keeps only the rows with the highest ranks.

@@ -108,7 +108,7 @@ ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, bool
 
 bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
     if (path.search) return methods.bitmap_scan;
-    if (path.vector_index) return methods.index_scan;
+    if (path.nearest_index) return methods.index_scan;
     const bool reads_all = !path.index && path.range.equal.empty() && !path.range.low &&
                            !path.range.high && !path.range.skips_first;
     return reads_all ? methods.seq_scan : methods.index_scan;
@@ -141,7 +141,7 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
     const double miss_factor = cache_miss_factor(table_rows);
     if (path.unique_lookup) {
         out.startup_cost = out.total_cost = (path.index ? 2 : 1) * kLookupCost * miss_factor;
-    } else if (path.vector_index) {
+    } else if (path.nearest_index) {
         out.startup_cost = kGraphSearchCost;
         out.total_cost = out.startup_cost + rows * (kGraphEntryCost + row_fetch_cost(table_rows));
     } else if (path.search) {
@@ -271,7 +271,7 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     scan->table = op.table;
     scan->alias = op.alias;
     scan->index = path.index;
-    scan->vector_index = path.vector_index;
+    scan->nearest_index = path.nearest_index;
     scan->unique_lookup = path.unique_lookup;
     scan->by_ctid = path.by_ctid;
     scan->index_only = choice.index_only;

@@ -142,7 +142,7 @@ PathSet sort_paths(const LogicalSort& op, const PathGoal& goal, PathSearch& sear
                  .stops_early = goal.stops_early,
                  .limit = goal.limit_follows_order ? nullptr : goal.limit};
     if (own.limit && !own.order.empty() && own.order[0].expr->type.oid == type_oid::kFloat8 &&
-        reads_vector_index(op))
+        reads_nearest_index(op))
         own.order[0].precision = OrderKey::Precision::kAnyTopRows;
     PathSet set(goal);
     for (const PlanPath* input : sorted_paths(op.child(), own, search)) {

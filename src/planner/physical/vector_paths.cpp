@@ -8,12 +8,13 @@
 
 namespace aerolith {
 
-bool reads_vector_index(const LogicalOp& op) {
+bool reads_nearest_index(const LogicalOp& op) {
     if (op.kind == LogicalKind::kScan)
-        return std::ranges::any_of(static_cast<const LogicalScan&>(op).table->indexes,
-                                   is_vector_index);
+        return std::ranges::any_of(
+            static_cast<const LogicalScan&>(op).table->indexes,
+            [](const IndexDescriptor& index) { return kind_of(index).nearest_path != nullptr; });
     return std::ranges::any_of(op.children,
-                               [](const LogicalPtr& child) { return reads_vector_index(*child); });
+                               [](const LogicalPtr& child) { return reads_nearest_index(*child); });
 }
 
 std::optional<AccessPath> vector_path(const LogicalScan& scan, const IndexDescriptor& index,
@@ -34,7 +35,7 @@ std::optional<AccessPath> vector_path(const LogicalScan& scan, const IndexDescri
         if (!is_key(scan.columns, *call.children[side], key) || !usable_bound(scan.columns, origin))
             continue;
         AccessPath path;
-        path.vector_index = &index;
+        path.nearest_index = &index;
         path.distance = &call;
         path.range.shape = origin.clone();
         return path;

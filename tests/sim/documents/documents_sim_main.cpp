@@ -1,4 +1,5 @@
 // documents_sim <first seed> <count>: see README.md.
+#include "ddl/indexes/built_in_methods.h"
 #include "runtime/fiber.h"
 #include "sim/documents/document_session.h"
 #include "sim/seeds_main.h"
@@ -136,5 +137,6 @@ class DocumentStory final : RowIdSource {
 }  // namespace aerolith::sim
 
 int main(int argc, char** argv) {
+    aerolith::index_methods() = aerolith::built_in_index_methods();
     return aerolith::sim::run_seeds<aerolith::sim::DocumentStory>(argc, argv);
 }
