@@ -1,10 +1,13 @@
 #include "catalog/key_forms.h"
 
 #include "catalog/operator_classes/operator_class.h"
+#include "catalog/spatial/spatial_class.h"
 #include "catalog/spatial/spatial_key.h"
 #include "functions/text/collation_key.h"
+#include "types/range/range_type_info.h"
 #include "types/range/user_range.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -35,13 +38,13 @@ void choose_key_forms(IndexDescriptor& index, std::span<const std::string> exclu
         const bool is_unordered_brin =
             index.method == "brin" && !type_info(column.type.oid).encode_key;
         if ((index.method == "gist" || index.method == "spgist" || is_unordered_brin) &&
-            spatial_family(column.type.oid) &&
+            spatial_class_of(column.type.oid) &&
             (excluding.empty() || excluding[i] != "=" || !type_info(column.type.oid).encode_key))
             column.form = KeyForm::kSpatial;
         // Only the spatial form can represent values that have no key encoding.
         if (!type_info(column.type.oid).encode_key && column.form == KeyForm::kPlain &&
             index.method != "gin" &&
-            (column.user_class || spatial_family(column.type.oid) == SpatialFamily::kRange))
+            (column.user_class || find_range_type(base_type(column.type).oid)))
             column.form = KeyForm::kSpatial;
     }
 }

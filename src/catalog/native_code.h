@@ -10,6 +10,8 @@
 // to the code by name, as CREATE TYPE does for the constructors of a range type. No other statement can.
 namespace aerolith {
 
+struct SpatialClass;
+
 /// A base type of an extension.
 struct NativeType {
     std::string_view
@@ -21,6 +23,7 @@ struct NativeType {
     std::string_view fetch = {}, assign = {};
     bool is_jsonb =
         false;  ///< values have the format of jsonb, which to_json() and related functions then return
+    const SpatialClass* spatial = nullptr;  ///< set if a GiST index stores the bounds of the values
 };
 
 /// An operator whose operand and result types are those of its NativeFunction.

@@ -1,14 +1,14 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <optional>
-#include <string_view>
-
-#include "types/datum.h"
-#include "types/type.h"
+#include <vector>
 
 // Bounding intervals and boxes of ranges, networks and shapes, for GiST indexes. See docs/guides/indexes.md.
 namespace aerolith {
+
+struct Point;
 
 using Coordinate = unsigned __int128;
 
@@ -23,14 +23,16 @@ struct Extent {
     static Extent everything(int axes);
 };
 
-enum class SpatialFamily : std::uint8_t { kRange, kNetwork, kShape };
+/// Returns the coordinate of an integer, which has 64 bits.
+inline Coordinate signed_coordinate(std::int64_t number) {
+    return static_cast<std::uint64_t>(number) ^ std::uint64_t{1} << 63;
+}
 
-/// Returns the family (range, network or shape) of `type`, or nullopt if its values cannot be keys of a spatial index.
-std::optional<SpatialFamily> spatial_family(Oid type);
+/// Returns the bounding box of points in the plane. It is everything if there are none, or if one has a NaN.
+Extent points_extent(const std::vector<Point>& points);
 
-/// Returns the bounding interval or box of a non-NULL value. `type` must have a SpatialFamily or be the element type of
-/// a range.
-Extent extent_of(Oid type, Datum value);
+/// Returns a two-dimensional extent that also covers all points within `distance` of `extent`.
+Extent widened(Extent extent, double distance);
 
 /// Converts a coordinate of a two-dimensional Extent back to geometric units. Returns a lower bound for the x or y
 /// values that map to `coordinate`.
@@ -47,12 +49,6 @@ enum class SpatialTest : std::uint8_t {
     kBelow,  ///< the value starts at or before the end of the operand on the second axis
     kAbove,
 };
-
-/// Returns the SpatialTest that the built-in operator `name` implies, or nullopt if a spatial index does not support
-/// the operator. The indexed value has the type `indexed` and is on `side` (0 is left); the other operand has the type
-/// `operand`.
-std::optional<SpatialTest> spatial_test(std::string_view name, std::size_t side, Oid indexed,
-                                        Oid operand);
 
 /// A search of a spatial index. It selects the values whose extent intersects `window`, and also empty values if
 /// `includes_empty` is set.

@@ -8,7 +8,7 @@
 #include "catalog/key_forms.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/option_prefixes.h"
-#include "catalog/spatial/extent.h"
+#include "catalog/spatial/spatial_class.h"
 #include "catalog/system_columns.h"
 #include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
@@ -118,17 +118,22 @@ Status check_has_order(Type type) {
             "class for the data type.");
 }
 
+bool is_unordered_spatial(Oid type) {
+    const SpatialClass* spatial = spatial_class_of(type);
+    return spatial && spatial->is_unordered;
+}
+
 /// GiST, SP-GiST and bloom are implemented as ordered indexes, for the types that PostgreSQL supports with them.
 Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
                         StatementContext& context) {
     if (is_user_ordered_range(type.oid)) return {};
     if (index.method == "brin" && type_info(base_type(type).oid).name == "box" &&
-        spatial_family(type.oid) == SpatialFamily::kShape)
+        is_unordered_spatial(type.oid))
         return {};
     if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
         return check_has_order(type);
     const TypeInfo& info = type_info(base_type(type).oid);
-    if (index.method != "bloom" && spatial_family(info.oid) == SpatialFamily::kShape) return {};
+    if (index.method != "bloom" && is_unordered_spatial(info.oid)) return {};
     if (!info.encode_key)
         return not_supported(
             fmt::format("access method \"{}\" for type {}", index.method, format_type({type.oid})));
@@ -466,7 +471,7 @@ Status accept_ordered_column(IndexColumn& part, const IndexDescriptor& index, st
     // Without its class, the printed definition of such an index would be rejected.
     if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
         part.operator_class = name;
-    if (spatial_family(part.type.oid) == SpatialFamily::kShape) part.operator_class.clear();
+    if (is_unordered_spatial(part.type.oid)) part.operator_class.clear();
     return {};
 }
 

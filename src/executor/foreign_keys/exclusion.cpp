@@ -7,7 +7,7 @@
 #include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
-#include "catalog/spatial/extent.h"
+#include "catalog/spatial/spatial_class.h"
 #include "executor/rows/table_format.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/catalog_names.h"
@@ -156,10 +156,9 @@ class Exclusion {
         if (constraint_.operators[column].starts_with(kClassStrategy))
             return fmt::format(" AND pg_catalog.record_image_eq(ROW(one.k{0}), ROW(${0}))",
                                column + 1);
-        const bool is_shape =
-            spatial_family(index_.columns[column].type.oid) == SpatialFamily::kShape;
+        const SpatialClass* spatial = spatial_class_of(index_.columns[column].type.oid);
         return fmt::format(" AND one.k{0} {1} ${0}", column + 1,
-                           operator_at(column, is_shape ? "~=" : "="));
+                           operator_at(column, spatial ? spatial->same : "="));
     }
 
     /// Returns a query that selects the index columns as k1, k2, ...

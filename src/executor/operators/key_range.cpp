@@ -1,6 +1,6 @@
 #include "executor/operators/key_range.h"
 
-#include "catalog/spatial/operand_extent.h"
+#include "catalog/spatial/spatial_class.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_conversion.h"
 #include "executor/operators/spatial_spans.h"
@@ -119,8 +119,13 @@ Status add_spatial_ranges(const IndexRange& range, Oid indexed,
                           std::vector<KeySpan>& spans) {
     const Value shape = TRY(evaluate_scalar(*range.shape, context));
     if (shape.is_null()) return {};
-    const SpatialQuery query = spatial_query(
-        *range.spatial_test, operand_extent(indexed, range.shape->type.oid, shape.datum()));
+    Extent operand = operand_extent(indexed, range.shape->type.oid, shape.datum());
+    if (range.radius) {
+        const Value radius = TRY(evaluate_scalar(*range.radius, context));
+        if (radius.is_null()) return {};
+        operand = widened(operand, radius.as<double>());
+    }
+    const SpatialQuery query = spatial_query(*range.spatial_test, operand);
     for (const std::string& prefix : prefixes)
         TRY(SpatialEntries(prefix, context).add_spans(query, spans));
     return {};

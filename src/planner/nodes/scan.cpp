@@ -94,13 +94,13 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
 const PhysicalNode* PhysicalScan::pipeline_source() const {
     // A search has its own copies of the conditions, whose runtime constants are not replaced.
     if (search && !all_parallel_safe(filter)) return nullptr;
-    const bool can_divide = !(search && search->ranked) && !unique_lookup && !reverse &&
-                            !range.skips_first && !distance && can_filter_in_parallel({&gate, 1}) &&
-                            is_uncorrelated(range.shape) && can_filter_in_parallel(filter) &&
-                            std::ranges::all_of(range.equal, is_uncorrelated) &&
-                            is_uncorrelated(range.low) && is_uncorrelated(range.high) &&
-                            std::ranges::all_of(range.low_rest, is_uncorrelated) &&
-                            std::ranges::all_of(range.high_rest, is_uncorrelated);
+    const bool can_divide =
+        !(search && search->ranked) && !unique_lookup && !reverse && !range.skips_first &&
+        !distance && can_filter_in_parallel({&gate, 1}) && is_uncorrelated(range.shape) &&
+        is_uncorrelated(range.radius) && can_filter_in_parallel(filter) &&
+        std::ranges::all_of(range.equal, is_uncorrelated) && is_uncorrelated(range.low) &&
+        is_uncorrelated(range.high) && std::ranges::all_of(range.low_rest, is_uncorrelated) &&
+        std::ranges::all_of(range.high_rest, is_uncorrelated);
     return can_divide ? this : nullptr;
 }
 

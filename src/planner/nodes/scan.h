@@ -32,6 +32,7 @@ struct IndexRange {
     /// from which PhysicalScan::distance is measured.
     ExprPtr shape;
     std::optional<SpatialTest> spatial_test;
+    ExprPtr radius;  ///< if set, the distance by which `shape` is widened for `spatial_test`
 
     bool is_array(std::size_t i) const { return arrays >> i & 1; }
     bool is_null(std::size_t i) const { return nulls >> i & 1; }

@@ -50,6 +50,7 @@ class RangeMatcher {
         use(bound->condition, false, path);
         path.range.shape = bound->operand->clone();
         path.range.spatial_test = bound->test;
+        if (bound->radius) path.range.radius = bound->radius->clone();
         path.selectivity *= bound->selectivity;
         path.seeks *= kSeeksPerPrefix;
     }

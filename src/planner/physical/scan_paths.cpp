@@ -207,6 +207,7 @@ void each_bound(IndexRange& range, const auto& visit) {
     if (range.low) visit(range.low);
     if (range.high) visit(range.high);
     if (range.shape) visit(range.shape);
+    if (range.radius) visit(range.radius);
 }
 
 void each_operand(TermCondition& condition, const auto& visit) {

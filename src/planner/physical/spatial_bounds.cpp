@@ -1,6 +1,8 @@
 #include "planner/physical/spatial_bounds.h"
 
-#include "catalog/spatial/operand_extent.h"
+#include "catalog/native_code.h"
+#include "catalog/routine.h"
+#include "catalog/spatial/spatial_class.h"
 #include "planner/logical/comparisons.h"
 
 namespace aerolith {
@@ -9,9 +11,13 @@ namespace {
 /// Without a sample, a window is assumed to be small, as in PostgreSQL.
 constexpr double kWindowSelectivity = 0.002, kHalfSpaceSelectivity = 0.2;
 
-bool is_built_in_operator(const Expr& expr) {
-    return expr.kind == ExprKind::kFunction && expr.call().op && expr.children.size() == 2 &&
-           expr.call().op->oid < kFirstUserOid;
+/// Returns the SpatialCall::name of a call with at least two arguments, and an empty string for other expressions.
+std::string_view spatial_call_name(const Expr& expr) {
+    if (expr.kind != ExprKind::kFunction || expr.children.size() < 2) return {};
+    const FunctionCall& call = expr.call();
+    if (call.op && call.op->oid < kFirstUserOid) return call.op->name;
+    const Routine* routine = call.function->routine;
+    return routine && routine->native ? routine->native->name() : std::string_view();
 }
 
 /// A cast from cidr to inet, or from a domain, keeps the extent.
@@ -51,16 +57,21 @@ std::optional<SpatialBound> spatial_bound(const LogicalScan& scan, const Conditi
     std::optional<SpatialBound> best;
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         const Expr& condition = *conditions[i];
-        for (std::size_t side = 0; side < 2 && is_built_in_operator(condition); ++side) {
+        const std::string_view name = spatial_call_name(condition);
+        for (std::size_t side = 0; side < 2 && !name.empty(); ++side) {
             const Expr& operand = *condition.children[1 - side];
             if (!is_spatial_key(scan, *condition.children[side], key) ||
                 !usable_bound(scan.columns, operand))
                 continue;
-            const std::optional<SpatialTest> test =
-                spatial_test(condition.call().op->name, side, key.type.oid, operand.type.oid);
-            if (!test) continue;
-            const double selectivity = spatial_selectivity(scan, key, *test, operand);
-            if (!best || selectivity < best->selectivity) best = {i, *test, &operand, selectivity};
+            const SpatialCall* call = find_spatial_call(name, key.type.oid, operand.type.oid);
+            if (!call) continue;
+            const Expr* radius = call->has_distance ? condition.children[2].get() : nullptr;
+            if (radius && !usable_bound(scan.columns, *radius)) continue;
+            const SpatialTest test = side == 0 ? call->on_left : call->on_right;
+            const double selectivity =
+                radius ? kWindowSelectivity : spatial_selectivity(scan, key, test, operand);
+            if (!best || selectivity < best->selectivity)
+                best = {i, test, &operand, selectivity, radius};
         }
     }
     return best;
@@ -69,8 +80,9 @@ std::optional<SpatialBound> spatial_bound(const LogicalScan& scan, const Conditi
 const Expr* distance_origin(const LogicalScan& scan, const OrderKey& order, const KeyColumn& key) {
     constexpr Oid kPoint = 600;
     const Expr& distance = *order.expr;
-    if (order.descending || order.nulls_first || !is_built_in_operator(distance) ||
-        distance.call().op->name != "<->" || spatial_family(key.type.oid) != SpatialFamily::kShape)
+    const SpatialClass* spatial = spatial_class_of(key.type.oid);
+    if (order.descending || order.nulls_first || !spatial || spatial->distance.empty() ||
+        spatial_call_name(distance) != spatial->distance)
         return nullptr;
     for (std::size_t side = 0; side < 2; ++side) {
         const Expr& origin = *distance.children[1 - side];

@@ -12,6 +12,7 @@ struct SpatialBound {
     /// The value compared with the column; reads no column of the scan
     const Expr* operand = nullptr;
     double selectivity = 1;
+    const Expr* radius = nullptr;  ///< see IndexRange::radius
 };
 
 /// Returns the most selective condition on `key`, or nullopt if there is none.

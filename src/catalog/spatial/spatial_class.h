@@ -1,0 +1,49 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "catalog/spatial/extent.h"
+#include "types/datum.h"
+#include "types/type.h"
+
+namespace aerolith {
+
+/// An operator or function that a spatial index supports. Its first two arguments are the indexed value and the
+/// operand, in either order. The scan evaluates the call again for each row that passes the test.
+struct SpatialCall {
+    std::string_view name;          ///< of a built-in operator or of a NativeFunction
+    SpatialTest on_left, on_right;  ///< by the side of the indexed value
+    /// A third argument of type double precision widens the operand, whose extent has two axes.
+    bool has_distance = false;
+};
+
+/// The operator class of a spatial index column: how its values are bounded, and which calls search the index. See
+/// docs/internals/adding-a-spatial-type.md.
+struct SpatialClass {
+    /// Returns the bounds of a value of `type`, given its bytes. They are stored, so they can never change.
+    Extent (*extent)(Oid type, std::string_view value) = nullptr;
+    std::span<const SpatialCall> calls;
+    /// True if the values have no sort order, so that GiST and SP-GiST use this class without its name.
+    bool is_unordered = true;
+    std::string_view same = "=";  ///< the operator that is true for identical values
+    /// The operator or function, if any, that returns the Euclidean distance of a value from a built-in point.
+    std::string_view distance = {};
+};
+
+/// Returns the class of a range, a network, a shape or a NativeType that has one, and otherwise null.
+const SpatialClass* spatial_class_of(Oid type);
+
+/// Returns how the call `name` searches a column of the type `indexed` for an operand of the type `operand`, or null if
+/// it cannot.
+const SpatialCall* find_spatial_call(std::string_view name, Oid indexed, Oid operand);
+
+/// Returns the bounding interval or box of a non-NULL value. A type without a class counts as the element type of a
+/// range.
+Extent extent_of(Oid type, Datum value);
+
+/// Like extent_of(), for a value that is compared with an index column of the type `indexed`. The position of a string
+/// depends on the collation of the indexed range type.
+Extent operand_extent(Oid indexed, Oid type, Datum value);
+
+}  // namespace aerolith
