@@ -1,62 +1,55 @@
 #pragma once
 
-#include <array>
-
 #include "common/byte_buffer.h"
 #include "copy/copy_options.h"
 #include "copy/copy_reader.h"
 
 namespace aerolith {
 
-/// Encodes rows in the output format of COPY TO. Not thread-safe: each thread needs its own encoder.
-class CopyEncoder {
+/// Base class of the encoders that turn rows into a COPY TO stream. Not thread-safe: each thread needs its own
+/// encoder. Aligned to avoid false sharing.
+class alignas(64) CopyEncoder {
   public:
     /// All three arguments must outlive the encoder.
     CopyEncoder(const CopyOptions& options, const std::vector<CopyColumn>& columns,
-                const FormatSettings& format);
+                const FormatSettings& format)
+        : options_(options), columns_(columns), format_(format) {}
+    virtual ~CopyEncoder() = default;
 
-    /// Returns the header line with the column names, for the text and CSV formats.
-    Result<std::string_view> header();
-    /// Returns the trailer of the binary format, preceded by the file header if `is_first` (no row was sent).
-    std::string_view binary_end(bool is_first);
+    /// Appends the message that precedes all rows, if there is one.
+    virtual Status add_header() { return {}; }
     /// Selects the chunk from which add() reads. The chunk must stay alive while add() is called.
-    void read_from(const Chunk& chunk);
-    /// Appends row `row` to rows(), in the output encoding. `is_first` marks the first row of the stream, which the
-    /// binary file header precedes.
-    Status add(std::size_t row, bool is_first);
+    virtual void read_from(const Chunk& chunk) { chunk_ = &chunk; }
+    /// Appends row `row`, in the output encoding. `is_first` marks the first row of the stream.
+    virtual Status add(std::size_t row, bool is_first) = 0;
+    /// Appends the message that follows all rows, if there is one. `is_first` is true if there were no rows.
+    virtual void add_trailer(bool /*is_first*/) {}
+    /// Returns the bytes that have been appended since clear().
     std::string_view rows() const { return out_.view(); }
     void clear() { out_.truncate(0); }
 
-  private:
-    struct Field {
-        enum class Form : std::uint8_t { kInt4, kInt8, kText, kPrinted };
+  protected:
+    /// Converts the text from offset `start` of rows() to the output encoding.
+    Status convert_from(std::size_t start) {
+        if (options_.encoding->is_utf8()) return {};
+        value_.clear();
+        TRY(encode_text(*options_.encoding, rows().substr(start), value_));
+        out_.truncate(start);
+        out_ += value_;
+        return {};
+    }
 
-        const TypeInfo* type;
-        Form form;
-        bool is_plain;  // its text never needs escaping
-        bool is_quoted;
-        VectorView values = {};
-
-        Datum at(std::size_t row) const;
-    };
-
-    void append_text(std::string_view value);
-    void append_csv(std::string_view value, bool is_quoted);
-    void append_field(const Field& field, std::size_t row);
-    void append_row(std::size_t row);
-    Status append_json_row(std::size_t row, bool is_first);
-    Status append_binary_row(std::size_t row);
-    Status convert_from(std::size_t start);
+    static Datum datum_at(const VectorView& values, const TypeInfo& type, std::size_t row) {
+        return dispatch_physical(type.physical,
+                                 [&]<class T>() { return Datum::of(values.get<T>(row)); });
+    }
 
     const CopyOptions& options_;
     const std::vector<CopyColumn>& columns_;
     const FormatSettings& format_;
     const Chunk* chunk_ = nullptr;
-    std::vector<Field> fields_;
-    std::array<char, 256>
-        text_escapes_{};  // the escape letter of each byte, or 0 if it needs none
     ByteBuffer out_;
-    std::string value_;
+    std::string value_;  // scratch space
 };
 
 }  // namespace aerolith

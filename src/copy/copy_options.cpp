@@ -1,7 +1,10 @@
 #include "copy/copy_options.h"
-#include "types/integer/integer.h"
 
+#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/algorithm/string/predicate.hpp>
+
+#include "copy/file_format.h"
+#include "types/integer/integer.h"
 #include "types/text/database_encoding.h"
 
 namespace aerolith {
@@ -53,24 +56,27 @@ Result<std::int64_t> read_reject_limit(const ast::Option& option) {
                  limit);
 }
 
+std::string mode_of(const CopyOptions& options) {
+    return boost::to_upper_copy(std::string(options.format->name));
+}
+
 Status check_error_handling(const CopyOptions& options) {
     if (options.reject_limit && !options.ignores_errors)
         return Error(SqlState::kInvalidParameterValue,
                      "COPY REJECT_LIMIT requires ON_ERROR to be set to IGNORE");
-    if (options.ignores_errors && options.format == CopyFormat::kBinary)
-        return Error(SqlState::kSyntaxError, "only ON_ERROR STOP is allowed in BINARY mode");
-    if (options.ignores_errors && options.format == CopyFormat::kJson)
-        return not_supported("ON_ERROR IGNORE in JSON mode");
-    return {};
+    if (!options.ignores_errors || options.format->is_delimited) return {};
+    if (options.format->is_binary)
+        return error(SqlState::kSyntaxError, "only ON_ERROR STOP is allowed in {} mode",
+                     mode_of(options));
+    return not_supported(fmt::format("ON_ERROR IGNORE in {} mode", mode_of(options)));
 }
 
 Status check_default_marker(const CopyOptions& options, bool is_from) {
     constexpr SqlState kState = SqlState::kFeatureNotSupported;
     if (!options.default_text) return {};
     const std::string& text = *options.default_text;
-    if (options.format == CopyFormat::kBinary || options.format == CopyFormat::kJson)
-        return error(SqlState::kSyntaxError, "cannot specify DEFAULT in {} mode",
-                     options.format == CopyFormat::kJson ? "JSON" : "BINARY");
+    if (!options.format->is_delimited)
+        return error(SqlState::kSyntaxError, "cannot specify DEFAULT in {} mode", mode_of(options));
     if (text.find_first_of("\r\n") != text.npos)
         return Error(SqlState::kInvalidParameterValue,
                      "COPY default representation cannot use newline or carriage return");
@@ -78,7 +84,7 @@ Status check_default_marker(const CopyOptions& options, bool is_from) {
     if (text.find(options.delimiter) != text.npos)
         return Error(kState,
                      "COPY delimiter character must not appear in the DEFAULT specification");
-    if (options.format == CopyFormat::kCsv && text.find(options.quote) != text.npos)
+    if (options.format->is_quoted && text.find(options.quote) != text.npos)
         return Error(kState, "CSV quote character must not appear in the DEFAULT specification");
     if (text == options.null_text)
         return Error(kState, "NULL specification and DEFAULT specification cannot be the same");
@@ -86,40 +92,38 @@ Status check_default_marker(const CopyOptions& options, bool is_from) {
 }
 
 Status check_csv_only(const CopyOptions& options, bool given, std::string_view what) {
-    if (given && options.format != CopyFormat::kCsv)
+    if (given && !options.format->is_quoted)
         return error(SqlState::kFeatureNotSupported, "COPY {} available only in CSV mode", what);
     return {};
 }
 
 }  // namespace
 
+std::vector<const FileFormat*>& file_formats() {
+    static auto* const all =
+        new std::vector{&kTextFormat, &kCsvFormat, &kBinaryFormat, &kJsonFormat};
+    return *all;
+}
+
 Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
                                       const Encoding& encoding) {
-    CopyOptions options{.encoding = &encoding};
+    CopyOptions options{.format = &kTextFormat, .encoding = &encoding};
     std::set<std::string_view> given;
     for (const ast::Option& option : statement.options) {
         if (!given.insert(option.name).second)
             return Error(SqlState::kSyntaxError, "conflicting or redundant options")
                 .at(option.location);
-        if (option.name == "format") {
-            if (option.text == "text")
-                options.format = CopyFormat::kText;
-            else if (option.text == "csv")
-                options.format = CopyFormat::kCsv;
-            else if (option.text == "binary")
-                options.format = CopyFormat::kBinary;
-            else if (option.text == "json")
-                options.format = CopyFormat::kJson;
-            else
-                return error(SqlState::kInvalidParameterValue, "COPY format \"{}\" not recognized",
-                             option.text)
-                    .at(option.location);
-        }
+        if (option.name != "format") continue;
+        const auto found = std::ranges::find(file_formats(), option.text, &FileFormat::name);
+        if (found == file_formats().end())
+            return error(SqlState::kInvalidParameterValue, "COPY format \"{}\" not recognized",
+                         option.text)
+                .at(option.location);
+        options.format = *found;
     }
-    if (options.format == CopyFormat::kCsv) {
-        options.delimiter = ',';
-        options.null_text.clear();
-    }
+    const FileFormat& format = *options.format;
+    options.delimiter = format.delimiter;
+    options.null_text = format.null_text;
     for (const ast::Option& option : statement.options) {
         if (option.name == "format") continue;
         if (option.name == "delimiter")
@@ -179,19 +183,15 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
         return Error(SqlState::kInvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO");
     TRY(check_error_handling(options));
     TRY(check_default_marker(options, statement.is_from));
-    const bool is_json = options.format == CopyFormat::kJson;
-    if (options.format == CopyFormat::kBinary || is_json) {
-        for (std::string_view name : {"delimiter", "null"}) {
-            if (!given.contains(name)) continue;
+    if (!format.is_delimited) {
+        if (given.contains("delimiter") || given.contains("null"))
             return error(SqlState::kSyntaxError, "cannot specify {} in {} mode",
-                         name == "null" ? "NULL" : "DELIMITER", is_json ? "JSON" : "BINARY");
-        }
+                         given.contains("delimiter") ? "DELIMITER" : "NULL", mode_of(options));
+        if (format.is_binary ? options.header : given.contains("header"))
+            return error(SqlState::kFeatureNotSupported, "cannot specify HEADER in {} mode",
+                         mode_of(options));
     }
-    if (options.format == CopyFormat::kBinary && options.header)
-        return Error(SqlState::kFeatureNotSupported, "cannot specify HEADER in BINARY mode");
-    if (is_json && given.contains("header"))
-        return Error(SqlState::kFeatureNotSupported, "cannot specify HEADER in JSON mode");
-    if (given.contains("force_array") && (!is_json || statement.is_from)) {
+    if (given.contains("force_array") && (!format.has_array || statement.is_from)) {
         return Error(SqlState::kFeatureNotSupported,
                      "COPY FORCE_ARRAY can only be used with JSON mode in COPY TO");
     }
@@ -206,17 +206,14 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
     if (options.null_text.find_first_of("\r\n") != std::string::npos)
         return Error(SqlState::kInvalidParameterValue,
                      "COPY null representation cannot use newline or carriage return");
-    if (options.format == CopyFormat::kCsv && options.delimiter == options.quote)
+    if (options.format->is_quoted && options.delimiter == options.quote)
         return Error(SqlState::kInvalidParameterValue,
                      "COPY delimiter and quote must be different");
-    if (options.format == CopyFormat::kText &&
-        std::string_view("\\.abcdefghijklmnopqrstuvwxyz0123456789").find(options.delimiter) !=
-            std::string_view::npos) {
+    if (format.reserved.find(options.delimiter) != std::string_view::npos) {
         return error(SqlState::kInvalidParameterValue, "COPY delimiter cannot be \"{}\"",
                      options.delimiter);
     }
-    if (options.format != CopyFormat::kBinary &&
-        options.null_text.find(options.delimiter) != std::string::npos) {
+    if (options.null_text.find(options.delimiter) != std::string::npos) {
         return Error(SqlState::kInvalidParameterValue,
                      "COPY delimiter character must not appear in the NULL specification");
     }

@@ -10,13 +10,13 @@
 
 namespace aerolith {
 
-enum class CopyFormat : std::uint8_t { kText, kCsv, kBinary, kJson };
+struct FileFormat;
 
 /// The options of a COPY statement (PostgreSQL manual, COPY).
 struct CopyOptions {
-    CopyFormat format = CopyFormat::kText;
-    char delimiter = '\t';
-    std::string null_text = "\\N";
+    const FileFormat* format = nullptr;
+    char delimiter = 0;
+    std::string null_text;
     std::optional<std::string> default_text;  // a field that stands for the column's default
     bool header = false;
     bool header_match = false;

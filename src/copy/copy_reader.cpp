@@ -2,15 +2,10 @@
 
 #include <chrono>
 
-#include "common/bytes.h"
 #include "common/clip_text.h"
-#include "copy/copy_csv_reader.h"
-#include "copy/copy_json_reader.h"
+#include "copy/file_format.h"
 #include "functions/misc/input_errors.h"
 #include "planner/physical/parallel_safety.h"
-#include "types/text/database_encoding.h"
-#include "types/text/utf8.h"
-#include "types/text/wire_text.h"
 
 namespace aerolith {
 namespace {
@@ -40,7 +35,7 @@ Result<bool> CopyReader::fill(std::size_t wanted) {
         auto piece = TRY(input_());
         has_asked_ = true;
         input_ended_ = !piece;
-        if (options_.format == CopyFormat::kBinary) {
+        if (options_.format->is_binary) {
             if (piece) buffer_.append(*piece);
             continue;
         }
@@ -128,7 +123,8 @@ void CopyReader::start_blocks() {
 Status CopyReader::parse_block(Block& block, std::uint64_t line) const {
     CopyOptions options = options_;
     options.header = false;
-    const auto reader = make_copy_reader(nullptr, std::move(options), table_, columns_, format_);
+    const auto reader =
+        options_.format->make_reader(nullptr, std::move(options), table_, columns_, format_);
     reader->buffer_ = block.text;
     reader->input_ended_ = true;
     reader->line_ = line;
@@ -239,309 +235,6 @@ Status CopyReader::read_rows(Chunk& out) {
     if (skipping_ && kept.size() < out.size)
         out.select(std::make_shared<Selection>(std::move(kept)));
     return {};
-}
-
-namespace {
-
-class TextCopyReader final : public CopyReader {
-  public:
-    using CopyReader::CopyReader;
-
-  private:
-    Result<bool> read_row(Chunk& out, std::size_t row) override {
-        for (;;) {
-            if (!TRY(read_line())) return false;
-            ++line_;
-            if (options_.header && line_ == 1) {
-                TRY(check_header());
-                continue;
-            }
-            break;
-        }
-        if (line_text_ == "\\.") {
-            TRY(skip_rest());
-            return false;
-        }
-        TRY(split(out, row));
-        return true;
-    }
-
-    /// A line that ends with a backslash may continue on the next line.
-    std::size_t whole_rows(std::string_view text) const override {
-        std::size_t end = text.rfind('\n');
-        while (end != text.npos && end > 0 && text[end - 1] == '\\')
-            end = text.rfind('\n', end - 1);
-        return end + 1;
-    }
-
-    /// Reads a line without its terminator. A backslash before the newline continues the line.
-    Result<bool> read_line() {
-        std::size_t scanned = 0;
-        for (;;) {
-            std::string_view data = buffered();
-            std::size_t end = data.find('\n', scanned);
-            if (end == std::string_view::npos) {
-                scanned = data.size();
-                if (TRY(fill(scanned + 1))) continue;
-                data = buffered();
-                if (data.empty()) return false;
-                line_text_ = data;
-                consume(data.size());
-                return true;
-            }
-            std::size_t backslashes = 0;
-            while (backslashes < end && data[end - 1 - backslashes] == '\\') ++backslashes;
-            if (backslashes % 2 == 1 && !(end == 2 && data.substr(0, 2) == "\\.")) {
-                scanned = end + 1;
-                continue;
-            }
-            line_text_ = data.substr(0, end);
-            consume(end + 1);
-            if (line_text_.ends_with('\r')) line_text_.remove_suffix(1);
-            return true;
-        }
-    }
-
-    Status check_header() {
-        if (!options_.header_match) return {};
-        std::vector<std::string_view> names;
-        for (std::string_view rest = line_text_;;) {
-            std::size_t end = rest.find(options_.delimiter);
-            names.push_back(rest.substr(0, end));
-            if (end == std::string_view::npos) break;
-            rest.remove_prefix(end + 1);
-        }
-        auto in_line = [&](Error error) {
-            return std::move(error).context(
-                fmt::format("COPY {}, line {}: \"{}\"", table_, line_, line_text_));
-        };
-        if (names.size() != columns_.size()) {
-            return in_line(error(SqlState::kBadCopyFileFormat,
-                                 "wrong number of fields in header line: got {}, expected {}",
-                                 names.size(), columns_.size()));
-        }
-        for (std::size_t i = 0; i < names.size(); ++i) {
-            if (names[i] == columns_[i].name) continue;
-            bool null = names[i] == options_.null_text;
-            return in_line(error(
-                SqlState::kBadCopyFileFormat,
-                "column name mismatch in header line field {}: got {}\"{}\"{}, expected \"{}\"",
-                i + 1, null ? "null value (" : "", names[i], null ? ")" : "", columns_[i].name));
-        }
-        return {};
-    }
-
-    Status split(Chunk& out, std::size_t row) {
-        if (columns_.empty() && line_text_.empty()) return {};
-        const bool has_escapes = line_text_.find('\\') != line_text_.npos;
-        std::size_t column = 0, at = 0;
-        for (;; ++column) {
-            if (column >= columns_.size()) {
-                return with_line(
-                    Error(SqlState::kBadCopyFileFormat, "extra data after last expected column"));
-            }
-            std::size_t end = std::min(line_text_.find(options_.delimiter, at), line_text_.size());
-            const bool escaped =
-                has_escapes && line_text_.substr(at, end - at).find('\\') != line_text_.npos;
-            if (escaped) end = at;
-            while (end < line_text_.size() && line_text_[end] != options_.delimiter)
-                end += line_text_[end] == '\\' ? 2 : 1;
-            end = std::min(end, line_text_.size());
-            std::string_view raw = line_text_.substr(at, end - at);
-            if (raw == options_.null_text)
-                out.columns[column].set_null(row);
-            else if (raw == options_.default_text)
-                TRY(set_default(out, row, column));
-            else
-                TRY(set_field(out, row, column, escaped ? TRY(unescape(raw)) : raw));
-            if (end >= line_text_.size()) break;
-            at = end + 1;
-        }
-        if (column + 1 < columns_.size()) {
-            return with_line(error(SqlState::kBadCopyFileFormat, "missing data for column \"{}\"",
-                                   columns_[column + 1].name));
-        }
-        return {};
-    }
-
-    Error with_line(Error error) const {
-        return std::move(error).context(
-            fmt::format("COPY {}, line {}: \"{}\"", table_, line_, line_text_.substr(0, 100)));
-    }
-
-    Result<std::string_view> unescape(std::string_view raw) {
-        field_.clear();
-        // Escapes denote bytes of the database encoding.
-        std::string buffer;
-        const bool is_converted = options_.encoding->database != nullptr;
-        if (is_converted) raw = database_bytes(raw, buffer);
-        bool has_numbers = false;
-        for (std::size_t i = 0; i < raw.size(); ++i) {
-            if (raw[i] != '\\' || i + 1 == raw.size()) {
-                field_ += raw[i];
-                continue;
-            }
-            char c = raw[++i];
-            switch (c) {
-                case 'b':
-                    field_ += '\b';
-                    break;
-                case 'f':
-                    field_ += '\f';
-                    break;
-                case 'n':
-                    field_ += '\n';
-                    break;
-                case 'r':
-                    field_ += '\r';
-                    break;
-                case 't':
-                    field_ += '\t';
-                    break;
-                case 'v':
-                    field_ += '\v';
-                    break;
-                case 'x':
-                    has_numbers = true;
-                    i = hexadecimal(raw, i);
-                    break;
-                default:
-                    if (c >= '0' && c <= '7') {
-                        has_numbers = true;
-                        i = octal(raw, i);
-                    } else {
-                        field_ += c;
-                    }
-            }
-        }
-        if (has_numbers || is_converted) {
-            Result<std::string_view> text = text_of_database_bytes(field_, buffer);
-            if (!text.ok()) return with_line(text.take_error());
-            if (is_converted) field_ = *text;
-        }
-        return std::string_view(field_);
-    }
-    std::size_t octal(std::string_view raw, std::size_t i) {
-        int value = 0;
-        std::size_t digits = 0;
-        while (digits < 3 && i < raw.size() && raw[i] >= '0' && raw[i] <= '7')
-            value = value * 8 + (raw[i++] - '0'), ++digits;
-        field_ += static_cast<char>(value & 0xFF);
-        return i - 1;
-    }
-    std::size_t hexadecimal(std::string_view raw, std::size_t i) {
-        int value = 0;
-        std::size_t digits = 0;
-        while (digits < 2 && i + 1 < raw.size() &&
-               std::isxdigit(static_cast<unsigned char>(raw[i + 1]))) {
-            char c = static_cast<char>(std::tolower(raw[++i]));
-            value = value * 16 + (c <= '9' ? c - '0' : c - 'a' + 10);
-            ++digits;
-        }
-        if (digits == 0)
-            field_ += 'x';
-        else
-            field_ += static_cast<char>(value);
-        return i;
-    }
-
-    std::string_view line_text_;  // in the buffer
-    std::string field_;
-};
-
-class BinaryCopyReader final : public CopyReader {
-  public:
-    using CopyReader::CopyReader;
-
-  private:
-    static constexpr std::string_view kSignature{"PGCOPY\n\377\r\n\0", 11};
-
-    Status read_header() {
-        if (!TRY(fill(19)) || buffered().substr(0, 11) != kSignature)
-            return Error(SqlState::kBadCopyFileFormat, "COPY file signature not recognized");
-        auto flags = load_big<std::uint32_t>(buffered().data() + 11);
-        auto extension = load_big<std::uint32_t>(buffered().data() + 15);
-        if (flags & 0xFFFF0000u)
-            return Error(SqlState::kBadCopyFileFormat,
-                         "unrecognized critical flags in COPY file header");
-        if (!TRY(fill(19 + std::size_t{extension})))
-            return Error(SqlState::kBadCopyFileFormat, "invalid COPY file header (wrong length)");
-        consume(19 + extension);
-        header_read_ = true;
-        return {};
-    }
-    Result<bool> read_row(Chunk& out, std::size_t row) override {
-        if (!header_read_) TRY(read_header());
-        ++line_;
-        auto truncated = [&] {
-            return in_row(Error(SqlState::kBadCopyFileFormat, "unexpected EOF in COPY data"));
-        };
-        if (!TRY(fill(2))) return false;
-        auto count = load_big<std::int16_t>(buffered().data());
-        consume(2);
-        if (count == -1) {
-            TRY(skip_rest());
-            return false;
-        }
-        if (static_cast<std::size_t>(count) != columns_.size()) {
-            return in_row(error(SqlState::kBadCopyFileFormat, "row field count is {}, expected {}",
-                                count, columns_.size()));
-        }
-        for (std::size_t column = 0; column < columns_.size(); ++column) {
-            if (!TRY(fill(4))) return truncated();
-            auto size = load_big<std::int32_t>(buffered().data());
-            consume(4);
-            if (size == -1) {
-                out.columns[column].set_null(row);
-                continue;
-            }
-            if (size < 0) return in_row(Error(SqlState::kBadCopyFileFormat, "invalid field size"));
-            if (!TRY(fill(static_cast<std::size_t>(size)))) return truncated();
-            const TypeInfo& info = *types_[column];
-            if (!info.receive)
-                return error(SqlState::kUndefinedFunction,
-                             "no binary input function available for type {}", info.name);
-            std::string_view wire = buffered().substr(0, static_cast<std::size_t>(size));
-            std::string decoded;
-            if (!options_.encoding->is_utf8()) {
-                TRY(convert_wire_value(decode_text, *options_.encoding, info, wire, decoded));
-                wire = decoded;
-            }
-            bytes_.clear();
-            auto value = info.receive(wire, columns_[column].type.typmod, bytes_);
-            if (!value.ok()) return in_row(value.take_error(), columns_[column].name);
-            consume(static_cast<std::size_t>(size));
-            Vector& vector = out.columns[column];
-            if (info.physical == Physical::kBytes)
-                vector.data<std::string_view>()[row] = vector.copy_bytes(bytes_);
-            else
-                vector.set(row, *value);
-        }
-        return true;
-    }
-    bool header_read_ = false;
-};
-
-}  // namespace
-
-std::unique_ptr<CopyReader> make_copy_reader(CopyInput input, CopyOptions options,
-                                             std::string table, std::vector<CopyColumn> columns,
-                                             const FormatSettings& format) {
-    switch (options.format) {
-        case CopyFormat::kText:
-            return std::make_unique<TextCopyReader>(std::move(input), std::move(options),
-                                                    std::move(table), std::move(columns), format);
-        case CopyFormat::kCsv:
-            return std::make_unique<CsvCopyReader>(std::move(input), std::move(options),
-                                                   std::move(table), std::move(columns), format);
-        case CopyFormat::kJson:
-            return std::make_unique<JsonCopyReader>(std::move(input), std::move(options),
-                                                    std::move(table), std::move(columns), format);
-        case CopyFormat::kBinary:
-            break;
-    }
-    return std::make_unique<BinaryCopyReader>(std::move(input), std::move(options),
-                                              std::move(table), std::move(columns), format);
 }
 
 }  // namespace aerolith

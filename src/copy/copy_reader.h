@@ -25,6 +25,7 @@ struct CopyColumn {
 /// the field is the default marker.
 class CopyReader : public RowSource {
   public:
+    /// `format` must outlive the reader.
     CopyReader(CopyInput input, CopyOptions options, std::string table,
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
@@ -101,10 +102,5 @@ class CopyReader : public RowSource {
     std::deque<Chunk> chunks_;  // parsed rows that precede blocks_
     std::deque<Block> blocks_;
 };
-
-/// Returns the reader for `options.format`. `format` must outlive it.
-std::unique_ptr<CopyReader> make_copy_reader(CopyInput input, CopyOptions options,
-                                             std::string table, std::vector<CopyColumn> columns,
-                                             const FormatSettings& format);
 
 }  // namespace aerolith

@@ -10,17 +10,17 @@ constexpr std::size_t kMinBatchRows = 512, kMaxBatchBytes = 2u << 20, kBatchesAt
 }  // namespace
 
 Result<bool> EncodedCopyRows::push(Chunk& chunk) {
-    encoder_.read_from(chunk);
+    encoder_->read_from(chunk);
     for (std::size_t row = 0; row < chunk.size && !has_stopped_; ++row) {
         // Drop the error: the sender encodes the row again and reports it after the preceding rows.
-        has_stopped_ = encoder_.rows().size() >= max_bytes_ || !encoder_.add(row, false).ok();
-        if (!has_stopped_) ends_.push_back(encoder_.rows().size());
+        has_stopped_ = encoder_->rows().size() >= max_bytes_ || !encoder_->add(row, false).ok();
+        if (!has_stopped_) ends_.push_back(encoder_->rows().size());
     }
     return !has_stopped_;
 }
 
 void EncodedCopyRows::clear() {
-    encoder_.clear();
+    encoder_->clear();
     ends_.clear();
     has_stopped_ = false;
 }
@@ -32,7 +32,8 @@ CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColu
       columns_(std::move(columns)),
       format_(format),
       // The names of regclass and related types are attached to the session's own settings.
-      encoder_(options_, columns_, can_encode_in_parallel() ? format_ : format) {}
+      encoder_(options_.format->make_encoder(options_, columns_,
+                                             can_encode_in_parallel() ? format_ : format)) {}
 
 bool CopyWriter::can_encode_in_parallel() const {
     return std::ranges::all_of(
@@ -44,18 +45,17 @@ void CopyWriter::set_worker_group(const WorkerGroup& worker_group) {
 }
 
 EncodedCopyRows CopyWriter::new_encoded_rows(std::size_t max_bytes) const {
-    return {CopyEncoder(options_, columns_, format_), max_bytes};
+    return {options_.format->make_encoder(options_, columns_, format_), max_bytes};
 }
 
 Status CopyWriter::begin() {
-    TRY(client_.begin_copy_out(options_.format == CopyFormat::kBinary, columns_.size()));
-    if (options_.force_array) return client_.send_copy_data("[\n");
-    if (options_.header) TRY(client_.send_copy_data(TRY(encoder_.header())));
-    return {};
+    TRY(client_.begin_copy_out(options_.format->is_binary, columns_.size()));
+    TRY(encoder_->add_header());
+    return encoder_->rows().empty() ? Status() : client_.send_copy_data(encoder_->rows());
 }
 
 Status CopyWriter::send(const EncodedCopyRows& printed) {
-    const std::string_view bytes = printed.encoder_.rows();
+    const std::string_view bytes = printed.encoder_->rows();
     for (std::size_t start = 0; const std::size_t end : printed.ends_) {
         TRY(client_.send_copy_data(bytes.substr(start, end - start)));
         start = end;
@@ -73,11 +73,11 @@ Result<bool> CopyWriter::send_if_complete(const EncodedCopyRows& printed) {
 }
 
 Status CopyWriter::send_rows(const Chunk& chunk, std::size_t from) {
-    if (from < chunk.size) encoder_.read_from(chunk);
+    if (from < chunk.size) encoder_->read_from(chunk);
     for (std::size_t row = from; row < chunk.size; ++row) {
-        encoder_.clear();
-        TRY(encoder_.add(row, rows_ == 0 && row == 0));
-        TRY(client_.send_copy_data(encoder_.rows()));
+        encoder_->clear();
+        TRY(encoder_->add(row, rows_ == 0 && row == 0));
+        TRY(client_.send_copy_data(encoder_->rows()));
     }
     return {};
 }
@@ -113,9 +113,9 @@ Result<bool> CopyWriter::push(Chunk& chunk) {
 
 Status CopyWriter::end() {
     TRY(send_batches(0));
-    if (options_.force_array) TRY(client_.send_copy_data("]\n"));
-    if (options_.format == CopyFormat::kBinary)
-        TRY(client_.send_copy_data(encoder_.binary_end(rows_ == 0)));
+    encoder_->clear();
+    encoder_->add_trailer(rows_ == 0);
+    if (!encoder_->rows().empty()) TRY(client_.send_copy_data(encoder_->rows()));
     return client_.end_copy_out();
 }
 

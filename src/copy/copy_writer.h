@@ -2,7 +2,7 @@
 
 #include <deque>
 
-#include "copy/copy_encoder.h"
+#include "copy/file_format.h"
 #include "executor/operators/operator.h"
 #include "executor/parallel/worker_group.h"
 #include "portal/client.h"
@@ -13,7 +13,7 @@ namespace aerolith {
 /// encode or the buffer reaches `max_bytes`. Aligned to avoid false sharing.
 class alignas(64) EncodedCopyRows final : public RowSink {
   public:
-    EncodedCopyRows(CopyEncoder encoder, std::size_t max_bytes)
+    EncodedCopyRows(std::unique_ptr<CopyEncoder> encoder, std::size_t max_bytes)
         : encoder_(std::move(encoder)), max_bytes_(max_bytes) {}
     Result<bool> push(Chunk& chunk) override;
     /// Empties the buffer but keeps its memory.
@@ -22,7 +22,7 @@ class alignas(64) EncodedCopyRows final : public RowSink {
   private:
     friend class CopyWriter;
 
-    CopyEncoder encoder_;
+    std::unique_ptr<CopyEncoder> encoder_;
     std::size_t max_bytes_;
     std::vector<std::size_t> ends_;  // end offset of each row in the encoder's buffer
     bool has_stopped_ = false;
@@ -63,7 +63,7 @@ class CopyWriter final : public RowSink {
     const CopyOptions options_;
     const std::vector<CopyColumn> columns_;
     const FormatSettings format_;  // a copy, as other threads read it
-    CopyEncoder encoder_;
+    std::unique_ptr<CopyEncoder> encoder_;
     std::optional<EncodedCopyRows> spare_;  // the last batch's buffer, kept for reuse
     WorkerGroup worker_group_;
     std::uint64_t rows_ = 0;

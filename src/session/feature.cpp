@@ -1,5 +1,6 @@
 #include "session/feature.h"
 
+#include "copy/file_format.h"
 #include "extensions/extensions.h"
 #include "functions/families.h"
 
@@ -16,6 +17,7 @@ void install_feature(Feature feature) {
     std::ranges::copy(feature.extensions, std::back_inserter(added_extensions()));
     std::ranges::copy(feature.index_methods, std::back_inserter(index_methods()));
     std::ranges::copy(feature.languages, std::back_inserter(installed_languages()));
+    std::ranges::copy(feature.file_formats, std::back_inserter(file_formats()));
     feature_list().push_back(std::move(feature));
 }
 

@@ -10,6 +10,7 @@
 namespace aerolith {
 
 struct BuiltInExtension;
+struct FileFormat;
 
 /// Executes a utility statement that needs the session or the client. Returns the command tag, or an empty string if
 /// the handler has already sent it.
@@ -41,6 +42,7 @@ struct Feature {
     std::vector<BuiltInExtension (*)()> extensions = {};
     std::vector<IndexMethod> index_methods = {};
     std::vector<Language> languages = {};
+    std::vector<const FileFormat*> file_formats = {};
     std::vector<FeatureStatement> statements = {};
     std::vector<JobKind> jobs = {};
     std::unique_ptr<NodeHooks> (*node_hooks)(Instance& instance) = nullptr;

@@ -1,17 +1,12 @@
-#include "copy/copy_encoder.h"
+#include "copy/formats/delimited_encoder.h"
 
 #include <charconv>
 
 #include "common/bytes.h"
-#include "functions/json/to_json.h"
 #include "planner/logical/comparisons.h"
-#include "types/text/wire_text.h"
 
 namespace aerolith {
 namespace {
-
-/// The signature, the flags and the header extension length.
-constexpr std::string_view kBinaryHeader("PGCOPY\n\377\r\n\0\0\0\0\0\0\0\0\0", 19);
 
 /// Returns true if `text` contains a control character, a backslash or the delimiter.
 /// REQUIRES: text.size() >= 8.
@@ -36,27 +31,20 @@ void append_digits(Integer value, ByteBuffer& out) {
     out.end_at(std::to_chars(to, to + kMaxDigits, value).ptr);
 }
 
-template <class Integer>
-void append_network_order(Integer value, ByteBuffer& out) {
-    char* const to = out.room(sizeof value);
-    store_little(to, byte_swap(value));
-    out.end_at(to + sizeof value);
-}
-
 }  // namespace
 
-CopyEncoder::CopyEncoder(const CopyOptions& options, const std::vector<CopyColumn>& columns,
-                         const FormatSettings& format)
-    : options_(options), columns_(columns), format_(format) {
+DelimitedEncoder::DelimitedEncoder(const CopyOptions& options,
+                                   const std::vector<CopyColumn>& columns,
+                                   const FormatSettings& format)
+    : CopyEncoder(options, columns, format), is_csv_(options.format->is_quoted) {
     for (std::string_view pair : {"\\\\", "\bb", "\ff", "\nn", "\rr", "\tt", "\vv"})
         text_escapes_[static_cast<unsigned char>(pair[0])] = pair[1];
     char& delimiter = text_escapes_[static_cast<unsigned char>(options_.delimiter)];
     if (delimiter == '\0') delimiter = options_.delimiter;  // a tab is already escaped as \t
-    const bool is_csv = options_.format == CopyFormat::kCsv;
     for (const CopyColumn& column : columns_) {
         using enum Field::Form;
         const Oid type = column.type.oid;
-        const bool is_plain = !is_csv && options_.delimiter == '\t' &&
+        const bool is_plain = !is_csv_ && options_.delimiter == '\t' &&
                               (is_integer_type(type) || type == type_oid::kNumeric ||
                                type == type_oid::kDate || type == type_oid::kTimestamp);
         const bool is_text =
@@ -71,37 +59,24 @@ CopyEncoder::CopyEncoder(const CopyOptions& options, const std::vector<CopyColum
     }
 }
 
-Result<std::string_view> CopyEncoder::header() {
+Status DelimitedEncoder::add_header() {
+    if (!options_.header) return {};
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (i) out_ += options_.delimiter;
-        if (options_.format == CopyFormat::kCsv)
+        if (is_csv_)
             append_csv(columns_[i].name, false);
         else
             append_text(columns_[i].name);
     }
     out_ += '\n';
-    TRY(convert_from(0));
-    return rows();
+    return convert_from(0);
 }
 
-std::string_view CopyEncoder::binary_end(bool is_first) {
-    clear();
-    if (is_first) out_ += kBinaryHeader;
-    append_network_order<std::int16_t>(-1, out_);
-    return rows();
-}
-
-void CopyEncoder::read_from(const Chunk& chunk) {
-    chunk_ = &chunk;
+void DelimitedEncoder::read_from(const Chunk& chunk) {
     for (std::size_t i = 0; i < fields_.size(); ++i) fields_[i].values = chunk.columns[i].view();
 }
 
-inline Datum CopyEncoder::Field::at(std::size_t row) const {
-    return dispatch_physical(type->physical,
-                             [&]<class T>() { return Datum::of(values.get<T>(row)); });
-}
-
-void CopyEncoder::append_text(std::string_view value) {
+void DelimitedEncoder::append_text(std::string_view value) {
     const bool may_have_some = value.size() < 8 || has_special_byte(value, options_.delimiter);
     std::size_t copied = 0;
     for (std::size_t at = 0; may_have_some && at < value.size(); ++at) {
@@ -115,7 +90,7 @@ void CopyEncoder::append_text(std::string_view value) {
     out_ += value.substr(copied);
 }
 
-void CopyEncoder::append_csv(std::string_view value, bool is_quoted) {
+void DelimitedEncoder::append_csv(std::string_view value, bool is_quoted) {
     bool needed =
         is_quoted || value == options_.null_text || (columns_.size() == 1 && value == "\\.");
     for (char c : value)
@@ -132,7 +107,7 @@ void CopyEncoder::append_csv(std::string_view value, bool is_quoted) {
     out_ += options_.quote;
 }
 
-void CopyEncoder::append_field(const Field& field, std::size_t row) {
+void DelimitedEncoder::append_field(const Field& field, std::size_t row) {
     if (field.values.is_null(row)) return out_ += options_.null_text;
     std::string_view text;
     switch (field.form) {
@@ -145,19 +120,19 @@ void CopyEncoder::append_field(const Field& field, std::size_t row) {
             break;
         case Field::Form::kPrinted:
             value_.clear();
-            field.type->print(field.at(row), format_, value_);
+            field.type->print(datum_at(field.values, *field.type, row), format_, value_);
             text = value_;
             break;
     }
     if (field.is_plain)
         out_ += text;
-    else if (options_.format == CopyFormat::kCsv)
+    else if (is_csv_)
         append_csv(text, field.is_quoted);
     else
         append_text(text);
 }
 
-[[gnu::flatten]] void CopyEncoder::append_row(std::size_t row) {
+[[gnu::flatten]] void DelimitedEncoder::append_row(std::size_t row) {
     for (const Field& field : fields_) {
         if (&field != fields_.data()) out_ += options_.delimiter;
         append_field(field, row);
@@ -165,59 +140,9 @@ void CopyEncoder::append_field(const Field& field, std::size_t row) {
     out_ += '\n';
 }
 
-/// Appends a row such as `{"a":1,"b":"x"}`. In an array, each row after the first begins with a comma.
-Status CopyEncoder::append_json_row(std::size_t row, bool is_first) {
-    if (options_.force_array) out_ += is_first ? ' ' : ',';
-    value_ = '{';
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-        if (i) value_ += ',';
-        append_json_string(columns_[i].name, value_);
-        value_ += ':';
-        TRY(json_text_of(format_, chunk_->columns[i], row, value_));
-    }
-    out_ += value_ += "}\n";
-    return {};
-}
-
-Status CopyEncoder::append_binary_row(std::size_t row) {
-    append_network_order(static_cast<std::int16_t>(fields_.size()), out_);
-    for (const Field& field : fields_) {
-        if (field.values.is_null(row)) {
-            append_network_order<std::int32_t>(-1, out_);
-            continue;
-        }
-        value_.clear();
-        field.type->send(field.at(row), value_);
-        if (!options_.encoding->is_utf8()) {
-            const std::string value = std::move(value_);
-            value_.clear();
-            TRY(convert_wire_value(encode_text, *options_.encoding, *field.type, value, value_));
-        }
-        append_network_order(static_cast<std::int32_t>(value_.size()), out_);
-        out_ += value_;
-    }
-    return {};
-}
-
-Status CopyEncoder::convert_from(std::size_t start) {
-    if (options_.encoding->is_utf8()) return {};
-    value_.clear();
-    TRY(encode_text(*options_.encoding, rows().substr(start), value_));
-    out_.truncate(start);
-    out_ += value_;
-    return {};
-}
-
-Status CopyEncoder::add(std::size_t row, bool is_first) {
-    if (options_.format == CopyFormat::kBinary) {
-        if (is_first) out_ += kBinaryHeader;
-        return append_binary_row(row);
-    }
+Status DelimitedEncoder::add(std::size_t row, bool) {
     const std::size_t start = out_.size();
-    if (options_.format == CopyFormat::kJson)
-        TRY(append_json_row(row, is_first));
-    else
-        append_row(row);
+    append_row(row);
     return convert_from(start);
 }
 

@@ -1,9 +1,21 @@
-#include "copy/copy_json_reader.h"
-
+#include "copy/file_format.h"
 #include "functions/json/populate.h"
+#include "functions/json/to_json.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
+namespace {
+
+/// Parses the JSON format of COPY FROM: one object per line. Each key of the object sets the column of the same name,
+/// and missing columns are NULL.
+class JsonCopyReader final : public CopyReader {
+  public:
+    using CopyReader::CopyReader;
+
+  private:
+    Result<bool> read_row(Chunk& out, std::size_t row) override;
+    Result<bool> read_line(std::string& line);
+};
 
 Result<bool> JsonCopyReader::read_line(std::string& line) {
     for (std::size_t scanned = 0;;) {
@@ -48,5 +60,39 @@ Result<bool> JsonCopyReader::read_row(Chunk& out, std::size_t row) {
     for (std::size_t i = 0; i < columns_.size(); ++i) out.columns[i].set_value(row, values[i]);
     return true;
 }
+
+/// Encodes a row as a line such as `{"a":1,"b":"x"}`. In an array, each row after the first begins with a comma.
+class JsonCopyEncoder final : public CopyEncoder {
+  public:
+    using CopyEncoder::CopyEncoder;
+
+    Status add_header() override {
+        if (options_.force_array) out_ += "[\n";
+        return {};
+    }
+    Status add(std::size_t row, bool is_first) override {
+        const std::size_t start = out_.size();
+        if (options_.force_array) out_ += is_first ? ' ' : ',';
+        value_ = '{';
+        for (std::size_t i = 0; i < columns_.size(); ++i) {
+            if (i) value_ += ',';
+            append_json_string(columns_[i].name, value_);
+            value_ += ':';
+            TRY(json_text_of(format_, chunk_->columns[i], row, value_));
+        }
+        out_ += value_ += "}\n";
+        return convert_from(start);
+    }
+    void add_trailer(bool) override {
+        if (options_.force_array) out_ += "]\n";
+    }
+};
+
+}  // namespace
+
+const FileFormat kJsonFormat{.name = "json",
+                             .has_array = true,
+                             .make_reader = make_format_part<JsonCopyReader>,
+                             .make_encoder = make_format_part<JsonCopyEncoder>};
 
 }  // namespace aerolith

@@ -1,7 +1,7 @@
 // Reads the foreign tables of postgres_fdw and file_fdw.
 #include "catalog/foreign_tables.h"
 #include "copy/copy_file.h"
-#include "copy/copy_reader.h"
+#include "copy/file_format.h"
 #include "ddl/access/authorize.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/remote_links.h"
@@ -110,7 +110,8 @@ class ForeignFileRows final : public SetSource {
             return file_->read_copy_data();
         };
         if (!reader_)
-            reader_ = make_copy_reader(read, options_, table_, columns_, context.format());
+            reader_ =
+                options_.format->make_reader(read, options_, table_, columns_, context.format());
         TRY(reader_->next(out));
         for (std::size_t i = 0; i < columns_.size(); ++i)
             for (std::size_t row = 0; columns_[i].type.oid >= kFirstUserOid && row < out.size;
@@ -136,7 +137,7 @@ Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& t
         for (const auto& [name, value] : split_foreign_options(column.foreign_options)) {
             if (column.dropped || !parse_boolean_word(value).value_or(false)) continue;
             const bool is_null = name == "force_null";
-            if (options.format != CopyFormat::kCsv)
+            if (!options.format->is_quoted)
                 return error(SqlState::kFeatureNotSupported,
                              "COPY force {}null available only in CSV mode", is_null ? "" : "not ");
             (is_null ? options.force_null : options.force_not_null).insert(column.name);

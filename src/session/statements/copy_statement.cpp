@@ -203,9 +203,10 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
             {column.name, column.type, column.default_value || (domain && domain->default_value)});
     }
     ProgressOfCopy client(statement, table->oid, peer, file, session);
-    TRY(client.begin_copy_in(options.format == CopyFormat::kBinary, columns.size()));
-    auto reader = make_copy_reader([&client] { return client.read_copy_data(); }, options,
-                                   table->name, std::move(columns), session.format());
+    TRY(client.begin_copy_in(options.format->is_binary, columns.size()));
+    auto reader =
+        options.format->make_reader([&client] { return client.read_copy_data(); }, options,
+                                    table->name, std::move(columns), session.format());
     TRY(session.transaction().begin_statement());
     if (options.ignores_errors) reader->skip_invalid_rows(session.eval());
     CountedRows counted(*reader, job);
