@@ -3,6 +3,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/languages.h"
 #include "functions/function.h"
+#include "planner/from_item.h"
 #include "session/backend/components.h"
 #include "session/instance.h"
 #include "session/node_hooks.h"
@@ -43,6 +44,7 @@ struct Feature {
     std::vector<IndexMethod> index_methods = {};
     std::vector<Language> languages = {};
     std::vector<const FileFormat*> file_formats = {};
+    std::vector<FromItem> from_items = {};
     std::vector<FeatureStatement> statements = {};
     std::vector<JobKind> jobs = {};
     std::unique_ptr<NodeHooks> (*node_hooks)(Instance& instance) = nullptr;

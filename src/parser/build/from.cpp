@@ -179,6 +179,15 @@ const ast::TableRef* named_table(BuildContext& b, Cursor& c) {
     return ref;
 }
 
+// Builds a FromItem that has its own syntax, or returns null if `c` is not at one.
+ast::TableRef* computed_table(BuildContext& b, Cursor& c, bool lateral) {
+    if (is_json_table(c)) return json_table(b, c);
+    if (!is_xml_table(c)) return nullptr;
+    ast::XmlTable* table = xml_table(b, c);
+    table->lateral = lateral;
+    return table;
+}
+
 const ast::TableRef* table_primary(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
     if (c.is(sql::LP)) return parenthesised_table(b, c, location);
@@ -204,33 +213,19 @@ const ast::TableRef* table_primary(BuildContext& b, Cursor c) {
             alias(b, c, *ref);
             return ref;
         }
-        if (is_json_table(c.peek())) {
-            Cursor function = c.enter();
-            ast::JsonTable* table = json_table(b, function);
-            alias(b, c, *table);
-            return table;
-        }
         Cursor function = c.enter();
-        if (is_xml_table(function)) {
-            ast::XmlTable* table = xml_table(b, function);
-            table->lateral = true;
-            alias(b, c, *table);
-            return table;
+        if (ast::TableRef* item = computed_table(b, function, true)) {
+            alias(b, c, *item);
+            return item;
         }
         ast::FunctionRef* ref = function_table(b, function, true);
         ref->location = location;
         alias(b, c, *ref);
         return ref;
     }
-    if (is_json_table(c)) {
-        ast::JsonTable* table = json_table(b, c);
-        alias(b, c, *table);
-        return table;
-    }
-    if (is_xml_table(c)) {
-        ast::XmlTable* table = xml_table(b, c);
-        alias(b, c, *table);
-        return table;
+    if (ast::TableRef* item = computed_table(b, c, false)) {
+        alias(b, c, *item);
+        return item;
     }
     if (c.is_rule(sql::RuleSqlFunction) && is_bare_name(c.peek())) return named_table(b, c);
     if (c.is_rule(sql::RuleSqlFunction) || c.is_rule(sql::RuleRowsFrom)) {

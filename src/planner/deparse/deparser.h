@@ -4,7 +4,6 @@
 #include <set>
 #include <string>
 
-#include "parser/ast/json.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/change_record.h"
 #include "planner/deparse/json_syntax.h"
@@ -101,13 +100,9 @@ class Deparser {
     }
 
     // print_json.cpp
-    struct JsonTablePlace;
     JsonSyntax json_syntax();
     /// Prints `expr` and returns true if it is an SQL/JSON construct; otherwise returns false.
     bool put_json(const Expr& expr);
-    void put_json_table(const TableRecord& table, const ast::JsonTable& syntax);
-    void put_json_path(const ast::JsonTablePath& path, JsonTablePlace& place);
-    void put_json_columns(const ast::JsonTablePath& path, JsonTablePlace& place);
 
     // print_constant.cpp
     enum class TypeLabel { kNever, kWhenNeeded, kAlways };

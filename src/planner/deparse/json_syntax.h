@@ -3,7 +3,7 @@
 #include <functional>
 #include <optional>
 
-#include "planner/logical/expr.h"
+#include "planner/from_item.h"
 
 namespace aerolith {
 
@@ -27,5 +27,9 @@ struct JsonSyntax {
     std::string query(const Expr& expr) const;
     std::string parts(const Expr& expr, std::string_view order) const;
 };
+
+/// Implements FromItem::print for JSON_TABLE.
+void print_json_table(const ast::TableRef& ref, const TableRecord& table,
+                      const FromItemPrinter& printer);
 
 }  // namespace aerolith

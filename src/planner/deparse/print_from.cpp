@@ -1,4 +1,5 @@
 #include "planner/deparse/deparser.h"
+#include "planner/from_item.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -33,19 +34,17 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
         out_ += '(';
         put_query(*table.query, nullptr, true, indent_);
         out_ += ')';
-    } else if (const auto* function = ref.try_as<ast::FunctionRef>()) {
-        put_table_function(query, *function);
-    } else if (const auto* json = ref.try_as<ast::JsonTable>()) {
-        if (references_sibling_tables(query, table)) out_ += "LATERAL ";
-        put_json_table(table, *json);
-        if (ref.alias.name.empty() && aliases_[&table] == "json_table") return;
-    } else if (const auto* xml = ref.try_as<ast::XmlTable>()) {
-        if (xml->lateral || references_sibling_tables(query, table)) out_ += "LATERAL ";
-        const std::string text = xml_syntax().table(*xml, table.functions.front(), table.values);
-        out_ += text;
-        if (ref.alias.name.empty() && aliases_[&table] == "xmltable" &&
+    } else if (const FromItem* item = find_from_item(ref)) {
+        const XmlSyntax syntax = xml_syntax();
+        item->print(ref, table,
+                    {out_, references_sibling_tables(query, table), syntax.value, syntax.type,
+                     std::bind_front(&CatalogNames::quoted, &names_),
+                     std::bind_front(&Deparser::keyword, this)});
+        if (ref.alias.name.empty() && aliases_[&table] == item->name &&
             !with_renamed_columns_.contains(&table))
             return;
+    } else if (const auto* function = ref.try_as<ast::FunctionRef>()) {
+        put_table_function(query, *function);
     } else {
         const auto& relation = ref.as<ast::RelationRef>();
         if (relation.only) out_ += "ONLY ";

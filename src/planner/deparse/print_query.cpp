@@ -1,5 +1,6 @@
 #include "common/scoped_value.h"
 #include "functions/text/text_functions.h"
+#include "parser/ast/json.h"
 #include "planner/deparse/deparser.h"
 #include "planner/logical/operator_order.h"
 

@@ -33,7 +33,7 @@ struct TableRecord {
     std::vector<Column> columns;
     std::shared_ptr<const QueryRecord> query;  // set for a subquery
     std::vector<SetFunctionItem> functions;
-    std::vector<ExprPtr> values;  // JSON_TABLE columns or TABLESAMPLE arguments
+    std::vector<ExprPtr> values;  // TABLESAMPLE arguments, or expressions of a FromItem
     /// For a join: the ON condition as written. `merged` has the columns of USING or NATURAL.
     ExprPtr on;
     std::vector<Merged> merged;

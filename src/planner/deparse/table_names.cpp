@@ -62,7 +62,6 @@ std::string Deparser::choose_alias(const TableRecord& table, const ast::TableRef
     std::string alias(ref.alias.name);
     if (alias.empty() && table.relation != kInvalidOid)
         alias = names_.bare_relation(table.relation);
-    if (alias.empty() && ref.is<ast::JsonTable>()) alias = "json_table";
     if (alias.empty() && ref.is<ast::SubqueryRef>()) alias = "unnamed_subquery";
     if (const Routine* routine = table.functions.empty() || !table.functions[0].function
                                      ? nullptr

@@ -77,9 +77,12 @@ std::string XmlSyntax::call(const Expr& expr) const {
     }
 }
 
-std::string XmlSyntax::table(const ast::XmlTable& syntax, const SetFunctionItem& rows,
-                             const std::vector<ExprPtr>& defaults) const {
-    std::string text = "XMLTABLE(";
+void print_xml_table(const ast::TableRef& ref, const TableRecord& table,
+                     const FromItemPrinter& printer) {
+    const auto& syntax = ref.as<ast::XmlTable>();
+    const SetFunctionItem& rows = table.functions.front();
+    const auto& value = printer.value;
+    std::string text = syntax.lateral || printer.is_lateral ? "LATERAL XMLTABLE(" : "XMLTABLE(";
     std::size_t at = 3;
     for (const ast::FunctionArgument& space : syntax.namespaces) {
         const std::string uri = value(*rows.arguments[at + 1], true);
@@ -90,16 +93,16 @@ std::string XmlSyntax::table(const ast::XmlTable& syntax, const SetFunctionItem&
     if (!syntax.namespaces.empty()) text += "), ";
     text += '(' + value(*rows.arguments[1], true) + ") PASSING (" +
             value(*rows.arguments[0], true) + ") COLUMNS ";
-    auto default_value = defaults.begin();
+    auto default_value = table.values.begin();
     for (std::size_t i = 0; i < syntax.columns.size(); ++i, at += 3) {
         const ast::XmlTableColumn& column = syntax.columns[i];
         text += (i ? ", " : "") + quoted_name(column.name) + ' ' +
-                (column.type ? type(rows.columns[i].type) : "FOR ORDINALITY");
+                (column.type ? printer.type(rows.columns[i].type) : "FOR ORDINALITY");
         if (column.default_value) text += " DEFAULT (" + value(**default_value++, true) + ')';
         if (column.path) text += " PATH (" + value(*rows.arguments[at + 2], true) + ')';
         if (column.not_null) text += " NOT NULL";
     }
-    return text + ')';
+    printer.out += text + ')';
 }
 
 }  // namespace aerolith

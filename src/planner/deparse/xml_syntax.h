@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "parser/ast/xml.h"
-#include "planner/logical/operators.h"
+#include "planner/from_item.h"
 
 namespace aerolith {
 
@@ -17,13 +17,14 @@ struct XmlSyntax {
     static bool covers(const Expr& expr);
     /// REQUIRES: covers(expr).
     std::string call(const Expr& expr) const;
-    /// Returns XMLTABLE(...). `defaults` has an entry for each column with a DEFAULT.
-    std::string table(const ast::XmlTable& syntax, const SetFunctionItem& rows,
-                      const std::vector<ExprPtr>& defaults) const;
 
   private:
     std::string item(const Expr& expr) const;
     std::string named_items(std::span<const ExprPtr> names_and_values) const;
 };
+
+/// Implements FromItem::print for XMLTABLE. TableRecord::values has an entry for each column with a DEFAULT.
+void print_xml_table(const ast::TableRef& ref, const TableRecord& table,
+                     const FromItemPrinter& printer);
 
 }  // namespace aerolith

@@ -11,10 +11,9 @@
 #include "planner/bind/from/relations.h"
 #include "planner/bind/from/sample_rows.h"
 #include "planner/bind/from/system_time.h"
-#include "planner/bind/json/json_binder.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
-#include "planner/bind/xml/xml.h"
+#include "planner/from_item.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
@@ -124,18 +123,13 @@ Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref
         case ast::TableRefKind::kSubquery:
             plan = TRY(bind_subquery_ref(context, ref.as<ast::SubqueryRef>(), scope));
             break;
-        case ast::TableRefKind::kFunction:
-            plan = TRY(bind_function_ref(context, ref.as<ast::FunctionRef>(), scope));
-            break;
-        case ast::TableRefKind::kJsonTable:
-            plan = TRY(JsonBinder(context, scope, ExprPlace::kFunctionInFrom)
-                           .bind(ref.as<ast::JsonTable>(), scope));
-            break;
-        case ast::TableRefKind::kXmlTable:
-            plan = TRY(bind_xml_table(context, ref.as<ast::XmlTable>(), scope));
-            break;
         case ast::TableRefKind::kJoin:
             return bind_join(context, ref.as<ast::JoinRef>(), scope);
+        default:
+            if (const FromItem* item = find_from_item(ref))
+                plan = TRY(item->bind(context, ref, scope));
+            else
+                plan = TRY(bind_function_ref(context, ref.as<ast::FunctionRef>(), scope));
     }
     scope.tables.back().plan = plan.get();
     return plan;

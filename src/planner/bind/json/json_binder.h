@@ -56,4 +56,7 @@ class JsonBinder {
     ExprPlace place_;
 };
 
+/// Implements FromItem::bind for JSON_TABLE.
+Result<LogicalPtr> bind_json_table(BindContext& context, const ast::TableRef& ref, Scope& scope);
+
 }  // namespace aerolith

@@ -1,8 +1,8 @@
 #include "functions/json/query_options.h"
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/from/from.h"
 #include "planner/bind/json/json_binder.h"
+#include "planner/from_item.h"
 
 // JSON_TABLE: a single set-returning function yields the items of all paths (functions/json/path/rows.cpp). Each column
 // applies JSON_VALUE, JSON_QUERY or JSON_EXISTS to those items.
@@ -57,24 +57,22 @@ Result<LogicalPtr> JsonBinder::bind(const ast::JsonTable& syntax, Scope& scope) 
                      "JSON_TABLE function has {} columns available but {} columns specified",
                      table.columns.size(), syntax.alias.columns.size());
 
-    auto rows = std::make_unique<LogicalSetFunction>();
-    ScopeTable entry;
-    entry.alias = rows->alias = syntax.alias.name.empty() ? "json_table" : syntax.alias.name;
-    for (const auto& [column, value] : table.columns)
-        entry.columns.push_back({column.name, column.id, column.type});
-    TRY(add_table(std::move(entry), syntax.alias, scope));
-    context_.recorder.record_table(syntax, scope);
-    if (QueryRecord* query = context_.recorder.current()) {
-        TableRecord& record = query->tables[&syntax];
-        record.functions.push_back(table.rows.clone());
+    TableRecord written;
+    if (context_.recorder.is_on()) {
+        written.functions.push_back(table.rows.clone());
         for (const ProjectItem& column : table.columns)
-            record.values.push_back(column.expr->clone());
+            written.values.push_back(column.expr->clone());
     }
+    auto rows = std::make_unique<LogicalSetFunction>();
+    rows->alias = from_item_alias(syntax);
     rows->items.push_back(std::move(table.rows));
-    auto columns = std::make_unique<LogicalProject>();
-    columns->items = std::move(table.columns);
-    columns->children.push_back(std::move(rows));
-    return columns;
+    return add_from_item(context_, syntax, std::move(rows), std::move(table.columns),
+                         std::move(written), scope);
+}
+
+Result<LogicalPtr> bind_json_table(BindContext& context, const ast::TableRef& ref, Scope& scope) {
+    return JsonBinder(context, scope, ExprPlace::kFunctionInFrom)
+        .bind(ref.as<ast::JsonTable>(), scope);
 }
 
 }  // namespace aerolith

@@ -5,7 +5,7 @@
 #include "functions/xml/sql_xml.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
-#include "planner/bind/from/from.h"
+#include "planner/from_item.h"
 #include "types/type_info.h"
 #include "types/xml/xml.h"
 
@@ -193,7 +193,8 @@ Result<ExprPtr> bind_xml_expr(BindContext& context, const ast::XmlExpr& syntax, 
         CastContext::kImplicit);
 }
 
-Result<LogicalPtr> bind_xml_table(BindContext& context, const ast::XmlTable& syntax, Scope& scope) {
+Result<LogicalPtr> bind_xml_table(BindContext& context, const ast::TableRef& ref, Scope& scope) {
+    const auto& syntax = ref.as<ast::XmlTable>();
     XmlCall call(context, scope, ExprPlace::kFunctionInFrom, "XMLTABLE");
     TRY(call.add(*syntax.document, kXmlType));
     TRY(call.add(*syntax.row_path, type_oid::kText));
@@ -205,9 +206,8 @@ Result<LogicalPtr> bind_xml_table(BindContext& context, const ast::XmlTable& syn
     }
 
     SetFunctionItem rows;
-    auto project = std::make_unique<LogicalProject>();
-    std::vector<ExprPtr> defaults;
-    ScopeTable entry;
+    std::vector<ProjectItem> columns;
+    TableRecord written;
     for (const ast::XmlTableColumn& column : syntax.columns) {
         const Type type =
             column.type ? TRY(context.names.bind_type_name(*column.type)) : Type{type_oid::kInt4};
@@ -225,29 +225,22 @@ Result<LogicalPtr> bind_xml_table(BindContext& context, const ast::XmlTable& syn
         ExprPtr default_value;
         if (column.default_value) {
             default_value = TRY(call.bind_as(*column.default_value, type));
-            if (context.recorder.is_on()) defaults.push_back(default_value->clone());
+            if (context.recorder.is_on()) written.values.push_back(default_value->clone());
         }
         rows.columns.push_back(context.new_output(column.name, type));
-        project->items.push_back(
-            {context.new_output(column.name, type),
-             xml_column_value(column, make_column(rows.columns.back().id, type),
-                              std::move(default_value))});
-        entry.columns.push_back({std::string(column.name), project->items.back().column.id, type});
+        columns.push_back({context.new_output(column.name, type),
+                           xml_column_value(column, make_column(rows.columns.back().id, type),
+                                            std::move(default_value))});
     }
     rows.function = Registry::instance().set(xml_function::kTable);
     rows.arguments = call.take_arguments();
 
     auto source = std::make_unique<LogicalSetFunction>();
-    entry.alias = source->alias = syntax.alias.name.empty() ? "xmltable" : syntax.alias.name;
-    TRY(add_table(std::move(entry), syntax.alias, scope));
-    context.recorder.record_table(syntax, scope);
-    if (QueryRecord* query = context.recorder.current()) {
-        query->tables[&syntax].functions.push_back(rows.clone());
-        query->tables[&syntax].values = std::move(defaults);
-    }
+    source->alias = from_item_alias(ref);
+    if (context.recorder.is_on()) written.functions.push_back(rows.clone());
     source->items.push_back(std::move(rows));
-    project->children.push_back(std::move(source));
-    return LogicalPtr(std::move(project));
+    return add_from_item(context, ref, std::move(source), std::move(columns), std::move(written),
+                         scope);
 }
 
 }  // namespace aerolith

@@ -12,7 +12,7 @@ class Scope;
 
 Result<ExprPtr> bind_xml_expr(BindContext& context, const ast::XmlExpr& syntax, const Scope& scope,
                               ExprPlace place);
-/// Binds XMLTABLE and adds it to `scope`.
-Result<LogicalPtr> bind_xml_table(BindContext& context, const ast::XmlTable& syntax, Scope& scope);
+/// Implements FromItem::bind for XMLTABLE.
+Result<LogicalPtr> bind_xml_table(BindContext& context, const ast::TableRef& ref, Scope& scope);
 
 }  // namespace aerolith

@@ -1,0 +1,58 @@
+#include "planner/from_item.h"
+
+#include "parser/ast/expressions.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/from/from.h"
+#include "planner/bind/json/json_binder.h"
+#include "planner/bind/xml/xml.h"
+#include "planner/deparse/json_syntax.h"
+#include "planner/deparse/xml_syntax.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns the name of the function if `ref` is an unqualified call without further clauses, or else an empty string.
+std::string_view plain_call_name(const ast::FunctionRef& ref) {
+    if (ref.rows_from || ref.with_ordinality || !ref.columns.empty()) return {};
+    const auto* call = ref.functions.front().call->try_as<ast::FunctionCall>();
+    return call && !call->name.qualified() ? call->name.base() : std::string_view();
+}
+
+}  // namespace
+
+std::vector<FromItem>& from_items() {
+    static auto* const all = new std::vector<FromItem>{
+        {"json_table", ast::TableRefKind::kJsonTable, bind_json_table, print_json_table},
+        {"xmltable", ast::TableRefKind::kXmlTable, bind_xml_table, print_xml_table}};
+    return *all;
+}
+
+const FromItem* find_from_item(const ast::TableRef& ref) {
+    const auto* function = ref.try_as<ast::FunctionRef>();
+    for (const FromItem& item : from_items())
+        if (item.kind == ref.kind && (!function || plain_call_name(*function) == item.name))
+            return &item;
+    return nullptr;
+}
+
+std::string_view from_item_alias(const ast::TableRef& ref) {
+    return ref.alias.name.empty() ? find_from_item(ref)->name : ref.alias.name;
+}
+
+Result<LogicalPtr> add_from_item(BindContext& context, const ast::TableRef& ref, LogicalPtr source,
+                                 std::vector<ProjectItem> columns, TableRecord written,
+                                 Scope& scope) {
+    ScopeTable entry;
+    entry.alias = from_item_alias(ref);
+    for (const auto& [column, value] : columns)
+        entry.columns.push_back({column.name, column.id, column.type});
+    TRY(add_table(std::move(entry), ref.alias, scope));
+    if (QueryRecord* query = context.recorder.current()) query->tables[&ref] = std::move(written);
+    context.recorder.record_table(ref, scope);
+    auto project = std::make_unique<LogicalProject>();
+    project->items = std::move(columns);
+    project->children.push_back(std::move(source));
+    return LogicalPtr(std::move(project));
+}
+
+}  // namespace aerolith
