@@ -120,14 +120,6 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
     return {};
 }
 
-void drop_storage(const RelationDescriptor& table, StatementContext& context) {
-    Transaction& transaction = context.transaction();
-    for (const IndexId storage : table.storages()) transaction.drop_index_on_commit(storage);
-    if (!table.copy) return;
-    transaction.drop_index_on_commit(table.copy->journal);
-    for (const IndexId storage : table.copy->storages) transaction.drop_index_on_commit(storage);
-}
-
 Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext& context) {
     const auto is_large = [](const ColumnDescriptor& column) {
         return !column.dropped && may_be_large(column.type);

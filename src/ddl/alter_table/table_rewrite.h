@@ -51,8 +51,6 @@ Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementCo
 /// all rows.
 Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                         const RelationPtr& to, StatementContext& context);
-/// Drops the storage of the table, its indexes and any unfinished online copy when the transaction commits.
-void drop_storage(const RelationDescriptor& table, StatementContext& context);
 /// Allocates the table's storage for large out-of-line values (like a TOAST table). Returns false if the table needs
 /// none or already has it. REQUIRES: no other transaction uses the table.
 Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext& context);

@@ -28,4 +28,12 @@ Result<IndexId> new_storage_id(const RelationDescriptor& table, StatementContext
     return local_index(TRY(context.new_oid()));
 }
 
+void drop_storage(const RelationDescriptor& table, StatementContext& context) {
+    Transaction& transaction = context.transaction();
+    for (const IndexId storage : table.storages()) transaction.drop_index_on_commit(storage);
+    if (!table.copy) return;
+    transaction.drop_index_on_commit(table.copy->journal);
+    for (const IndexId storage : table.copy->storages) transaction.drop_index_on_commit(storage);
+}
+
 }  // namespace aerolith

@@ -10,4 +10,7 @@ Result<IndexId> new_storage_id(StatementContext& context);
 /// Like new_storage_id(), but the rows of a temporary `table` stay on the session's node.
 Result<IndexId> new_storage_id(const RelationDescriptor& table, StatementContext& context);
 
+/// Drops the storage of the table, its indexes and any unfinished online copy when the transaction commits.
+void drop_storage(const RelationDescriptor& table, StatementContext& context);
+
 }  // namespace aerolith

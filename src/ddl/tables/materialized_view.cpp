@@ -8,6 +8,7 @@
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/filled_table.h"
 #include "ddl/tables/incremental_options.h"
 #include "ddl/tables/stored_expressions.h"

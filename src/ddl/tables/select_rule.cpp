@@ -4,6 +4,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"

@@ -5,6 +5,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/ledger_tables.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/referencing.h"

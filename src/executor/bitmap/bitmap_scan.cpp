@@ -1,8 +1,8 @@
-#include "executor/bitmap/bitmap_scan.h"
-
+// Finds row keys in one or more indexes, and reads those rows in key order.
 #include "executor/bitmap/impact_order.h"
 #include "executor/bitmap/index_search_result.h"
 #include "executor/bitmap/key_list_cursor.h"
+#include "executor/operators/operators.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/rows/table_format.h"
 

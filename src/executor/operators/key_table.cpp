@@ -4,7 +4,7 @@
 #include <xxhash.h>
 
 #include "common/prefetch.h"
-#include "executor/rows/table_format.h"
+#include "storage/encoding/key_codec.h"
 #include "types/user_defined/transient_key.h"
 
 namespace aerolith {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "common/arena.h"
-#include "executor/expression/evaluator.h"
 #include "executor/operators/packed_key.h"
+#include "types/vector.h"
 
 namespace aerolith {
 

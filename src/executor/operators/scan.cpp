@@ -1,5 +1,4 @@
 #include "catalog/index_methods.h"
-#include "executor/bitmap/bitmap_scan.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/operators.h"
