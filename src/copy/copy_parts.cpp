@@ -1,6 +1,6 @@
 #include "copy/copy_parts.h"
 
-#include "ddl/maintenance/gather_rows.h"
+#include "ddl/bulk/gather_rows.h"
 #include "executor/parallel/pipeline.h"
 #include "planner/physical/division.h"
 

@@ -2,11 +2,11 @@
 #include "catalog/toast_tables.h"
 #include "common/clip_text.h"
 #include "ddl/access/authorize.h"
-#include "ddl/access/built_in_objects.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/membership.h"
+#include "ddl/objects/built_in_objects.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/binder.h"
 

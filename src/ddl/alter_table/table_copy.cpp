@@ -2,8 +2,8 @@
 
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/bulk/table_job.h"
 #include "ddl/indexes/index_build.h"
-#include "ddl/maintenance/table_job.h"
 #include "executor/overflow/stored_pieces.h"
 #include "executor/rows/table_format.h"
 #include "runtime/clock.h"

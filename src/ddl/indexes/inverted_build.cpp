@@ -2,8 +2,8 @@
 
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/bulk/table_job.h"
 #include "ddl/indexes/table_terms.h"
-#include "ddl/maintenance/table_job.h"
 #include "executor/inverted/pending_list.h"
 #include "executor/inverted/pending_merge.h"
 #include "executor/inverted/posting_keys.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "ddl/maintenance/gather_rows.h"
+#include "ddl/bulk/gather_rows.h"
 #include "executor/inverted/run_builder.h"
 
 namespace aerolith {

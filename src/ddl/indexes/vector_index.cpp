@@ -2,7 +2,7 @@
 
 #include "catalog/operator_classes/operator_class.h"
 #include "common/statement_boundary.h"
-#include "ddl/maintenance/gather_rows.h"
+#include "ddl/bulk/gather_rows.h"
 #include "executor/vectors/vector_cache.h"
 #include "runtime/blocking.h"
 #include "txn/rows/row_locator.h"

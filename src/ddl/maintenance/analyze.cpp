@@ -2,10 +2,10 @@
 
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/bulk/table_job.h"
 #include "ddl/command_progress.h"
 #include "ddl/maintenance/row_sample.h"
 #include "ddl/maintenance/sampled_expressions.h"
-#include "ddl/maintenance/table_job.h"
 #include "ddl/tables/parents.h"
 #include "executor/counts/transaction_counts.h"
 #include "runtime/failpoint.h"

@@ -1,5 +1,5 @@
-#include "ddl/access/built_in_objects.h"
 #include "ddl/objects/base_type.h"
+#include "ddl/objects/built_in_objects.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
 #include "planner/bind/binder.h"

@@ -1,7 +1,7 @@
 #include "ddl/tables/ledger_rows.h"
 
 #include "ddl/alter_table/table_rewrite.h"
-#include "ddl/maintenance/table_job.h"
+#include "ddl/bulk/table_job.h"
 #include "executor/rows/ledger_capture.h"
 #include "runtime/failpoint.h"
 #include "security/digest.h"

@@ -1,9 +1,9 @@
 #include "session/monitor/auto_analyzer.h"
 
 #include "common/metered.h"
+#include "ddl/bulk/table_job.h"
 #include "ddl/maintenance/row_sample.h"
 #include "ddl/maintenance/sampled_expressions.h"
-#include "ddl/maintenance/table_job.h"
 #include "executor/parallel/restricted_eval.h"
 #include "session/instance_parts.h"
 #include "types/boolean/boolean.h"

@@ -5,12 +5,12 @@
 #include "catalog/system_columns.h"
 #include "ddl/access/acl_change.h"
 #include "ddl/access/authorize.h"
-#include "ddl/access/built_in_objects.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/extensions/omitted_functions.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/objects/built_in_objects.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/object_kind.h"
 

@@ -1,4 +1,4 @@
-#include "ddl/indexes/generated_names.h"
+#include "ddl/tables/generated_names.h"
 
 #include <fmt/ranges.h>
 

@@ -1,4 +1,4 @@
-#include "ddl/access/built_in_objects.h"
+#include "ddl/objects/built_in_objects.h"
 
 #include "catalog/languages.h"
 #include "ddl/access/authorize.h"

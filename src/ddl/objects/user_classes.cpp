@@ -1,4 +1,4 @@
-#include "ddl/indexes/user_classes.h"
+#include "ddl/objects/user_classes.h"
 
 #include "catalog/built_in_classes.h"
 #include "catalog/key_equality.h"

@@ -1,4 +1,4 @@
-#include "ddl/maintenance/table_job.h"
+#include "ddl/bulk/table_job.h"
 
 #include "ddl/command_progress.h"
 #include "executor/rows/table_format.h"

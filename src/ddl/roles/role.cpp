@@ -3,11 +3,11 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "ddl/access/authorize.h"
-#include "ddl/access/role_dependents.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/roles/role_dependents.h"
 #include "parser/ast/grant.h"
 #include "security/md5_password.h"
 #include "security/scram.h"

@@ -1,4 +1,4 @@
-#include "ddl/access/role_dependents.h"
+#include "ddl/roles/role_dependents.h"
 
 #include "catalog/built_in_access.h"
 #include "catalog/system_columns.h"

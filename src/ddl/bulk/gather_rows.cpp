@@ -1,4 +1,4 @@
-#include "ddl/maintenance/gather_rows.h"
+#include "ddl/bulk/gather_rows.h"
 
 #include "executor/operators/segment_scan.h"
 #include "executor/overflow/overflow_reader.h"
