@@ -3,7 +3,7 @@
 // Precompiled for the layers from `executor` to `replication`.
 #include "ddl/catalog/catalog_view.h"
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 #include "executor/rows/index_writer.h"
 #include "executor/spill/row_spool.h"
 #include "pch/planner.h"

@@ -3,7 +3,7 @@
 #include <deque>
 
 #include "copy/file_format.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "executor/parallel/worker_group.h"
 #include "portal/client.h"
 

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "common/statement_meter.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "portal/statement_frame.h"
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"

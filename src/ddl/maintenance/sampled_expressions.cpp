@@ -2,7 +2,7 @@
 
 #include "ddl/objects/statistics_object.h"
 #include "ddl/tables/table_builder.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "planner/bind/binder.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #include "ddl/tables/filled_table.h"
 
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "planner/planner.h"
 
 namespace aerolith {

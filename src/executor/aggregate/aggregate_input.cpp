@@ -1,5 +1,5 @@
 #include "executor/aggregate/aggregate_input.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "executor/aggregate/partial_aggregate.h"
 #include "executor/aggregate/partitioned_aggregate.h"
 #include "executor/aggregate/spilled_groups.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/presorted_batches.h"
 #include "executor/parallel/pipeline.h"

@@ -4,7 +4,7 @@
 
 #include "executor/aggregate/user_aggregate.h"
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 
 namespace aerolith {
 

@@ -2,10 +2,10 @@
 
 #include <list>
 
-#include "executor/bitmap/row_cursor.h"
 #include "executor/context.h"
 #include "executor/inverted/numbered_rows.h"
 #include "executor/inverted/posting_keys.h"
+#include "executor/inverted/row_cursor.h"
 #include "planner/physical/row_search.h"
 
 namespace aerolith {

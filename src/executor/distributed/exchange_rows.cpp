@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 
 namespace aerolith {
 namespace {

@@ -4,8 +4,8 @@
 #include <map>
 #include <mutex>
 
-#include "executor/distributed/key_filter.h"
 #include "executor/distributed/messages.h"
+#include "executor/filters/key_filter.h"
 #include "executor/spill/partitions.h"
 #include "planner/nodes/exchange.h"
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "executor/context.h"
-#include "executor/distributed/key_filter.h"
 #include "executor/distributed/messages.h"
+#include "executor/filters/key_filter.h"
 #include "executor/spill/row_run.h"
 #include "txn/node/cluster_node.h"
 

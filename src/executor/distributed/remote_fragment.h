@@ -3,9 +3,9 @@
 #include <atomic>
 #include <set>
 
-#include "executor/distributed/key_filter.h"
 #include "executor/distributed/messages.h"
-#include "executor/operators/operator.h"
+#include "executor/filters/key_filter.h"
+#include "executor/operator.h"
 #include "executor/spill/row_spool.h"
 #include "planner/physical/runtime_constants.h"
 #include "runtime/fiber_mutex.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "executor/expression/slices.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "planner/logical/expr.h"
 
 namespace aerolith {

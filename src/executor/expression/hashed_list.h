@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 #include "executor/spill/key_batch.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "executor/operators/key_table.h"
-#include "executor/operators/operator.h"
+#include "executor/keys/key_table.h"
+#include "executor/operator.h"
 #include "executor/spill/key_set.h"
 #include "executor/spill/row_spool.h"
 #include "planner/physical/plan.h"

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "catalog/operator_classes/terms.h"
-#include "executor/bitmap/row_cursor.h"
 #include "executor/context.h"
 #include "executor/inverted/posting_keys.h"
+#include "executor/inverted/row_cursor.h"
 
 namespace aerolith {
 

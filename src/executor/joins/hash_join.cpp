@@ -3,7 +3,7 @@
 #include "executor/distributed/partition_source.h"
 #include "executor/joins/hash_join.h"
 #include "executor/joins/hash_join_probe.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
 

@@ -2,10 +2,10 @@
 
 #include <bit>
 
-#include "executor/joins/join_filters.h"
-#include "executor/operators/row_store.h"
+#include "executor/filters/join_filters.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/partitions.h"
+#include "executor/spill/row_store.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <unordered_map>
 
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "executor/spill/memory_budget.h"
 
 namespace aerolith {

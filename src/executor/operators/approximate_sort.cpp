@@ -1,4 +1,4 @@
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/sort.h"
 #include "executor/spill/external_sorter.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 
 namespace aerolith {
 

@@ -1,4 +1,4 @@
-#include "executor/operators/modifying_cte.h"
+#include "executor/modifying_cte.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
 

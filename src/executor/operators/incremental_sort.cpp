@@ -1,4 +1,4 @@
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/presorted_batches.h"
 #include "executor/operators/row_order_check.h"

@@ -2,7 +2,7 @@
 
 #include "catalog/conflict_resolution.h"
 #include "executor/expression/slices.h"
-#include "executor/operators/modifying_cte.h"
+#include "executor/modifying_cte.h"
 #include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
 #include "executor/rows/system_values.h"

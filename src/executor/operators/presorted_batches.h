@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "executor/spill/key_batch.h"
 
 namespace aerolith {

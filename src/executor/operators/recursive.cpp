@@ -1,5 +1,5 @@
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/key_set.h"
 #include "executor/spill/row_spool.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/joins/join_filters.h"
+#include "executor/filters/join_filters.h"
 #include "executor/operators/batch_source.h"
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/span_list_cursor.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/joins/join_filters.h"
+#include "executor/filters/join_filters.h"
 #include "executor/operators/batch_source.h"
 #include "storage/segments/segment_store.h"
 
@@ -54,7 +54,7 @@ class SegmentScan final : public BatchSource {
     std::vector<Vector> undecoded_;  // per output slot: a constant NULL as a placeholder
     SegmentBatch batch_;
     SegmentCursor* cursor_ = nullptr;  // set during run()
-    bool has_references_ = false;  // the batch's decoded columns refer to out-of-line values
+    bool has_references_ = false;      // the batch's decoded columns refer to out-of-line values
 };
 
 }  // namespace aerolith

@@ -1,5 +1,5 @@
+#include "executor/keys/key_columns.h"
 #include "executor/operators/distinct_rows.h"
-#include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/set_op_counter.h"
 

@@ -1,7 +1,7 @@
 #include "executor/operators/sort.h"
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/row_order_check.h"
 #include "executor/parallel/pipeline.h"

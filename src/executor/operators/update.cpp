@@ -1,7 +1,7 @@
 #include "executor/expression/slices.h"
+#include "executor/modifying_cte.h"
 #include "executor/operators/lock_on_read.h"
 #include "executor/operators/modify.h"
-#include "executor/operators/modifying_cte.h"
 #include "executor/operators/operators.h"
 #include "executor/rows/key_columns.h"
 #include "executor/rows/row_locker.h"

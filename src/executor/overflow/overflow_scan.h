@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "executor/overflow/overflow_reader.h"
 #include "planner/nodes/scan.h"
 

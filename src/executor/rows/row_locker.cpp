@@ -1,6 +1,6 @@
 #include "executor/rows/row_locker.h"
 
-#include "executor/operators/modifying_cte.h"
+#include "executor/modifying_cte.h"
 #include "executor/overflow/overflow_reader.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/context.h"
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 
 namespace aerolith {
 

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "executor/operators/row_store.h"
 #include "executor/spill/key_batch.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/row_run.h"
+#include "executor/spill/row_store.h"
 #include "executor/spill/sort_keys.h"
 
 namespace aerolith {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/distributed/key_filter.h"
+#include "executor/filters/key_filter.h"
 #include "executor/spill/key_batch.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/row_run.h"

@@ -3,7 +3,7 @@
 #include <memory>
 #include <vector>
 
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "runtime/temp_space.h"
 
 namespace aerolith {

@@ -4,8 +4,8 @@
 #include <mutex>
 
 #include "catalog/filtered_source.h"
-#include "executor/operators/key_table.h"
-#include "executor/operators/row_store.h"
+#include "executor/keys/key_table.h"
+#include "executor/spill/row_store.h"
 
 namespace aerolith {
 

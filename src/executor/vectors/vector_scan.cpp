@@ -1,7 +1,7 @@
 #include <charconv>
 
 #include "executor/expression/slices.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/row_scan.h"
 #include "executor/spill/external_sorter.h"

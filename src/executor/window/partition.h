@@ -3,7 +3,7 @@
 #include <array>
 
 #include "executor/aggregate/user_aggregate.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "executor/spill/spool_pages.h"
 
 namespace aerolith {

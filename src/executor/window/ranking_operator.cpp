@@ -1,7 +1,7 @@
 #include "executor/window/ranking_operator.h"
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #include <numeric>
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/window/partition.h"
 #include "executor/window/ranking_operator.h"

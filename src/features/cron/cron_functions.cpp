@@ -1,7 +1,7 @@
 // The functions of the extension pg_cron. Their messages and SQLSTATEs are those of pg_cron 1.6.
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "extensions/support/definitions.h"
 #include "features/cron/cron_tables.h"
 #include "jobs/cron_schedule.h"

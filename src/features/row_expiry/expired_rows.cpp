@@ -1,7 +1,7 @@
 #include "features/row_expiry/expired_rows.h"
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/ctid.h"
 #include "executor/rows/table_format.h"

@@ -105,7 +105,7 @@ struct PhysicalNode {
     virtual const PhysicalNode* pipeline_source() const { return nullptr; }
 
     /// Returns the scan and scan column that the given output slot comes from, if a hash join may filter rows there by
-    /// its keys (executor/joins/join_filters.h). That requires that dropping a value at the scan removes only output
+    /// its keys (executor/filters/join_filters.h). That requires that dropping a value at the scan removes only output
     /// rows with that value. Returns nullopt otherwise.
     virtual std::optional<ScanSlot> filterable_source(std::uint32_t) const { return std::nullopt; }
 

@@ -1,7 +1,7 @@
 #include "replication/views/view_groups.h"
 
 #include "catalog/value_bytes.h"
-#include "executor/operators/key_columns.h"
+#include "executor/keys/key_columns.h"
 #include "executor/rows/table_format.h"
 #include "security/digest.h"
 #include "storage/encoding/stored_fields.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 #include "replication/views/spooled_cte.h"
 #include "replication/views/tallies.h"
 

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 
 namespace aerolith {
 

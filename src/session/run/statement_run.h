@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "executor/context.h"
-#include "executor/operators/operator.h"
+#include "executor/operator.h"
 #include "portal/portal.h"
 #include "session/run/point_statement.h"
 

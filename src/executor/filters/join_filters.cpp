@@ -1,4 +1,4 @@
-#include "executor/joins/join_filters.h"
+#include "executor/filters/join_filters.h"
 
 namespace aerolith {
 

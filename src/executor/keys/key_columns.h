@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 #include "planner/logical/expr.h"
 
 namespace aerolith {

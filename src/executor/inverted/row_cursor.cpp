@@ -1,4 +1,4 @@
-#include "executor/bitmap/row_cursor.h"
+#include "executor/inverted/row_cursor.h"
 
 #include "common/bytes.h"
 #include "common/short_bytes.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/context.h"
-#include "executor/joins/runtime_filter.h"
+#include "executor/filters/runtime_filter.h"
 #include "planner/physical/plan.h"
 
 namespace aerolith {

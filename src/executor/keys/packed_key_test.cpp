@@ -1,4 +1,4 @@
-#include "executor/operators/packed_key.h"
+#include "executor/keys/packed_key.h"
 
 #include <doctest/doctest.h>
 

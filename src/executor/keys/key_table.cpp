@@ -1,4 +1,4 @@
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

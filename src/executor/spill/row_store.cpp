@@ -1,4 +1,4 @@
-#include "executor/operators/row_store.h"
+#include "executor/spill/row_store.h"
 
 namespace aerolith {
 

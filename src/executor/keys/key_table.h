@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/arena.h"
-#include "executor/operators/packed_key.h"
+#include "executor/keys/packed_key.h"
 #include "types/vector.h"
 
 namespace aerolith {

@@ -1,8 +1,8 @@
-#include "executor/distributed/key_filter.h"
+#include "executor/filters/key_filter.h"
 
 #include <doctest/doctest.h>
 
-#include "executor/operators/key_table.h"
+#include "executor/keys/key_table.h"
 
 using namespace aerolith;
 

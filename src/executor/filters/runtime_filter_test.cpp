@@ -1,4 +1,4 @@
-#include "executor/joins/runtime_filter.h"
+#include "executor/filters/runtime_filter.h"
 
 #include <doctest/doctest.h>
 

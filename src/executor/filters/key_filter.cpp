@@ -1,4 +1,4 @@
-#include "executor/distributed/key_filter.h"
+#include "executor/filters/key_filter.h"
 
 #include <algorithm>
 #include <cstring>
