@@ -20,8 +20,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     struct Host {
         MvccStore& store;
         GroupGuard disabled;
-        std::function<void()>
-            request_timestamps;  ///< schedules take_unstamped() and stamp(); must not block
+        /// Performs or schedules take_unstamped() and stamp(). Called without the mutex. It may block briefly if `may_wait`.
+        std::function<void(bool may_wait)> request_timestamps;
         std::function<void()>
             request_recalls;  ///< schedules due_leases() and end_lease(); must not block
         SpillSpace* spill;    ///< nullptr keeps all locks in memory

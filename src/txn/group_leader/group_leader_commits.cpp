@@ -91,6 +91,10 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             if (next_large_ == commit) std::exchange(next_large_, nullptr)->wake();
         } else if (!admit(std::exchange(commit, nullptr), request.held)) {
             return GroupVote{Kind::kLocksMissing, newest_};
+        } else if (!is_checked_) {
+            lock.unlock();
+            host_.request_timestamps(!deadline.passed());
+            lock.lock();
         }
     }
     return no_leader_error();
@@ -113,12 +117,10 @@ bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held
     commit->spilled_locks = holder.spilled;
     commit->time.timestamp = {std::max(issued_, newest_.timestamp).value + 1};
     pending_.add(commit);
-    if (is_checked_) {
+    if (is_checked_)
         log_acceptance(commit, commit->time);
-        return true;
-    }
-    unstamped_.push_back(commit);
-    host_.request_timestamps();
+    else
+        unstamped_.push_back(commit);
     return true;
 }
 

@@ -36,6 +36,8 @@ CommitGroups::CommitGroups(CommitGroupsHost host)
     : host_(std::move(host)),
       client_(host_.find, host_.network, *this, host_.system),
       rows_(*this, host_.byzantine ? &member_reads_ : nullptr),
+      stamper_({host_.system, load_, host_.disabled, [this] { return leaders(); },
+                [this] { wake_service(kStampService); }}),
       next_number_(host_.runtime.random.next()) {
     host_.store.expect_unordered_commits();
     host_.locks.set_groups(*this);
@@ -46,7 +48,7 @@ void CommitGroups::start() {
     const std::lock_guard lock(mutex_);
     DEBUG_ASSERT(services_.empty());
     Scheduler& scheduler = host_.runtime.scheduler;
-    services_.push_back(scheduler.start_service({"groups"}, [this] { return stamp_commits(); }));
+    services_.push_back(scheduler.start_service({"groups"}, [this] { return stamper_.run_in_background(stopping_); }));
     services_.push_back(scheduler.start_service({"groups"}, [this] {
         recall_leases();
         return false;
@@ -172,7 +174,7 @@ Status CommitGroups::follow_leadership(GroupId group) {
     const Leadership leadership = replica ? replica->leadership() : Leadership();
     if (leadership.leader != host_.system.self()) return {};
     const auto next = std::make_shared<GroupLeader>(
-        GroupLeader::Host{host_.store, host_.disabled, [this] { wake_service(kStampService); },
+        GroupLeader::Host{host_.store, host_.disabled, [this](bool may_wait) { may_wait ? stamper_.run_here() : wake_service(kStampService); },
                           [this] { wake_service(kRecallService); }, host_.spill,
                           host_.commits.large_commit_bytes(),
                           std::bind_front(&JournalAnnouncer::note_record, &announcer_),
@@ -254,51 +256,6 @@ Status CommitGroups::publish_resolved() {
         published.to_outsiders.update(outsiders, host_.runtime.clock.monotonic_nanos(), send);
     }
     return {};
-}
-
-bool CommitGroups::stamp_commits() {
-    std::vector<std::pair<std::shared_ptr<GroupLeader>, PendingCommitPtr>> batch;
-    const auto add_marked = [&] {
-        for (const auto& each : leaders())
-            for (PendingCommitPtr& commit : each->take_unstamped())
-                batch.emplace_back(each, std::move(commit));
-    };
-    add_marked();
-    if (batch.empty()) return false;
-    for (const auto& [each, commit] : batch)
-        for (const std::string_view key : commit->keys) load_.note(key);
-    // The certified commits get the lower timestamps.
-    std::ranges::stable_partition(
-        batch, [](const auto& each) { return !each.second->certification.empty(); });
-    IssueTimestampsRequest request{{}, static_cast<std::uint32_t>(batch.size())};
-    for (const auto& [each, commit] : batch)
-        if (!commit->certification.empty())
-            request.certifications.push_back(std::move(commit->certification));
-    const auto ask = [&]() -> Result<IssueTimestampsAnswer> {
-        const Reply reply = TRY(host_.system.ask(stopping_, [&](const Leadership& oracle) {
-            request.head = host_.system.head(oracle);
-            return encode_request(request);
-        }));
-        auto answer = TRY(reply.as<IssueTimestampsAnswer>());
-        if (answer.certified.size() != request.certifications.size()) return FieldReader::corrupt();
-        return answer;
-    };
-    Result<IssueTimestampsAnswer> answer = ask();
-    if (host_.disabled == GroupGuard::kFreshTimestamp) add_marked();
-    for (std::size_t i = 0; i < batch.size(); ++i) {
-        const auto& [each, commit] = batch[i];
-        if (!answer.ok()) {
-            each->stamp(commit, {}, {});
-        } else if (i >= answer->certified.size()) {
-            each->stamp(commit, answer->first, answer->epochs);
-            ++answer->first.timestamp.value;
-        } else if (answer->certified[i] != Timestamp()) {
-            each->stamp(commit, {answer->certified[i], answer->first.system}, answer->epochs);
-        } else {
-            each->refuse_uncertified(commit);
-        }
-    }
-    return true;
 }
 
 bool CommitGroups::move_shards() {

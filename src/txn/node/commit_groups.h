@@ -6,7 +6,7 @@
 #include "txn/gateway/gateway_commits.h"
 #include "txn/gateway/group_rows.h"
 #include "txn/gateway/reference_groups.h"
-#include "txn/group_leader/group_leader.h"
+#include "txn/group_leader/commit_stamper.h"
 #include "txn/group_leader/oracle_poller.h"
 #include "txn/group_leader/shard_mover.h"
 #include "txn/journal/journal_announcer.h"
@@ -111,8 +111,6 @@ class CommitGroups final : public PeerHandler {
     Status publish_resolved();
     /// Returns whether this node has had transactions or point statements since the last call.
     bool poll_activity();
-    /// Gets timestamps for the marked commits of all groups with one request. Returns whether there were any.
-    bool stamp_commits();
     /// Wakes an element of services_, unless they have been stopped.
     void wake_service(std::size_t position);
     /// Returns whether to continue at once.
@@ -178,6 +176,7 @@ class CommitGroups final : public PeerHandler {
     std::map<GroupId, Publication> published_;
     CancelToken stopping_;
     WriteLoad load_{host_.shard_writes};  // of the groups that this node leads
+    CommitStamper stamper_;
     std::atomic<std::uint64_t> flushes_wanted_{0}, flushes_done_{0};  // for MeasureKeys::flushes
     std::map<RaftNode, Deadline>
         silent_gateways_;  // when each loses its locks; used by recover_transactions()
@@ -196,7 +195,7 @@ class CommitGroups final : public PeerHandler {
     std::map<std::uint64_t, GroupLocks*> running_;
     std::uint64_t next_number_;
     std::vector<std::unique_ptr<Service>>
-        services_;  // the first two run stamp_commits() and recall_leases()
+        services_;  // the first two run `stamper_` and recall_leases()
     std::vector<Service*> woken_by_changes_;
     std::uint64_t tracked_store_ =
         UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()
