@@ -391,9 +391,11 @@ Result<bool> Transaction::changed_since(const Snapshot& snapshot, std::string_vi
     if (const Timestamp version = group_locks_ ? group_locks_->locked_version(key) : Timestamp();
         version != Timestamp())
         return version > snapshot.timestamp;
-    // A key without a version may have been read from a replica whose history begins after `snapshot`.
-    if (const auto* locked = find_locked(key, snapshot.timestamp); locked && locked->found)
-        return locked->commit > snapshot.timestamp;
+    // A key without a version may have been read from a replica whose history begins after `snapshot`. That does not
+    // matter for a row that this transaction has inserted.
+    if (const auto* locked = find_locked(key, snapshot.timestamp);
+        locked && (locked->found || has_written_in(KeySpan::of_key(key))))
+        return locked->found && locked->commit > snapshot.timestamp;
     RowBuffer row;
     MvccStore::Version committed =
         TRY(manager_.rows_.latest(key, snapshot.timestamp, row, session_.cancel_));
@@ -559,6 +561,7 @@ void Transaction::finish() {
     group_locks_.reset();
     manager_.locks_.end_transaction(session_.locks_);
     session_.locks_.set_transaction_id(0);
+    session_.locks_.private_objects.clear();
     session_.oldest_snapshot_.store(SessionSlot::kNoSnapshot, std::memory_order_release);
     session_.transaction_start_micros_.store(0, std::memory_order_relaxed);
     session_.write_bytes_.store(0, std::memory_order_relaxed);

@@ -336,7 +336,7 @@ std::size_t GroupLocks::request_available(std::span<const KeyLock> locks, Timest
 }
 
 void GroupLocks::release_after(std::size_t position) {
-    rows_.clear();
+    if (position <= evicted_) rows_.clear();  // the keys of evicted locks are not known
     std::set<GroupId> changed;
     for (const std::lock_guard lock(mutex_); order_.size() > position; order_.pop_back()) {
         InGroup& locks = locks_.at(order_.back());
@@ -345,6 +345,7 @@ void GroupLocks::release_after(std::size_t position) {
             locks.evicted.truncate(locks.evicted.count - 1);
             --evicted_;
         } else {
+            rows_.invalidate(locks.held.back().lock.key);
             unindex(locks.held.back());
             locks.held.pop_back();
         }

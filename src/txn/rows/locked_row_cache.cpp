@@ -19,6 +19,11 @@ void LockedRowCache::add(std::string_view key, Version version, Timestamp valid_
     }
 }
 
+void LockedRowCache::invalidate(std::string_view key) {
+    if (const auto found = by_key_.find(key); found != by_key_.end())
+        found->second->valid_through = {};
+}
+
 void LockedRowCache::clear() {
     by_key_ = {};
     entries_.clear();

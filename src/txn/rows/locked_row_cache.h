@@ -23,7 +23,8 @@ class LockedRowCache {
     const Version* find(std::string_view key, Timestamp snapshot) const;
     /// Must be called before `key` is locked in a stronger mode than FOR KEY SHARE.
     void on_stronger_lock(std::string_view key);
-    /// Must be called when any lock is released.
+    /// Must be called when a lock on `key` is released.
+    void invalidate(std::string_view key);
     void clear();
 
   private:

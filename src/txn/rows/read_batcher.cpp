@@ -154,7 +154,10 @@ Result<const ReadBatcher::Row*> ReadBatcher::row(const Source& source, std::stri
         const GroupId owner = source.groups.routes().group_of(next);
         if (local.contains(owner) == is_local && !state.find_row(next)) batch.add(owner, next);
     }
-    TRY(is_local ? send(source, std::move(here)) : send_with_loops(source));
+    if (!is_local)
+        TRY(send_with_loops(source));
+    else if (here.size() > 1)
+        TRY(send(source, std::move(here)));
     return state.find_row(key);
 }
 
@@ -197,17 +200,19 @@ Result<ScanPagePtr> ReadBatcher::page(const Source& source, const SpanRead& scan
 Status ReadBatcher::send_with_loops(const Source& source) {
     DEBUG_ASSERT(!is_dry_run_);
     Status predicted;
+    const std::uint64_t misses = misses_;
     for (Loop* loop = innermost_; loop && predicted.ok() && !is_full(); loop = loop->outer_) {
         const ScopedValue dry(is_dry_run_, true);
         predicted = loop->dry_run();
     }
     Batch batch = std::exchange(state_->next, {});
     TRY(std::move(predicted));
-    return send(source, std::move(batch));
+    // The caller performs a single read itself, unless later iterations repeat it.
+    return batch.size() > 1 || misses != misses_ ? send(source, std::move(batch)) : Status();
 }
 
 Status ReadBatcher::send(const Source& source, Batch batch) {
-    if (batch.size() < 2) return {};
+    if (batch.size() == 0) return {};
     State& state = *state_;
     for (auto& [group, request] : batch.requests) {
         request.kind = RowReadKind::kRows;
