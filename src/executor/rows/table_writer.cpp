@@ -43,14 +43,16 @@ bool are_distinct(std::vector<std::string_view> keys) {
     return are_ascending(keys);
 }
 
-PrefetchedVersions prefetch_proposed(const std::vector<TableWriter::Conflict>& proposed,
-                                     bool with_rows, Transaction& transaction) {
-    std::vector<std::string_view> keys;
-    for (const TableWriter::Conflict& row : proposed) {
-        if (!row.entry_key.empty()) keys.push_back(row.entry_key);
-        if (with_rows) keys.push_back(row.row_key);
-    }
-    return transaction.prefetch_latest(keys);
+/// Stands for the storage key of a row that has none yet, where only the keys of unique entries are needed.
+const std::string kAnyKey = index_prefix(0);
+
+bool is_arbiter(const IndexDescriptor& index, const std::vector<Oid>& arbiters) {
+    return index.unique && (arbiters.empty() || std::ranges::count(arbiters, index.oid) > 0);
+}
+
+/// Returns the key that an arbiter has for a proposed row.
+const std::string& arbiter_key(const TableWriter::Conflict& conflict) {
+    return conflict.entry_key.empty() ? conflict.row_key : conflict.entry_key;
 }
 
 /// Implements TableWriter::find_conflict() for an index with opaque columns, whose writer is among `writers`.
@@ -112,12 +114,8 @@ Error TableWriter::duplicate_row(const IndexedRow& row) {
 Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
     const Chunk& rows, std::size_t row, const std::vector<Oid>& indexes,
     std::optional<RowLockMode> others) {
-    auto wanted = [&](const IndexDescriptor& index) {
-        return index.unique &&
-               (indexes.empty() || std::ranges::find(indexes, index.oid) != indexes.end());
-    };
     for (const IndexDescriptor& index : format_->table().indexes) {
-        if (!wanted(index)) continue;
+        if (!is_arbiter(index, indexes)) continue;
         Conflict conflict{&index, {}, {}};
         if (index.storage == format_->table().storage) {
             format_->encode_key(rows, row, 0, conflict.row_key);
@@ -151,7 +149,7 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
 }
 
 Result<bool> TableWriter::persists(const Conflict& conflict) {
-    const std::string& key = conflict.entry_key.empty() ? conflict.row_key : conflict.entry_key;
+    const std::string& key = arbiter_key(conflict);
     Transaction& transaction = context_.transaction;
     const bool is_known =
         known_ && known_->entries.contains(key) && known_->entries[key] == conflict.row_key;
@@ -195,16 +193,6 @@ void TableWriter::while_shared(const std::vector<std::string_view>& keys,
     transaction.release(before);
 }
 
-/// A transaction that is writing one of the rows is waited for later, by find_conflict().
-void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
-    while_shared(keys, [&](std::size_t locked) {
-        for (std::string_view key : std::span(keys).first(locked)) {
-            const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_);
-            if (latest.ok() && latest->exists()) known_->rows.emplace(key);
-        }
-    });
-}
-
 Result<std::string> TableWriter::unique_entry_key(const IndexDescriptor& index,
                                                   const IndexedRow& row) {
     const IndexKeys::Values computed = TRY(index_keys_.compute(index, row.rows, row.row));
@@ -212,16 +200,6 @@ Result<std::string> TableWriter::unique_entry_key(const IndexDescriptor& index,
     TableFormat::Entry entry =
         format_->index_entry(index, row.rows, row.row, row.key, computed.values);
     return entry.unique ? std::move(entry.key) : std::string();
-}
-
-Result<std::vector<TableWriter::Conflict>> TableWriter::proposed_keys(
-    const Chunk& rows, const IndexDescriptor& index) {
-    std::vector<Conflict> proposed(rows.size);
-    for (std::size_t row = 0; row < rows.size; ++row) {
-        format_->encode_key(rows, row, 0, proposed[row].row_key);
-        proposed[row].entry_key = TRY(unique_entry_key(index, {rows, row, index_prefix(0)}));
-    }
-    return proposed;
 }
 
 /// Returns whether the rows have their primary keys, which a trigger or a sequence may have yet to supply.
@@ -235,48 +213,84 @@ static bool have_keys(const Chunk& rows, const TableFormat& format) {
     return !format.has_hidden_key();
 }
 
-Result<bool> TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
-                                                  std::optional<RowLockMode> others) {
-    Transaction& transaction = context_.transaction;
-    std::vector<Conflict> proposed = TRY(proposed_keys(rows, index));  // the locks point into it
+Result<std::vector<TableWriter::ProposedRow>> TableWriter::proposed_keys(
+    const Chunk& rows, const std::vector<Oid>& indexes) {
     const bool has_keys = have_keys(rows, *format_);
-    const PrefetchedVersions versions = prefetch_proposed(proposed, has_keys, transaction);
+    std::vector<ProposedRow> proposed(rows.size);
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        auto& [key, conflicts] = proposed[row];
+        if (has_keys) format_->encode_key(rows, row, 0, key);
+        for (const IndexDescriptor& index : format_->table().indexes) {
+            if (!is_arbiter(index, indexes)) continue;
+            Conflict conflict{&index, {}, {}};
+            if (index.storage == format_->table().storage)
+                conflict.row_key = key;
+            else
+                conflict.entry_key = TRY(unique_entry_key(index, {rows, row, kAnyKey}));
+            if (!arbiter_key(conflict).empty()) conflicts.push_back(std::move(conflict));
+        }
+    }
+    return proposed;
+}
+
+void TableWriter::note_conflicts(std::span<const Conflict* const> found) {
+    std::vector<std::string_view> entries;
+    for (const Conflict* conflict : found)
+        if (!conflict->entry_key.empty()) entries.push_back(conflict->entry_key);
+    known_->versions = context_.transaction.prefetch_latest(entries);
+    for (const Conflict* conflict : found) {
+        const bool is_entry = !conflict->entry_key.empty();
+        if (is_entry) known_->entries.emplace(conflict->entry_key, conflict->row_key);
+        const Result<bool> taken = persists(*conflict);
+        if (!taken.ok() || !*taken)
+            known_->entries.erase(conflict->entry_key);
+        else if (!is_entry)
+            known_->rows.emplace(conflict->row_key);
+    }
+}
+
+Result<bool> TableWriter::prelock_arbiters(const Chunk& rows, const std::vector<Oid>& indexes,
+                                           std::optional<RowLockMode> others) {
+    Transaction& transaction = context_.transaction;
+    known_ = std::make_shared<KnownConflicts>();
+    std::vector<ProposedRow> proposed = TRY(proposed_keys(rows, indexes));  // the locks point into it
+    const bool is_key_arbiter = key_index() && is_arbiter(*key_index(), indexes);
+    std::vector<std::string_view> keys;
+    for (const auto& [key, conflicts] : proposed) {
+        for (const Conflict& conflict : conflicts) keys.push_back(arbiter_key(conflict));
+        if (!is_key_arbiter && !key.empty()) keys.push_back(key);
+    }
+    const PrefetchedVersions versions = transaction.prefetch_latest(keys);
+    const auto exists = [&](std::string_view key) -> Result<bool> {
+        return TRY(transaction.latest(key, buffer_, versions)).exists();
+    };
     std::vector<Transaction::RowToLock> locks;
-    std::vector<std::pair<const Conflict*, std::size_t>>
-        found;  // with the positions of their locks
-    std::vector<std::string_view> old_keys, old_entries, new_keys, new_entries;
+    std::vector<const Conflict*> found;
+    std::vector<std::string_view> old_keys, absent, new_keys;
     auto fresh = std::make_shared<Selection>();
     for (std::uint32_t row = 0; row < rows.size; ++row) {
-        Conflict& keys = proposed[row];
-        if (!keys.entry_key.empty() &&
-            TRY(transaction.latest(keys.entry_key, buffer_, versions)).exists()) {
-            old_entries.push_back(keys.entry_key);
-            keys.row_key = TRY(format_->row_key_of(keys.entry_key, buffer_.view()));
-            found.emplace_back(&keys, others ? locks.size() : old_keys.size());
-            others ? locks.push_back({keys.row_key, *others}) : old_keys.push_back(keys.row_key);
+        auto& [key, conflicts] = proposed[row];
+        auto first = conflicts.begin();
+        for (; first != conflicts.end() && !TRY(exists(arbiter_key(*first))); ++first)
+            locks.push_back({absent.emplace_back(arbiter_key(*first)), RowLockMode::kUpdate});
+        if (first != conflicts.end()) {
+            if (!first->entry_key.empty())
+                first->row_key = TRY(format_->row_key_of(first->entry_key, buffer_.view()));
+            if (!others || !first->entry_key.empty()) found.push_back(&*first);
+            others ? locks.push_back({first->row_key, *others}) : old_keys.push_back(first->row_key);
             continue;
         }
-        if (!keys.entry_key.empty())
-            locks.push_back({new_entries.emplace_back(keys.entry_key), RowLockMode::kUpdate});
-        if (has_keys && !TRY(transaction.latest(keys.row_key, buffer_, versions)).exists())
-            locks.push_back({keys.row_key, RowLockMode::kUpdate});
-        new_keys.push_back(keys.row_key);
+        if (!is_key_arbiter && !key.empty() && !TRY(exists(key)))
+            locks.push_back({key, RowLockMode::kUpdate});
+        new_keys.push_back(key.empty() ? std::string_view(kAnyKey) : key);
         fresh->push_back(row);
     }
-    const auto note_taken = [&](std::size_t locked) {
-        known_->entries.clear();
-        known_->versions = transaction.prefetch_latest(old_entries);
-        for (const auto& [conflict, position] : found) {
-            if (position >= locked) break;
-            known_->entries.emplace(conflict->entry_key, conflict->row_key);
-            if (const Result<bool> taken = persists(*conflict); !taken.ok() || !*taken)
-                known_->entries.erase(conflict->entry_key);
-        }
-    };
-    if (!others) while_shared(old_keys, note_taken);
-    const std::size_t locked = TRY(lock_while_absent(locks, new_entries, transaction));
-    if (others) note_taken(locked);
-    if (locked < locks.size()) return false;
+    // find_conflict() waits later for a transaction that is writing one of the rows.
+    if (!others)
+        while_shared(old_keys,
+                     [&](std::size_t locked) { note_conflicts(std::span(found).first(locked)); });
+    if (TRY(lock_while_absent(locks, absent, transaction)) < locks.size()) return false;
+    if (others) note_conflicts(found);
     Chunk chosen = rows;
     chosen.select(fresh);
     lock_new_keys(chosen, new_keys, false);
@@ -286,59 +300,21 @@ Result<bool> TableWriter::prelock_entry_conflicts(const Chunk& rows, const Index
 std::shared_ptr<KnownConflicts> TableWriter::prelock_conflicts(const Chunk& rows,
                                                                const std::vector<Oid>& indexes,
                                                                std::optional<RowLockMode> others) {
-    known_ = rows.size < 2 ? nullptr : std::make_shared<KnownConflicts>();
+    if (rows.size < 2 || !can_lock_ahead()) return known_ = nullptr;
+    // Retry once after a concurrent insert. find_conflict() raises any other error when it reaches the row.
+    Result<bool> has_all = prelock_arbiters(rows, indexes, others);
+    if (!has_all.ok() && has_all.error().state() == SqlState::kSerializationFailure)
+        has_all = prelock_arbiters(rows, indexes, others);
     // A transaction that the statement has to wait for can delete the existing rows meanwhile.
-    if (known_ && !prelock_arbiter(rows, indexes, others)) known_ = nullptr;
+    if (!has_all.ok() || !*has_all) known_ = nullptr;
     return known_;
 }
 
-bool TableWriter::prelock_arbiter(const Chunk& rows, const std::vector<Oid>& indexes,
-                                  std::optional<RowLockMode> others) {
-    // Locks on later keys could deadlock with a transaction that holds the group of an opaque key.
-    if (std::ranges::any_of(format_->table().indexes, has_opaque_unique_key) ||
-        !std::ranges::all_of(unique_,
-                             [&](const auto* index) { return index_keys_.is_pure(*index); }))
-        return false;
-    for (const IndexDescriptor& index : format_->table().indexes) {
-        if (indexes.size() != 1 || index.oid != indexes[0] || &index == key_index()) continue;
-        // Retry once after a concurrent insert. find_conflict() raises any other error when it reaches the row.
-        Result<bool> has_all = prelock_entry_conflicts(rows, index, others);
-        if (!has_all.ok() && has_all.error().state() == SqlState::kSerializationFailure)
-            has_all = prelock_entry_conflicts(rows, index, others);
-        return has_all.ok() && *has_all;
-    }
-    if (!have_keys(rows, *format_)) return false;
-    // If the primary key is not an arbiter, it is locked only when the row is inserted.
-    const IndexDescriptor* own = key_index();
-    if (!own || (!indexes.empty() && std::ranges::find(indexes, own->oid) == indexes.end()))
-        return false;
-    const Result<std::vector<std::string_view>> keys = new_keys(rows);
-    if (!keys.ok()) return false;
-    std::vector<Transaction::RowToLock> locks;
-    std::vector<std::string_view> new_ones, old_ones;
-    auto fresh = std::make_shared<Selection>();
-    const PrefetchedVersions versions = context_.transaction.prefetch_latest(*keys);
-    for (std::uint32_t row = 0; row < rows.size; ++row) {
-        const std::string_view key = (*keys)[row];
-        const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_, versions);
-        if (!latest.ok()) return false;
-        if (!latest->exists()) {
-            locks.push_back({key, RowLockMode::kUpdate});
-            new_ones.push_back(key);
-            fresh->push_back(row);
-        } else if (others) {
-            locks.push_back({key, *others});
-        } else {
-            old_ones.push_back(key);
-        }
-    }
-    find_taken(old_ones);
-    const Result<std::size_t> locked = lock_while_absent(locks, new_ones, context_.transaction);
-    if (!locked.ok() || *locked < locks.size()) return false;
-    Chunk chosen = rows;
-    chosen.select(fresh);
-    lock_new_keys(chosen, new_ones, false);
-    return true;
+// Locks on later keys could deadlock with a transaction that holds the group of an opaque key.
+bool TableWriter::can_lock_ahead() {
+    return std::ranges::none_of(format_->table().indexes, has_opaque_unique_key) &&
+           std::ranges::all_of(unique_,
+                               [&](const auto* index) { return index_keys_.is_pure(*index); });
 }
 
 // The locks are in the order in which the rows are written, and the batch stops at the first that would block. It
@@ -346,10 +322,7 @@ bool TableWriter::prelock_arbiter(const Chunk& rows, const std::vector<Oid>& ind
 bool TableWriter::lock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
                                 bool locks_rows, const Chunk* old_rows) {
     const std::vector<std::string> referenced = std::exchange(referenced_, {});
-    if (rows.size * (unique_.size() + locks_rows) + referenced.size() < 2 ||
-        std::ranges::any_of(format_->table().indexes, has_opaque_unique_key) ||
-        !std::ranges::all_of(unique_,
-                             [&](const auto* index) { return index_keys_.is_pure(*index); }))
+    if (rows.size * (unique_.size() + locks_rows) + referenced.size() < 2 || !can_lock_ahead())
         return false;
     std::vector<const IndexDescriptor*> unique = unique_;
     std::deque<std::string> entries;
@@ -374,9 +347,8 @@ bool TableWriter::lock_new_keys(const Chunk& rows, const std::vector<std::string
 }
 
 void TableWriter::lock_expected_rows(const Chunk& rows) {
-    const std::string any_key = index_prefix(0);
     if (!have_keys(rows, *format_))
-        (void)lock_new_keys(rows, std::vector<std::string_view>(rows.size, any_key), false);
+        (void)lock_new_keys(rows, std::vector<std::string_view>(rows.size, kAnyKey), false);
     else if (const auto keys = new_keys(rows); keys.ok())
         (void)lock_new_keys(rows, *keys, true);
 }

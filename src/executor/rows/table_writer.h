@@ -85,8 +85,9 @@ class TableWriter {
 
   private:
     /// Implements prelock_conflicts(). Returns whether it has all the locks.
-    bool prelock_arbiter(const Chunk& rows, const std::vector<Oid>& indexes,
-                         std::optional<RowLockMode> others);
+    Result<bool> prelock_arbiters(const Chunk& rows, const std::vector<Oid>& indexes,
+                                  std::optional<RowLockMode> others);
+    bool can_lock_ahead();
     IndexedTable indexed() { return {*format_, index_keys_, context_}; }
     /// Records the change in the journal of an online table copy, if one is running.
     Status note_change(std::string_view row_key);
@@ -102,14 +103,16 @@ class TableWriter {
     /// their number.
     void while_shared(const std::vector<std::string_view>& keys,
                       const std::function<void(std::size_t)>& inspect);
-    void find_taken(const std::vector<std::string_view>& keys);
+    /// Adds to `known_` those of the conflicts that persist. REQUIRES: their rows are locked.
+    void note_conflicts(std::span<const Conflict* const> found);
     /// Returns the key of the row's entry in `index`, or an empty string unless the entry must be unique.
     Result<std::string> unique_entry_key(const IndexDescriptor& index, const IndexedRow& row);
-    /// Returns the key of each row, and that of its entry in `index` if the entry must be unique.
-    Result<std::vector<Conflict>> proposed_keys(const Chunk& rows, const IndexDescriptor& index);
-    /// Implements prelock_conflicts() for a unique index other than the one that the rows are keyed by.
-    Result<bool> prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
-                                         std::optional<RowLockMode> others);
+    struct ProposedRow {
+        std::string key;                  ///< empty if it is not known yet
+        std::vector<Conflict> conflicts;  ///< that the row could have, in the order of find_conflict()
+    };
+    Result<std::vector<ProposedRow>> proposed_keys(const Chunk& rows,
+                                                   const std::vector<Oid>& indexes);
     Status change_entries(const IndexedRow* before, const IndexedRow* after);
     const IndexDescriptor* key_index() const;
     Error duplicate_row(const IndexedRow& row);
