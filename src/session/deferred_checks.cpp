@@ -21,8 +21,7 @@ Status DeferredChecks::add(EventQueue events) {
     return events_.append(std::move(events), temp_, kDeferredEventBytes);
 }
 
-Status DeferredChecks::for_each_unsettled(
-    const std::function<Status(std::size_t, const DeferredEvent&)>& visit) const {
+Status DeferredChecks::for_each_unsettled(const Visitor& visit) const {
     const auto is_settled = [&](std::size_t at) {
         return at < is_settled_.size() && is_settled_[at];
     };
@@ -49,13 +48,12 @@ void DeferredChecks::mark_settled(std::size_t position) {
 }
 
 Status DeferredChecks::settle_due(const std::function<bool(const DeferredEvent&)>& is_due,
-                                  const std::function<Status(const DeferredEvent&)>& settle) {
-    if (events_.empty()) return {};
+                                  const Visitor& settle) {
     const ScopedValue settling(settling_, settling_ + 1);
     return for_each_unsettled([&](std::size_t position, const DeferredEvent& event) -> Status {
         if (!is_due(event)) return {};
         mark_settled(position);
-        return settle(event);
+        return settle(position, event);
     });
 }
 

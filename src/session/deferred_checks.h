@@ -32,15 +32,20 @@ class DeferredChecks {
     bool is_deferred(Oid constraint, bool initially) const;
     Modes& modes() { return modes_; }
 
+    using Visitor = std::function<Status(std::size_t position, const DeferredEvent&)>;
+
+    bool empty() const { return events_.empty(); }
     Status add(DeferredEvent event);
     Status add(EventQueue events);
     /// Processes, by calling `settle` in order, each pending event that `is_due` accepts, including events that
     /// `settle` itself adds. Stops at the first error.
     Status settle_due(const std::function<bool(const DeferredEvent&)>& is_due,
-                      const std::function<Status(const DeferredEvent&)>& settle);
+                      const Visitor& settle);
     /// Returns true if an event that has not been processed yet satisfies `matches`, or if the spilled events cannot be
     /// read.
     bool has_unsettled(const std::function<bool(const DeferredEvent&)>& matches) const;
+    /// Calls `visit` with each event that has not been processed yet and its position. Stops at the first error.
+    Status for_each_unsettled(const Visitor& visit) const;
     /// Discards the events that have been processed. Does nothing when called from within settle_due().
     /// REQUIRES: roll_back_to() will not be called with any existing mark.
     Status discard_settled();
@@ -54,9 +59,6 @@ class DeferredChecks {
     struct SettledRun {
         std::size_t first, count;
     };
-    /// Calls `visit` with each event that has not been processed yet and its position. Stops at the first error.
-    Status for_each_unsettled(
-        const std::function<Status(std::size_t position, const DeferredEvent&)>& visit) const;
     void mark_settled(std::size_t position);
 
     TempSpace& temp_;

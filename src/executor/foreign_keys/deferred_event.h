@@ -20,6 +20,15 @@ struct ConstraintEvent {
     std::vector<Value> key;      // in the order of the constraint's columns
     std::vector<Value> new_key;  // kReferencedUpdate: the updated key
     RelationPtr partition = {};  // partition of the referenced table that holds the changed row
+
+    /// Returns the referential action, as in pg_constraint. That of the other kinds is NO ACTION.
+    char action() const {
+        return kind == Kind::kReferencedDelete   ? use.constraint().on_delete
+               : kind == Kind::kReferencedUpdate ? use.constraint().on_update
+                                                 : 'a';
+    }
+    /// Returns whether processing the event changes no row.
+    bool is_check() const { return action() == 'a' || action() == 'r'; }
 };
 
 struct TriggerEvent;

@@ -4,7 +4,7 @@
 #include "catalog/partitions.h"
 #include "catalog/value_bytes.h"
 #include "executor/foreign_keys/exclusion.h"
-#include "executor/foreign_keys/referenced_rows.h"
+#include "executor/foreign_keys/check_batch.h"
 #include "executor/rows/key_columns.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"

@@ -359,7 +359,7 @@ struct Check {
 
     Status referenced_changed() const {
         bool on_delete = event.kind == ConstraintEvent::Kind::kReferencedDelete;
-        switch (on_delete ? constraint.on_delete : constraint.on_update) {
+        switch (event.action()) {
             case 'r':
                 return restrict();
             case 'c':
@@ -413,49 +413,79 @@ Status process_deferred_event(const DeferredEvent& queued, InternalQueries& quer
         });
 }
 
-// Triggers and rules could observe the order of the actions. Partitions may have triggers of their own.
-bool can_process_together(const ConstraintEvent& deletion) {
-    const RelationDescriptor& table = *deletion.use.table;
-    const ConstraintDescriptor& constraint = deletion.use.constraint();
+bool can_process_together(const ConstraintEvent& event, const Catalog& catalog) {
+    const RelationDescriptor& table = *event.use.table;
+    const ConstraintDescriptor& constraint = event.use.constraint();
     const auto fits_array = [](const Value& value) {
         const TypeInfo& info = type_info(value.type().oid);
         return !value.is_null() && (info.kind == 'b' || info.kind == 'e') && !info.is_array() &&
                info.array != kInvalidOid;
     };
-    return !constraint.has_period && constraint.on_delete != 'd' && !table.partition_key &&
-           table.triggers.empty() && table.rules.empty() && owner_can_lock_rows(table) &&
-           owner_can_lock_rows(*deletion.use.referenced) &&
-           std::ranges::all_of(deletion.key, fits_array);
+    if (event.kind == ConstraintEvent::Kind::kUnique || constraint.has_period ||
+        !owner_can_lock_rows(table) || !owner_can_lock_rows(*event.use.referenced) ||
+        !std::ranges::all_of(event.key, fits_array) ||
+        !std::ranges::all_of(event.new_key, fits_array))
+        return false;
+    for (std::size_t i = 0; i < event.key.size(); ++i)
+        if (user_key_equality(event.use, i, catalog)) return false;
+    if (event.is_check()) return true;
+    // Triggers and rules could observe the order of the actions. Partitions may have triggers of their own.
+    const bool deletes = event.kind == ConstraintEvent::Kind::kReferencedDelete && event.action() == 'c';
+    const auto fires = [&](const TriggerDescriptor& trigger) {
+        return trigger.events & (deletes ? TriggerDescriptor::kDelete : TriggerDescriptor::kUpdate);
+    };
+    return event.action() != 'd' && !table.partition_key && table.rules.empty() &&
+           std::ranges::none_of(table.triggers, fires) &&
+           (event.kind == ConstraintEvent::Kind::kReferencedDelete ||
+            table.oid != event.use.referenced->oid);
 }
 
-Result<bool> process_deletions(std::span<const ConstraintEvent* const> deletions,
-                               InternalQueries& queries, const FormatSettings& settings) {
-    const Check check{*deletions.front(), queries, settings, true};
+Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQueries& queries,
+                              const FormatSettings& settings) {
+    const Check check{events.front(), queries, settings, true};
+    const ConstraintEvent& first = check.event;
+    const bool on_delete = first.kind == ConstraintEvent::Kind::kReferencedDelete;
+    const bool moves = !first.is_check() && !on_delete && first.action() == 'c';
     std::vector<Value> arrays;
-    std::string functions, names;
-    for (std::size_t i = 0; i < check.event.key.size(); ++i) {
-        const Oid type = check.event.key[i].type().oid;
-        ArrayBuilder elements(type);
-        for (const ConstraintEvent* deletion : deletions) elements.add_value(deletion->key[i]);
-        std::string bytes;
-        elements.finish(bytes);
-        arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
-        functions += fmt::format("{}pg_catalog.unnest(${})", i ? ", " : "", i + 1);
-        names += fmt::format("{}c{}", i ? ", " : "", i + 1);
-    }
-    const std::string keys = fmt::format("ROWS FROM ({}) k({})", functions, names),
-                      table = table_name(check.use.table_schema, check.table),
+    std::string functions, names, assignments;
+    const auto add_columns = [&](std::vector<Value> ConstraintEvent::* key, char name) {
+        for (std::size_t i = 0; i < first.key.size(); ++i) {
+            const Oid type = (first.*key)[i].type().oid;
+            ArrayBuilder elements(type);
+            for (const ConstraintEvent& event : events) elements.add_value((event.*key)[i]);
+            std::string bytes;
+            elements.finish(bytes);
+            arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
+            functions += fmt::format("{}pg_catalog.unnest(${})", names.empty() ? "" : ", ", arrays.size());
+            names += fmt::format("{}{}, ", name, i + 1);
+        }
+    };
+    add_columns(&ConstraintEvent::key, 'c');
+    if (moves) add_columns(&ConstraintEvent::new_key, 'n');
+    const std::string keys = fmt::format("ROWS FROM ({}) WITH ORDINALITY k({}number)", functions, names);
+    if (first.kind == ConstraintEvent::Kind::kReferencing)
+        return queries.finds_and_locks(
+            check.referenced,
+            fmt::format("SELECT FROM (SELECT k.number FROM {}, {} x WHERE {} FOR KEY SHARE OF x SKIP LOCKED) s "
+                        "HAVING pg_catalog.count(DISTINCT number) OPERATOR(pg_catalog.=) pg_catalog.cardinality($1)",
+                        keys, table_name(check.use.referenced_schema, check.referenced),
+                        check.match(check.referenced, check.constraint.referenced_columns)),
+            std::move(arrays), false);
+    for (std::size_t i = 0; moves && i < first.key.size(); ++i)
+        assignments += fmt::format("{}{} = k.n{}", i ? ", " : "",
+                                   quoted_name(check.table.column(check.constraint.columns[i]).name), i + 1);
+    const std::string table = table_name(check.use.table_schema, check.table),
                       match = check.match(check.table, check.constraint.columns);
-    const char action = check.constraint.on_delete;
     const std::string sql =
-        action == 'c' ? fmt::format("DELETE FROM {} x USING {} WHERE {}", table, keys, match)
-        : action == 'n'
-            ? fmt::format("UPDATE {} x SET {} FROM {} WHERE {}", table,
-                          check.assignments_of("NULL", true), keys, match)
-            : fmt::format("SELECT FROM {}, LATERAL (SELECT FROM {} x WHERE {} LIMIT 1) r LIMIT 1",
-                          keys, table, match);
+        first.is_check()
+            ? fmt::format("SELECT FROM {}, LATERAL (SELECT FROM {} x WHERE {} LIMIT 1) r LIMIT 1",
+                          keys, table, match)
+        : on_delete && first.action() == 'c'
+            ? fmt::format("DELETE FROM {} x USING {} WHERE {}", table, keys, match)
+            : fmt::format("UPDATE {} x SET {} FROM {} WHERE {}", table,
+                          moves ? assignments : check.assignments_of("NULL", on_delete), keys, match);
     const std::uint64_t rows = TRY(queries.run_as_owner(check.table, sql, std::move(arrays)));
-    return action == 'c' || action == 'n' || rows == 0;
+    return !first.is_check() || rows == 0;
 }
 
 namespace {

@@ -116,12 +116,12 @@ Status process_statement_events(ExecContext& context);
 /// Processes one event. `at_commit` is true for the check of a deferred constraint.
 Status process_deferred_event(const DeferredEvent& event, InternalQueries& queries,
                               const FormatSettings& settings, bool at_commit);
-/// Returns whether the deletion of a referenced row can be passed to process_deletions().
-bool can_process_together(const ConstraintEvent& deletion);
-/// Processes the deletions of many rows that one foreign key references, with a single statement. Returns false, and
-/// has no effect, if the constraint may be violated. The caller must then process each event to find the error.
-Result<bool> process_deletions(std::span<const ConstraintEvent* const> deletions,
-                               InternalQueries& queries, const FormatSettings& settings);
+/// Returns whether the event can be passed to process_together().
+bool can_process_together(const ConstraintEvent& event, const Catalog& catalog);
+/// Processes events of one kind and one foreign key with a single statement. Returns false, and changes no row, if the
+/// constraint may be violated or a check would have to wait. The caller must then process each event.
+Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQueries& queries,
+                              const FormatSettings& settings);
 
 /// Validates a new constraint against the existing rows. Fails with SQLSTATE 23503 for a foreign key, 23505 for a
 /// deferrable unique key and 23P01 for an exclusion constraint.

@@ -1,28 +1,17 @@
 // Processes or defers the constraint checks and AFTER triggers that a statement has queued.
 #include "common/scoped_value.h"
 #include "executor/context.h"
-#include "executor/foreign_keys/foreign_keys.h"
-#include "executor/foreign_keys/referenced_rows.h"
+#include "executor/foreign_keys/check_batch.h"
 #include "executor/triggers/row_triggers.h"
 #include "executor/triggers/trigger_batch.h"
 #include "txn/commit/recent_commits.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
-/// Returns true if the event is only a check, which a deferred constraint may postpone.
-bool can_wait(const ConstraintEvent& event) {
-    const ConstraintDescriptor& constraint = event.use.constraint();
-    switch (event.kind) {
-        case ConstraintEvent::Kind::kReferencing:
-        case ConstraintEvent::Kind::kUnique:
-            return true;
-        case ConstraintEvent::Kind::kReferencedDelete:
-            return constraint.on_delete == 'a';
-        case ConstraintEvent::Kind::kReferencedUpdate:
-            return constraint.on_update == 'a';
-    }
-    return false;
+bool is_deferred(const ConstraintEvent& event, InternalQueries& queries) {
+    return event.action() == 'a' && queries.is_deferred(event.use.constraint());
 }
 
 /// Locks the tables of each constraint once per statement.
@@ -66,7 +55,7 @@ Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& contex
     InternalQueries& queries = *context.session.internal;
     auto* check = std::get_if<ConstraintEvent>(&event);
     if (check && !TRY(held.renew(*check))) return {};
-    const bool waits = check ? can_wait(*check) && queries.is_deferred(check->use.constraint())
+    const bool waits = check ? is_deferred(*check, queries)
                              : queries.is_deferred(trigger_of(*as_trigger(event)));
     if (waits) return queries.defer(std::move(event));
     Status done = process_deferred_event(event, queries, context.eval.format(), false);
@@ -77,51 +66,60 @@ Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& contex
     return done;
 }
 
-Status lock_referenced_rows(std::span<DeferredEvent> events, HeldKeys& held, ExecContext& context) {
-    ReferencedRowLocks locks(context.transaction);
-    for (DeferredEvent& event : events) {
-        auto* check = std::get_if<ConstraintEvent>(&event);
-        if (check && check->kind == ConstraintEvent::Kind::kReferencing &&
-            TRY(held.renew(*check)) &&
-            !context.session.internal->is_deferred(check->use.constraint()))
-            locks.add(*check);
+Status check_together(std::span<DeferredEvent> events, HeldKeys& held, CheckBatch& checks,
+                      InternalQueries& queries) {
+    for (std::size_t i = 0; i < events.size(); ++i) {
+        auto* check = std::get_if<ConstraintEvent>(&events[i]);
+        if (check && TRY(held.renew(*check)) && !is_deferred(*check, queries))
+            TRY(checks.add(i, *check));
     }
-    locks.flush();
-    return {};
+    return checks.flush();
 }
 
-/// If all events are deletions of referenced rows, processes those of each foreign key with one statement, and removes
-/// them from `events`. Does nothing if the order of the events could matter.
-Status process_deletions_together(std::vector<DeferredEvent>& events, HeldKeys& held,
-                                  ExecContext& context) {
+/// Returns whether a key occurs twice among the old and new keys of the events, so that their order matters.
+bool repeats_key(std::span<const ConstraintEvent> updates, const FormatSettings& settings) {
+    std::set<std::string> seen;
+    for (const ConstraintEvent& update : updates)
+        for (const std::vector<Value>* key : {&update.key, &update.new_key}) {
+            std::string text;
+            for (const Value& value : *key) type_info(value.type().oid).print(value.datum(), settings, text += ',');
+            if (!seen.insert(std::move(text)).second) return true;
+        }
+    return false;
+}
+
+/// If all events are deletions of referenced rows, or all are updates of them, performs the action of each foreign key
+/// with one statement, and removes its events. Does nothing if the order of the events could matter.
+Status perform_actions_together(std::vector<DeferredEvent>& events, HeldKeys& held,
+                                ExecContext& context) {
     InternalQueries& queries = *context.session.internal;
-    std::map<Oid, std::vector<const ConstraintEvent*>> by_constraint;
-    for (const DeferredEvent& event : events) {
-        const auto* deletion = std::get_if<ConstraintEvent>(&event);
-        if (!deletion || deletion->kind != ConstraintEvent::Kind::kReferencedDelete) return {};
-        by_constraint[deletion->use.constraint().oid].push_back(deletion);
-    }
-    if (by_constraint.size() == events.size()) return {};
-    std::map<Oid, ForeignKeyUse> first_keys;  // by referencing table
-    for (DeferredEvent& event : events) {
-        auto& deletion = std::get<ConstraintEvent>(event);
-        if (!TRY(held.renew(deletion)) || !can_process_together(deletion)) return {};
-        const ConstraintDescriptor& key = deletion.use.constraint();
-        const ConstraintDescriptor& first =
-            first_keys.try_emplace(deletion.use.table->oid, deletion.use)
-                .first->second.constraint();
-        // Two updates of one row depend on their order, and so do different actions.
-        if (key.oid != first.oid && (key.on_delete != first.on_delete || key.on_delete == 'n'))
+    const auto* head = std::get_if<ConstraintEvent>(&events.front());
+    if (events.size() < 2 || !head || head->kind == ConstraintEvent::Kind::kReferencing) return {};
+    const bool are_updates = head->kind == ConstraintEvent::Kind::kReferencedUpdate;
+    std::map<Oid, const ConstraintEvent*> first_events;  // by referencing table
+    std::map<Oid, std::vector<ConstraintEvent>> by_constraint;
+    for (DeferredEvent& queued : events) {
+        auto* event = std::get_if<ConstraintEvent>(&queued);
+        if (!event || event->kind != head->kind || !TRY(held.renew(*event)) ||
+            !can_process_together(*event, queries.catalog()))
             return {};
+        const Oid key = event->use.constraint().oid;
+        const ConstraintEvent& first =
+            *first_events.try_emplace(event->use.table->oid, event).first->second;
+        // Two updates of one row depend on their order, and so do different actions.
+        if (key != first.use.constraint().oid &&
+            (event->action() != first.action() ||
+             (!event->is_check() && (are_updates || event->action() == 'n'))))
+            return {};
+        if (!event->is_check()) by_constraint[key].push_back(*event);
     }
-    std::set<Oid> done;
-    for (const auto& [oid, deletions] : by_constraint) {
-        if (can_wait(*deletions[0]) && queries.is_deferred(deletions[0]->use.constraint()))
-            continue;
-        if (TRY(process_deletions(deletions, queries, context.eval.format()))) done.insert(oid);
-    }
+    std::erase_if(by_constraint, [](const auto& each) { return each.second.size() < 2; });
+    for (const auto& [key, actions] : by_constraint)
+        if (are_updates && repeats_key(actions, context.eval.format())) return {};
+    for (const auto& [key, actions] : by_constraint)
+        TRY(process_together(actions, queries, context.eval.format()));
     std::erase_if(events, [&](const DeferredEvent& event) {
-        return done.contains(std::get<ConstraintEvent>(event).use.constraint().oid);
+        return by_constraint.contains(std::get<ConstraintEvent>(event).use.constraint().oid);
     });
     return {};
 }
@@ -143,17 +141,20 @@ Status process_statement_events(ExecContext& context) {
     const ScopedValue restores_batch(current_batch, current_batch);
     while (!events.empty()) {
         std::vector<DeferredEvent> next = TRY(events.pop_batch());
-        TRY(process_deletions_together(next, held, context));
+        TRY(perform_actions_together(next, held, context));
         TRY(events.append(context.session.internal->take_events(), context.temp,
                           context.settings.work_mem_bytes));
-        TRY(lock_referenced_rows(next, held, context));
+        CheckBatch checks(context.transaction, *context.session.internal, context.eval.format());
+        TRY(check_together(next, held, checks, *context.session.internal));
         if (!current_batch &&
             std::ranges::any_of(next, [](auto& each) { return as_trigger(each); })) {
             queued = TRY(count_trigger_events(next, events));
             current_batch = &batch;
         }
-        for (DeferredEvent& event : next) {
+        for (std::size_t i = 0; i < next.size(); ++i) {
             TRY(context.eval.check_interrupts());
+            DeferredEvent& event = next[i];
+            if (!as_trigger(event) && checks.has_passed(i, std::get<ConstraintEvent>(event))) continue;
             if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())
                 batch.events_left = queued[trigger_of(*trigger).oid]--;
             TRY(process_or_defer(std::move(event), held, context));

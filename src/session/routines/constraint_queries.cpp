@@ -5,7 +5,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
-#include "executor/foreign_keys/referenced_rows.h"
+#include "executor/foreign_keys/check_batch.h"
 #include "executor/triggers/row_triggers.h"
 #include "replication/subscriber/write_stamps.h"
 #include "session/routines/routine_calls.h"
@@ -334,24 +334,28 @@ Status ConstraintQueries::defer(DeferredEvent event) {
 }
 
 Status ConstraintQueries::settle_deferred(bool all) {
+    if (deferred_.empty()) return {};
     auto is_due = [&](const DeferredEvent& event) {
         const TriggerEvent* trigger = as_trigger(event);
         return all || !(trigger ? is_deferred(trigger_of(*trigger))
                                 : is_deferred(std::get<ConstraintEvent>(event).use.constraint()));
     };
-    {
-        ReferencedRowLocks locks(session_.transaction());
-        std::ignore = deferred_.has_unsettled([&](const DeferredEvent& event) {
-            if (!as_trigger(event) && is_due(event)) locks.add(std::get<ConstraintEvent>(event));
-            return session_.cancel_token().is_cancelled();
-        });
-        locks.flush();
-    }
-    TRY(deferred_.settle_due(is_due, [&](const DeferredEvent& queued) -> Status {
+    CheckBatch checks(session_.transaction(), *this, session_.format());
+    TRY(concealment_.run_deferred([&]() -> Status {
+        TRY(deferred_.for_each_unsettled([&](std::size_t position, const DeferredEvent& queued) -> Status {
+            TRY(session_.cancel_token().check());
+            if (as_trigger(queued) || !is_due(queued)) return {};
+            const auto event = with_present_definitions(queued, session_.catalog());
+            return event ? checks.add(position, std::get<ConstraintEvent>(*event)) : Status();
+        }));
+        return checks.flush();
+    }));
+    TRY(deferred_.settle_due(is_due, [&](std::size_t position, const DeferredEvent& queued) -> Status {
         TRY(session_.cancel_token().check());
         const std::optional<DeferredEvent> event =
             with_present_definitions(queued, session_.catalog());
-        if (!event) return {};
+        if (!event || (!as_trigger(*event) && checks.has_passed(position, std::get<ConstraintEvent>(*event))))
+            return {};
         TRY(concealment_.run_deferred(
             [&] { return process_deferred_event(*event, *this, session_.format(), true); }));
         return deferred_.add(take_events());
