@@ -1,11 +1,15 @@
 #include "planner/rules/row_at_a_time.h"
 
+#include <set>
+
+
 namespace aerolith {
 namespace {
 
 struct Effects {
     std::size_t calls = 0;
     int triggers = 0;  // among the calls
+    std::set<std::int32_t> sequences;  // that the calls in column defaults advance
     bool runs_statements = false;
     bool changes_data = false;
     bool changes_settings = false, reads_settings = false;
@@ -31,6 +35,15 @@ bool fires_on_route(const Route& route) {
     return fires_before_rows(*route.table) || std::ranges::any_of(route.partitions, fires_on_route);
 }
 
+void note_sequence(const Expr& call, Effects& effects) {
+    const std::string_view name = call.call().function->signature.name;
+    if (!call.call().function->spec->in_turn || (name != "nextval" && name != "aerolith_next_identity"))
+        return;
+    if (const Expr& sequence = *call.children[0];
+        sequence.kind == ExprKind::kConstant && !sequence.value().is_null())
+        effects.sequences.insert(sequence.value().as<std::int32_t>());
+}
+
 void collect(const LogicalOp& op, Effects& effects) {
     auto add_call = [&](const auto& function) {
         const bool is_program =
@@ -49,10 +62,12 @@ void collect(const LogicalOp& op, Effects& effects) {
     };
     for_each_expr(op, [&](const Expr& expr) {
         walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kFunction)
+            if (node.kind == ExprKind::kFunction) {
                 add_call(*node.call().function);
-            else if (node.kind == ExprKind::kSubquery)
+                if (op.kind == LogicalKind::kInsert) note_sequence(node, effects);
+            } else if (node.kind == ExprKind::kSubquery) {
                 collect(*node.get<SubqueryCall>().plan, effects);
+            }
         });
     });
     if (is_modify(op.kind)) {
@@ -76,7 +91,8 @@ bool needs_row_at_a_time(const LogicalOp& plan) {
     if (only_triggers && is_modify(plan.kind) &&
         is_row_at_a_time_itself(static_cast<const LogicalModify&>(plan)))
         return false;
-    return effects.calls > 1 ||
+    // The rows get the same values in any order if each default advances a sequence of its own.
+    return (effects.calls > 1 && effects.calls > effects.sequences.size()) ||
            (effects.runs_statements && (effects.changes_data || effects.outputs_settings)) ||
            (effects.changes_settings && effects.reads_settings);
 }
