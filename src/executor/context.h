@@ -20,6 +20,7 @@
 
 namespace aerolith {
 
+struct LaterRuns;
 struct Expr;
 
 /// Supplies the rows of a COPY FROM stream, in the column order of the plan's source.
@@ -146,8 +147,8 @@ struct StatementState {
     /// The variables of the routine that runs the statement. If set, they replace `parameters`.
     const std::vector<Value>* variables = nullptr;
     RowSource* copy_source = nullptr;
-    /// Set for the inserts of a pipeline, of which the first takes the locks of all.
-    struct LaterRuns* pipeline = nullptr;
+    /// Set for the inserts of a pipeline or a loop, of which the first takes the locks of all.
+    LaterRuns* pipeline = nullptr;
     /// In a plan fragment: the encoded build-side rows that the coordinator sent with it.
     const std::vector<std::string>* shipped = nullptr;
     /// The CTEs that the running operators may read, by id.
@@ -186,6 +187,8 @@ struct WorkerState {
     /// In a parallel worker: the number of its current scan range or join partition.
     std::size_t partition = 0;
     ReadBatcher batcher;  // see ExecContext::reads()
+    /// The uncorrelated subqueries that have an evaluator, or nullptr for those that have run; see SiblingLoop.
+    std::vector<std::shared_ptr<const PhysicalSubquery>> pending_subqueries;
     LockOnRead lock_on_read;
     ReadBatcher* shared_batcher = nullptr;  // replaces `batcher`; see LaterRunsLoop
     /// Set in the dry run of a DryRunLoop: the batcher of the tree that the loop belongs to.
@@ -216,6 +219,11 @@ struct ExecContext {
     ReadBatcher& reads() {
         if (worker.dry_run_for) return *worker.dry_run_for;
         return worker.shared_batcher ? *worker.shared_batcher : worker.batcher;
+    }
+    /// Returns a cursor over the rows of `span` at `snapshot`, whose first read may join a batch.
+    Result<std::unique_ptr<ScanCursor>> scan(KeySpan span, ScanHints hints = {}) {
+        hints.batcher = &reads();
+        return transaction.scan(snapshot, std::move(span), Direction::kForward, hints);
     }
     bool is_dry_run() const { return worker.dry_run_for != nullptr; }
 

@@ -97,7 +97,7 @@ Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
         const std::unique_ptr<ExecContext> exec = context.make_exec_context();
         exec->snapshot = newest.snapshot();
         const PostingParts parts =
-            TRY(PostingParts::read(index.storage, exec->transaction, exec->snapshot));
+            TRY(PostingParts::read(index.storage, *exec));
         PostingCheck check(*table, index, parts, *exec);
         for (const PostingPart& part : parts.parts) TRY(check.open(part));
         TRY(expected->read(

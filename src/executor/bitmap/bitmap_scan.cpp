@@ -35,7 +35,7 @@ class BitmapScan final : public Operator {
             rows_ = TRY(IndexSearchResult::open(node_, context_));
         searched_to_ = span.end;
         if (rows_->are_all())
-            TRY(push_all(*TRY(context_.transaction.scan(context_.snapshot, span)), target));
+            TRY(push_all(*TRY(context_.scan(span)), target));
         else if (node_.search->ranked)
             TRY(push_highest(span, target));
         else
@@ -107,7 +107,8 @@ class BitmapScan final : public Operator {
 
     /// Under SERIALIZABLE, reading a segment would count as reading all of its rows.
     std::optional<SegmentRequest> wanted_segments() const {
-        if (context_.transaction.isolation() == IsolationLevel::kSerializable) return std::nullopt;
+        if (context_.transaction.isolation() == IsolationLevel::kSerializable || context_.is_dry_run())
+            return std::nullopt;
         return segment_request(node_, context_);
     }
 

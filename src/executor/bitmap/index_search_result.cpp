@@ -127,7 +127,7 @@ Result<RowCursorPtr> IndexSearchResult::open_terms(const RowSearch& search,
     ExecContext& context = result.context_;
     TermQuery query = TRY(term_query_of(search.terms, context));
     PostingParts index =
-        TRY(PostingParts::read(search.index->storage, context.transaction, context.snapshot));
+        TRY(PostingParts::read(search.index->storage, context));
     Terms& terms = result.terms_.emplace_back(std::move(query), std::move(index));
     return open_term_rows(terms.query, terms.index, *result.scan_.table, result.room_, context);
 }
@@ -145,8 +145,9 @@ Result<RowCursorPtr> IndexSearchResult::open_entries(const IndexDescriptor* inde
     KeyValueBatch batch;
     EntryRows entry_rows(*format, context_);
     std::vector<std::string> keys;
-    for (KeySpan& span : spans) {
-        const auto entries = TRY(context_.transaction.scan(context_.snapshot, std::move(span)));
+    for (auto span = spans.begin(); span != spans.end(); ++span) {
+        const auto entries = TRY(
+            context_.scan(*span, {.next_spans = {span + 1, spans.end()}, .reads_all = true}));
         do {
             TRY(context_.eval.check_interrupts());
             TRY(entries->next(batch, kVectorSize));

@@ -27,8 +27,7 @@ Status KeyListCursor::next(KeyValueBatch& batch, std::size_t max_rows) {
 }
 
 Status KeyListCursor::pick_from_scan(KeyValueBatch& batch, std::size_t max_rows) {
-    auto rows = TRY(context_.transaction.scan(
-        context_.snapshot, {std::string(keys_[at_]), KeySpan::of_key(keys_.back()).end}));
+    auto rows = TRY(context_.scan({std::string(keys_[at_]), KeySpan::of_key(keys_.back()).end}));
     while (may_be_close_ && at_ < keys_.size() && !batch.full(max_rows)) {
         TRY(rows->next(scanned_, kRowsOfTrial));
         if (scanned_.empty()) at_ = keys_.size();

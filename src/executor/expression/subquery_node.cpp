@@ -38,6 +38,10 @@ class SubqueryNode final : public Evaluator {
         if (subquery_.comparison) comparison_ = make_evaluator(*subquery_.comparison, context);
         if (!subquery_.hash_keys.empty())
             hashed_ = std::make_unique<HashedSubquery>(subquery_, context);
+        constexpr std::size_t kMaxPending = 64;
+        if (auto& pending = context.worker.pending_subqueries;
+            subquery_.constant && pending.size() < kMaxPending)
+            pending.push_back(expr.get<std::shared_ptr<const PhysicalSubquery>>());
     }
 
     Result<Vector> evaluate(const Chunk& chunk) override {
@@ -68,7 +72,20 @@ class SubqueryNode final : public Evaluator {
         return tree_->run(target);
     }
 
+    /// Removes this subquery from the pending ones, and returns the plans of the others.
+    std::vector<const PhysicalNode*> other_pending_plans() {
+        std::vector<const PhysicalNode*> plans;
+        for (auto& pending : context_.worker.pending_subqueries) {
+            if (pending.get() == &subquery_) pending.reset();
+            if (pending) plans.push_back(pending->plan.get());
+        }
+        return plans;
+    }
+
     Result<Vector> evaluate_uncorrelated(const Chunk& chunk) {
+        const auto plans = done_ ? std::vector<const PhysicalNode*>() : other_pending_plans();
+        std::optional<SiblingLoop> others;
+        if (!plans.empty()) others.emplace(plans, context_);
         if (!subquery_.comparison) {
             if (!done_)
                 value_ = TRY(subquery_.result_parameter ? init_plan_result() : result_of_run());

@@ -55,8 +55,7 @@ Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
 /// An in-memory copy of a range of an inverted index's pending list. Not thread-safe.
 class PendingPostings {
   public:
-    static Result<std::shared_ptr<PendingPostings>> read(KeySpan epochs, Transaction& transaction,
-                                                         const Snapshot& snapshot);
+    static Result<std::shared_ptr<PendingPostings>> read(KeySpan epochs, ExecContext& context);
 
     std::size_t size() const { return postings_.size(); }
     Timestamp exact_through() const { return exact_through_; }

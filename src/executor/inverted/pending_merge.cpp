@@ -97,7 +97,7 @@ Status merge_pending_list(IndexId storage, std::uint64_t end_epoch, ExecContext&
     context.snapshot = transaction.snapshot();
     const KeySpan epochs =
         pending_span(storage, std::exchange(state.first_epoch, end_epoch), end_epoch);
-    const auto pending = TRY(PendingPostings::read(epochs, transaction, context.snapshot));
+    const auto pending = TRY(PendingPostings::read(epochs, context));
     if (pending->size() == 0) return state.put(storage, transaction);
 
     PendingState::Run made{static_cast<std::uint64_t>(TRY(context.node.row_ids.next_row_ids(1))),
@@ -123,7 +123,7 @@ Status merge_pending_list(IndexId storage, std::uint64_t end_epoch, ExecContext&
 }
 
 Status merge_runs(IndexId storage, ExecContext& context) {
-    PostingParts runs = TRY(PostingParts::read(storage, context.transaction, context.snapshot));
+    PostingParts runs = TRY(PostingParts::read(storage, context));
     std::erase_if(runs.parts, [](const PostingPart& part) { return part.is_tail; });
     if (runs.parts.size() < 2) return {};
     PostingBlockWriter writer;

@@ -21,8 +21,7 @@ PostingPart PostingPart::run(IndexId storage, std::uint64_t number) {
     return part;
 }
 
-Result<PostingParts> PostingParts::read(IndexId storage, Transaction& transaction,
-                                        const Snapshot& snapshot) {
+Result<PostingParts> PostingParts::read(IndexId storage, ExecContext& context) {
     PostingParts all{{PostingPart::tail(storage)}};
     const auto add = [&](PostingPart part, Timestamp through) {
         all.parts.push_back(std::move(part));
@@ -31,7 +30,7 @@ Result<PostingParts> PostingParts::read(IndexId storage, Transaction& transactio
     const std::string prefix = posting_prefix(storage, PostingKind::kRunEntry),
                       state_key = PendingState::key(storage);
     PendingState state;
-    auto entries = TRY(transaction.scan(snapshot, KeySpan::of_prefix(prefix)));
+    auto entries = TRY(context.scan(KeySpan::of_prefix(prefix)));
     KeyValueBatch batch;
     do {
         TRY(entries->next(batch, kVectorSize));
@@ -50,8 +49,8 @@ Result<PostingParts> PostingParts::read(IndexId storage, Transaction& transactio
         add(PostingPart::run(storage, run.number), run.exact_through);
     // The transaction may itself have written to an epoch that is newer than its snapshot.
     const KeySpan epochs = pending_span(storage, state.first_epoch, UINT64_MAX);
-    if (state.first_epoch == state.end_epoch && !transaction.has_written_in(epochs)) return all;
-    const auto pending = TRY(PendingPostings::read(epochs, transaction, snapshot));
+    if (state.first_epoch == state.end_epoch && !context.transaction.has_written_in(epochs)) return all;
+    const auto pending = TRY(PendingPostings::read(epochs, context));
     if (pending->size() > 0) add({{}, true, pending}, pending->exact_through());
     return all;
 }

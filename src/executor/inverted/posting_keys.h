@@ -49,8 +49,7 @@ struct PostingParts {
     std::optional<Timestamp> exact_through;
 
     /// Fails with SQLSTATE XX002 if the index is corrupt.
-    static Result<PostingParts> read(IndexId storage, Transaction& transaction,
-                                     const Snapshot& snapshot);
+    static Result<PostingParts> read(IndexId storage, ExecContext& context);
 };
 
 /// Writes the key that makes the sorted run `number` a component of the inverted index `storage`. Readers trust the run

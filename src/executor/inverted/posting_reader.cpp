@@ -101,7 +101,7 @@ Status PostingReader::fetch(const std::string& start) {
 }
 
 Status PostingReader::read(KeySpan keys, std::size_t most) {
-    auto cursor = TRY(context_.transaction.scan(context_.snapshot, std::move(keys)));
+    auto cursor = TRY(context_.scan(std::move(keys)));
     TRY(cursor->next(batch_, most));
     is_last_batch_ = batch_.empty();
     if (is_last_batch_ || batch_.size() == most) return {};

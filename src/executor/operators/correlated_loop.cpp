@@ -92,11 +92,12 @@ Status DryRunLoop::dry_run_later_iterations(ExecContext& dry) {
     OperatorPtr tree;
     DryRunTarget target(stops_early_);
     for (std::size_t row = next_; row < iterations_ && !batcher_.is_full(); ++row) {
-        if (is_predicted[row]) continue;
+        const PhysicalNode* plan = is_predicted[row] ? nullptr : plan_of(row);
+        if (!plan) continue;
         const std::uint64_t misses = batcher_.misses();
         assign(row, dry);
         // Operators may keep what they have computed from the statement's parameters.
-        if (!tree || varies_parameters_) tree = make_operator_tree(plan_, dry);
+        if (!tree || varies_parameters_) tree = make_operator_tree(*plan, dry);
         eval.begin_row();
         if (Status status = tree->run(target); !status.ok()) {
             if (status.error().state() == SqlState::kInternalError) return status;
@@ -107,6 +108,16 @@ Status DryRunLoop::dry_run_later_iterations(ExecContext& dry) {
         if (eval.is_exhausted()) break;
     }
     return {};
+}
+
+static bool has_gather(const PhysicalNode& plan) {
+    return plan.kind == PlanKind::kGather ||
+           std::ranges::any_of(plan.children, [](const auto& child) { return has_gather(*child); });
+}
+
+bool reads_few_rows(const PhysicalNode& plan) {
+    constexpr double kMaxCost = 5000;  // microseconds
+    return plan.cost <= kMaxCost && !has_gather(plan);
 }
 
 }  // namespace aerolith

@@ -29,6 +29,8 @@ class DryRunLoop : ReadBatcher::Loop {
 
     /// Gives the context the inputs of an iteration.
     virtual void assign(std::size_t iteration, ExecContext& context) = 0;
+    /// Returns the plan of an iteration, or nullptr to skip it.
+    virtual const PhysicalNode* plan_of(std::size_t) const { return &plan_; }
 
     ExecContext& context_;
     std::size_t next_ = 0;  // the first of the later iterations
@@ -71,6 +73,31 @@ class CorrelatedLoop final : DryRunLoop {
 
     const std::vector<Correlation>& correlations_;
     const std::vector<Vector>& values_;
+    Progress progress_;
+};
+
+/// Returns whether the plan is cheap enough to run it on speculation.
+bool reads_few_rows(const PhysicalNode& plan);
+
+/// The DryRunLoop over plans that do not depend on each other: the arms of a UNION, or uncorrelated subqueries. It skips
+/// those that read many rows.
+class SiblingLoop final : DryRunLoop {
+  public:
+    /// `plans` must outlive the loop. REQUIRES: it is not empty.
+    SiblingLoop(const std::vector<const PhysicalNode*>& plans, ExecContext& context)
+        : DryRunLoop(*plans.front(), progress_, plans.size(), false, context), plans_(plans) {
+        varies_parameters_ = true;
+    }
+
+    void begin_plan(std::size_t position) { next_ = position + 1; }
+
+  private:
+    void assign(std::size_t, ExecContext&) override {}
+    const PhysicalNode* plan_of(std::size_t position) const override {
+        return reads_few_rows(*plans_[position]) ? plans_[position] : nullptr;
+    }
+
+    const std::vector<const PhysicalNode*>& plans_;
     Progress progress_;
 };
 

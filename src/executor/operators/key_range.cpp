@@ -257,7 +257,7 @@ Status add_skipping_spans(const PhysicalScan& scan, ExecContext& context,
     KeyValueBatch first;
     for (std::size_t skips = 0; skips < kMaxSkips && spans.size() < kMaxKeyCombinations; ++skips) {
         TRY(context.eval.check_interrupts());
-        TRY(TRY(context.transaction.scan(context.snapshot, rest))->next(first, 1));
+        TRY(TRY(context.scan(rest))->next(first, 1));
         if (first.empty()) return {};
         KeyReader key(first.key(0));
         TRY(key.index_id());

@@ -3,6 +3,7 @@
 #include "executor/distributed/shipped_rows.h"
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/operators.h"
+#include "planner/physical/row_search.h"
 
 namespace aerolith {
 namespace {
@@ -97,7 +98,7 @@ bool can_dry_run(const PhysicalNode& node) {
         return !as<PhysicalValues>(node).past && !as<PhysicalValues>(node).from_copy;
     if (node.kind != kScan) return std::ranges::count(kOperators, node.kind) > 0;
     const auto& scan = as<PhysicalScan>(node);
-    return !scan.search && !scan.distance && !scan.nearest_index && !scan.range.skips_first;
+    return !(scan.search && scan.search->ranked) && !scan.distance && !scan.nearest_index;
 }
 
 class DryRunEnd final : public Operator {

@@ -274,7 +274,7 @@ class RowScan final : public BatchSource {
     Result<Batch> narrow(Chunk& chunk) {
         counter_.read(chunk.size);
         if (has_stored_rows_ && overflow_.reader().has_references(chunk))
-            return context_.is_dry_run() ? Result<Batch>(not_in_dry_run()) : Batch::kWithReferences;
+            return Batch::kWithReferences;
         if (filter_.is_volatile()) return Batch::kUnchecked;
         if (Status filtered = filter_.filter(chunk); !filtered.ok()) {
             // Predicate::push() raises the error only if the consumer reaches its row.

@@ -1,4 +1,5 @@
 #include "executor/keys/key_columns.h"
+#include "executor/operators/correlated_loop.h"
 #include "executor/operators/distinct_rows.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/set_op_counter.h"
@@ -12,15 +13,19 @@ class SetOperationOperator final : public Operator {
     SetOperationOperator(const PhysicalSetOperation& node, ExecContext& context)
         : node_(node), encoder_(key_columns(node.types)), context_(context) {
         for (const PhysicalPtr& child : node.children)
-            children_.push_back(make_operator_tree(*child, context));
+            children_.push_back(make_operator_tree(*plans_.emplace_back(child.get()), context));
     }
 
     Status run(PushTarget& target) override {
         if (node_.op != LogicalSetOperation::Op::kUnion) return count(target);
-        if (!node_.all) return unite(target);
+        if (children_.empty()) return {};
+        SiblingLoop arms(plans_, context_);
+        if (!node_.all) return unite(arms, target);
         Side side(*this, target);
-        for (std::size_t i = 0; i < children_.size() && (!side.stopped || node_.changes_data); ++i)
+        for (std::size_t i = 0; i < children_.size() && (!side.stopped || node_.changes_data); ++i) {
+            arms.begin_plan(i);
             TRY(run_side(i, side));
+        }
         return {};
     }
 
@@ -67,10 +72,12 @@ class SetOperationOperator final : public Operator {
         return run_side(index, side);
     }
 
-    Status unite(PushTarget& target) {
+    Status unite(SiblingLoop& arms, PushTarget& target) {
         DistinctRows distinct(node_.types, context_, target);
-        for (std::size_t i = 0; i < children_.size() && !distinct.stopped(); ++i)
+        for (std::size_t i = 0; i < children_.size() && !distinct.stopped(); ++i) {
+            arms.begin_plan(i);
             TRY(run_side(i, distinct));
+        }
         return distinct.finish();
     }
 
@@ -113,6 +120,7 @@ class SetOperationOperator final : public Operator {
     }
 
     const PhysicalSetOperation& node_;
+    std::vector<const PhysicalNode*> plans_;  // of the children
     std::vector<OperatorPtr> children_;
     KeyEncoder encoder_;
     ExecContext& context_;

@@ -1,5 +1,7 @@
 #include "executor/overflow/overflow_reader.h"
 
+#include "common/scoped_value.h"
+
 namespace aerolith {
 namespace {
 
@@ -49,7 +51,7 @@ bool OverflowReader::has_references(const Chunk& rows) const {
 Status OverflowReader::read_value(const ValueReference& reference, std::size_t slot,
                                   const Snapshot& snapshot, std::string& out) {
     ++values_read_;
-    StoredPieces pieces(table_, reference.number, transaction_, snapshot);
+    StoredPieces pieces(table_, reference.number, transaction_, snapshot, expected_);
     if (reference.form == ValueReference::Form::kChunks)
         return pieces.join_chunks(reference.size, out);
     const auto parts = parts_.find(slot);
@@ -95,8 +97,42 @@ Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first, st
     return some;
 }
 
-Result<bool> OverflowReader::read(const Chunk& rows, const Snapshot& snapshot, const Taker& take) {
+std::vector<std::string> OverflowReader::first_keys(const Chunk& rows,
+                                                    const Snapshot& snapshot) const {
+    constexpr std::size_t kMaxValueBytes = 4 * kValueChunkBytes;
+    std::vector<std::uint32_t> slots(slots_.begin(), slots_.end());
+    std::erase_if(slots, [&](std::uint32_t slot) { return !has_references(rows, slot); });
+    std::vector<std::string> keys;
+    for (std::size_t row = 0; row < rows.size; ++row)
+        for (const std::uint32_t slot : slots) {
+            const VectorView stored = rows.columns[slot].view();
+            if (stored.is_null(row) || !ValueReference::matches(stored.get<std::string_view>(row)))
+                continue;
+            const auto value = ValueReference::decode(stored.get<std::string_view>(row));
+            const StoredPieces pieces(table_, value.number, transaction_, snapshot);
+            if (value.form != ValueReference::Form::kChunks)
+                keys.push_back(pieces.key_of(value.top));
+            else if (value.size <= kMaxValueBytes)
+                for (const std::string& name : StoredPieces::chunk_names(value.size))
+                    keys.push_back(pieces.key_of(name));
+        }
+    return keys;
+}
+
+Result<bool> OverflowReader::read(const Chunk& rows, const Snapshot& snapshot, const Taker& take,
+                                  ReadBatcher* batcher) {
     const bool are_whole = !has_references(rows);
+    const std::vector<std::string> keys =
+        batcher && !are_whole ? first_keys(rows, snapshot) : std::vector<std::string>();
+    if (batcher && batcher->is_dry_run()) {
+        RowBuffer unused;
+        for (const std::string& key : keys) TRY(transaction_.get(snapshot, key, unused, batcher));
+        return false;
+    }
+    const std::vector<std::string_view> views(keys.begin(), keys.end());
+    std::optional<ExpectedPieces> expected;
+    if (batcher) expected.emplace(*batcher, views);
+    const ScopedValue expecting(expected_, expected ? &*expected : nullptr);
     for (std::size_t first = 0; first < rows.size;) {
         Chunk some = are_whole ? rows : TRY(read_from(rows, first, kVectorBytes, [&](std::size_t) {
             return Result<Snapshot>(snapshot);

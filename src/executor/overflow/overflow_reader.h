@@ -32,8 +32,9 @@ class OverflowReader {
     /// Receives a batch of the rows, starting at row `first`. Returns false to stop.
     using Taker = std::function<Result<bool>(Chunk& rows, std::size_t first)>;
     /// Loads the out-of-line values at `snapshot` and passes the rows to `take` in batches of about kVectorBytes.
-    /// Returns false if `take` does.
-    Result<bool> read(const Chunk& rows, const Snapshot& snapshot, const Taker& take);
+    /// Returns false if `take` does. In a dry run of `batcher`, only requests the values, and returns false.
+    Result<bool> read(const Chunk& rows, const Snapshot& snapshot, const Taker& take,
+                      ReadBatcher* batcher = nullptr);
     /// Loads the out-of-line values of all rows at once. `versions` holds the result of Transaction::latest() for each
     /// row.
     Status read_latest(Chunk& rows, std::span<const LatestVersion> versions);
@@ -43,6 +44,8 @@ class OverflowReader {
 
   private:
     using SnapshotOf = std::function<Result<Snapshot>(std::size_t row)>;
+    /// Returns the keys of the values' chunks and of the documents' top pieces. Omits values that fill a request alone.
+    std::vector<std::string> first_keys(const Chunk& rows, const Snapshot& snapshot) const;
     Result<Chunk> read_from(const Chunk& rows, std::size_t first, std::size_t max_bytes,
                             const SnapshotOf& snapshot_of);
 
@@ -50,6 +53,7 @@ class OverflowReader {
     Transaction& transaction_;
     boost::container::small_vector<std::uint32_t, 8> slots_;  // slots that can hold references
     std::map<std::size_t, DocumentParts> parts_;              // by slot; absent: the whole document
+    ExpectedPieces* expected_ = nullptr;  // during read()
     std::uint64_t values_read_ = 0, pieces_read_ = 0;
 };
 

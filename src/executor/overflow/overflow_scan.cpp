@@ -49,7 +49,7 @@ Result<bool> OverflowScan::push(Chunk& rows, PushTarget& target) {
         reader_.read(rows, context_.snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
             TRY(context_.eval.check_interrupts());
             return asked == conditions_.size() ? target.push(some) : filter_.push(some, target);
-        });
+        }, &context_.reads());
     if (context_.worker.statistics) {
         PlanNodeStatistics& counted = (*context_.worker.statistics)[&scan_];
         counted.large_values_read += reader_.values_read() - values;

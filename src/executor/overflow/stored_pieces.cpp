@@ -24,11 +24,12 @@ Result<bool> has_large_values(const RelationDescriptor& table, Transaction& tran
 }
 
 StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number,
-                           Transaction& transaction, const Snapshot& snapshot)
+                           Transaction& transaction, const Snapshot& snapshot, ExpectedPieces* of_rows)
     : table_(table),
       prefix_(index_prefix(table.overflow)),
       transaction_(transaction),
-      snapshot_(snapshot) {
+      snapshot_(snapshot),
+      of_rows_(of_rows) {
     append_big(prefix_, number);
 }
 
@@ -36,10 +37,15 @@ Status StoredPieces::append(std::string_view name, std::string& out) {
     stop_point();
     const std::string key = key_of(name);
     if (next_expected_ < expected_.size() && expected_[next_expected_] == key) ++next_expected_;
-    const auto next_keys = std::span(expected_views_).subspan(next_expected_);
+    auto next_keys = std::span<const std::string_view>(expected_views_).subspan(next_expected_);
+    ReadBatcher* batcher = &batcher_;
+    if (of_rows_ && !of_rows_->keys.empty() && of_rows_->keys.front() == key) {
+        next_keys = of_rows_->keys = of_rows_->keys.subspan(1);
+        batcher = &of_rows_->batcher;
+    }
     // The transaction may have updated a version newer than its snapshot and kept pieces of it. Reading those at the
     // latest timestamp is safe, because a name always has the same content.
-    if (TRY(transaction_.get(snapshot_, key, frame_, &batcher_, next_keys)) ||
+    if (TRY(transaction_.get(snapshot_, key, frame_, batcher, next_keys)) ||
         TRY(transaction_.get({transaction_.visible(), snapshot_.visible_before}, key, frame_)))
         return decompress_frame(frame_.view(), out);
     return error(SqlState::kDataCorrupted, "a chunk of a large value of table \"{}\" is missing",

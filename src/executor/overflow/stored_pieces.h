@@ -30,13 +30,19 @@ bool may_have_references(const ColumnDescriptor& column);
 Result<bool> has_large_values(const RelationDescriptor& table, Transaction& transaction,
                               const Snapshot& snapshot);
 
+/// The keys that the reader of a batch of rows will need, so that one request fetches the values of many rows.
+struct ExpectedPieces {
+    ReadBatcher& batcher;
+    std::span<const std::string_view> keys;  ///< that have not been read yet, in order
+};
+
 /// Reads the fixed-size chunks or jsonb document pieces of one out-of-line value. Fails with XX001 if one is missing or
 /// corrupt.
 class StoredPieces final : public PieceSource {
   public:
     /// `number` identifies the out-of-line value. The row that refers to it must be visible in `snapshot`.
     StoredPieces(const RelationDescriptor& table, std::uint64_t number, Transaction& transaction,
-                 const Snapshot& snapshot);
+                 const Snapshot& snapshot, ExpectedPieces* of_rows = nullptr);
 
     Result<std::string_view> piece(std::string_view name) override;
     Status expect(std::span<const std::string_view> names) override;
@@ -56,6 +62,7 @@ class StoredPieces final : public PieceSource {
     std::string prefix_;
     Transaction& transaction_;
     const Snapshot snapshot_;
+    ExpectedPieces* const of_rows_;
     RowBuffer frame_;
     std::deque<std::string> read_;
     ReadBatcher batcher_;
