@@ -257,22 +257,32 @@ std::vector<Oid> CatalogStore::objects_at(std::span<const std::string> keys) con
     return {objects.begin(), objects.end()};
 }
 
+void CatalogStore::make_private(Oid object) {
+    transaction_.session().locks().private_objects.insert(object);
+}
+
+bool CatalogStore::is_private(ObjectClass object_class, Oid object) const {
+    return (object_class == ObjectClass::kRelation || object_class == ObjectClass::kStatistics) &&
+           transaction_.session().locks().is_private(object);
+}
+
 Result<bool> CatalogStore::claim_name(ObjectClass object_class, Oid parent, std::string_view name,
                                       Oid oid) {
     std::string key = name_key(object_class, parent, name);
-    TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
+    const bool is_own = is_private(object_class, parent);
+    if (!is_own) TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
     RowBuffer existing;
     LatestVersion latest = TRY(transaction_.latest(key, existing));
     if (latest.exists()) return false;
     std::string value;
     append_little(value, oid);
-    TRY(transaction_.put(key, value, PutKind::kReplace));
+    TRY(transaction_.put(key, value, is_own ? PutKind::kInsertNew : PutKind::kReplace));
     return true;
 }
 
 Status CatalogStore::release_name(ObjectClass object_class, Oid parent, std::string_view name) {
     std::string key = name_key(object_class, parent, name);
-    TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
+    if (!is_private(object_class, parent)) TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
     return transaction_.erase(key);
 }
 
@@ -296,11 +306,13 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
     TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
-    TRY(lock_unchanged(object_class, key, RowLockMode::kNoKeyUpdate));
+    const bool is_own = is_private(object_class, oid);
+    if (!is_own) TRY(lock_unchanged(object_class, key, RowLockMode::kNoKeyUpdate));
     changes_.push_back(key);
     TRY(capture_catalog_change(database_, static_cast<char>(object_class), oid, bytes,
                                transaction_));
-    return transaction_.put(key, bytes, PutKind::kReplace);
+    const bool is_new = is_own && !transaction_.has_written_in(KeySpan::of_key(key));
+    return transaction_.put(key, bytes, is_new ? PutKind::kInsertNew : PutKind::kReplace);
 }
 
 Status CatalogStore::put(const DatabaseDescriptor& database) {
@@ -337,7 +349,10 @@ Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
 Status CatalogStore::erase(ObjectClass object_class, Oid oid) {
     TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
-    TRY(lock_unchanged(object_class, key, RowLockMode::kUpdate));
+    if (!is_private(object_class, oid))
+        TRY(lock_unchanged(object_class, key, RowLockMode::kUpdate));
+    else if (!transaction_.has_written_in(KeySpan::of_key(key)))
+        return {};
     changes_.push_back(key);
     TRY(capture_catalog_change(database_, static_cast<char>(object_class), oid, {}, transaction_));
     return transaction_.erase(key);

@@ -93,6 +93,10 @@ class CatalogStore {
     /// 40001. Returns nullopt if there was no conflict since the previous call.
     std::optional<Timestamp> take_conflict() { return std::exchange(conflict_, std::nullopt); }
 
+    /// Adds an object to LockOwner::private_objects. Its catalog rows, or for a schema its names, are then written without
+    /// locks, and leave no trace in the commit if the transaction removes them again.
+    void make_private(Oid object);
+
     /// Reserves `name` for the object `oid` within `parent`, such as its schema. Returns false if another object has
     /// that name. Waits for any transaction that is reserving or releasing the same name.
     Result<bool> claim_name(ObjectClass object_class, Oid parent, std::string_view name, Oid oid);
@@ -121,6 +125,7 @@ class CatalogStore {
     Oid scope_of(ObjectClass object_class) const;
     std::string name_key(ObjectClass object_class, Oid parent, std::string_view name) const;
     Status write(ObjectClass object_class, Oid oid, std::string_view bytes);
+    bool is_private(ObjectClass object_class, Oid object) const;
     Status retain_rows(const RelationDescriptor& table);
     Status lock_unchanged(ObjectClass object_class, std::string_view key, RowLockMode mode);
     Status load_scope(const Snapshot& snapshot, Oid scope, Catalog& catalog);

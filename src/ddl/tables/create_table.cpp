@@ -64,6 +64,7 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     table.owner = context.current_role();
     table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
     TRY(allocate_relation_oids(table, context));
+    if (table.temporary) context.store().make_private(table.oid);
     table.storage = TRY(new_storage_id(table, context));
     return table;
 }

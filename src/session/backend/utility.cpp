@@ -68,7 +68,7 @@ std::string_view own_utility_text(Backend& backend) {
 Result<std::string> run_definition(
     const ast::Statement& statement,
     const std::function<std::remove_pointer_t<UtilityHandler>>& handler,
-    std::span<const Value> parameters, Backend& backend) {
+    std::span<const Value> parameters, Backend& backend, bool is_caught_up = false) {
     const SessionEval::Away away = backend.away();
     BoundParameters bound(parameters);
     const ScopedValue embedding(backend.frame().embedding, bound.values.empty()
@@ -78,8 +78,10 @@ Result<std::string> run_definition(
     const std::uint64_t first = transactions.count();
     for (;;) {
         const TablesInUse::DdlScope reshaping(backend.runner().tables_in_use());
+        std::optional<Timestamp> newest;
+        if (std::exchange(is_caught_up, false)) newest = backend.storage().transactions().visible();
         const ScopedValue<std::optional<Snapshot>> snapshot(
-            backend.frame().snapshot, TRY(backend.transaction().begin_statement()));
+            backend.frame().snapshot, TRY(backend.transaction().begin_statement(newest)));
         const bool had_changes = backend.catalog_state().has_own_changes();
         const SavepointId before = backend.transaction().mark_statement();
         DependencyGuard guard(backend, backend.catalog_state().current(),
@@ -174,8 +176,8 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
     if (statement.kind == ast::StatementKind::kUnsupported)
         return not_supported(statement.as<ast::UnsupportedStatement>().name);
     TRY(prepare_on_full_disk(statement, backend));
-    if (needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend))
-        TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
+    const bool catches_up = needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend);
+    if (catches_up) TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
         TRY(check_leaves_no_state(statement, backend));
@@ -200,7 +202,7 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
             return define_from_prepared(*create, handler, backend);
         if (is_table_maintenance(statement.kind))
             return maintain_tables(statement, handler, backend);
-        return run_definition(statement, handler, backend.frame().parameters, backend);
+        return run_definition(statement, handler, backend.frame().parameters, backend, catches_up);
     });
 }
 

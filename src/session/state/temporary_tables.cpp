@@ -46,7 +46,10 @@ Result<Oid> open_temporary_schema(SessionContext& session) {
                      database->name);
     std::string name = session.temporary_schema_name();
     const SchemaDescriptor* known = session.catalog().find_schema(name);
-    if (known && session.catalog_state().has_temporary_schema()) return known->oid;
+    if (known && session.catalog_state().has_temporary_schema()) {
+        session.store().make_private(known->oid);
+        return known->oid;
+    }
     session.catalog_state().take_temporary_schema();
     if (known) {
         // The schema was left by a session that ended before it could clean up.

@@ -38,6 +38,8 @@ SessionHead GatewaySession::counts() {
 /// A request is covered if the held modes conflict with every mode that the requested mode conflicts with.
 bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
     DEBUG_ASSERT(is_held(mutex));
+    if (tag.lock_class == LockClass::kRelation && owner.is_private(static_cast<Oid>(tag.low)))
+        return true;
     auto found = masks.find(tag);
     if (found == masks.end()) return false;
     const LockMask wanted = lock_conflicts(tag.lock_class, mode);

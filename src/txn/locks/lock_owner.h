@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "common/oid.h"
@@ -77,6 +78,11 @@ class LockOwner {
         return lock_timeout.count() > 0 ? Deadline::after(lock_timeout) : Deadline::never();
     }
 
+    bool is_private(Oid object) const { return private_objects.contains(object); }
+
+    /// The temporary relations that the transaction has created, and the session's temporary schema if it has. No other
+    /// session can see these relations or claim a name in that schema, so a gateway does not lock them.
+    std::set<Oid> private_objects;
     /// The session's database, shown in the detail of a deadlock error.
     Oid database = kInvalidOid;
     std::chrono::milliseconds lock_timeout{0};
