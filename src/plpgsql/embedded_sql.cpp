@@ -1,4 +1,6 @@
+#include "executor/operators/later_runs.h"
 #include "parser/parser.h"
+#include "planner/physical/plan.h"
 #include "plpgsql/call_frame.h"
 #include "plpgsql/program.h"
 #include "types/array/array.h"
@@ -175,6 +177,9 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     }
     prepared_ = std::move(*prepared);
     prepared_->variables = nullptr;
+    const PhysicalPlan* plan = prepared_->plan.get();
+    function.program.has_effects |= !plan || !plan->read_only || plan->snapshot_use.is_unknown ||
+                                    plan->snapshot_use.has_lasting_effects;
     if (std::shared_ptr<const Expr> expr = FunctionSql::simple_expression(*prepared_)) {
         code_ = ScalarTree::compile(expr, false);
         if (code_ && !code_->calls_routines()) plain_in_ = prepared_->catalog_number;
@@ -269,8 +274,12 @@ Result<std::uint64_t> EmbeddedSql::run(Activation& function, PushTarget& target)
     Names names(*this, function);
     prepared->variables = &names;  // in case it must be replanned
     const CallFrame frame(function, this);
+    // After a wait or a lock, a statement must see the commits that preceded it.
+    LaterRuns* later = function.later;
+    if (later && !later->is_certain && !function.reads_as_caller && function.program.has_effects)
+        later = nullptr;
     Result<std::uint64_t> rows = function.sql.run(
-        *prepared, function.values, function.reads_as_caller, target, &function.tables);
+        *prepared, function.values, function.reads_as_caller, target, &function.tables, later);
     prepared->variables = nullptr;
     if (rows.ok()) return rows;
     return with_statement(rows.take_error());
@@ -338,6 +347,7 @@ Result<std::string> EmbeddedSql::open(Activation& function, std::string name,
 
 Status QueryText::use(Activation& function, const Use& use, const Use& leading) const {
     if (!is_dynamic) return use(*sql, function);
+    function.program.has_effects = true;
     const Value text = TRY(sql->evaluate(function));
     if (text.is_null())
         return Error(SqlState::kNullValueNotAllowed, "query string argument of EXECUTE is null");

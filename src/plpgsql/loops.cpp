@@ -1,4 +1,5 @@
 #include "plpgsql/compiler.h"
+#include "plpgsql/later_iterations.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -58,8 +59,15 @@ class RangeLoop final : public LoopStep {
                          "BY value of FOR loop must be greater than zero");
         bool found = false;
         const std::uint32_t slot = function.program.variables[variable].slot;
-        for (; reverse ? at >= last : at <= last; at += reverse ? -by : by) {
+        const std::int64_t stride = reverse ? -by : by;
+        LaterIterations later(function, body);
+        for (; reverse ? at >= last : at <= last; at += stride) {
             found = true;
+            if (later.needs_more()) [[unlikely]]
+                later.expect(static_cast<std::size_t>((last - at) / stride + 1),
+                             [=](std::size_t n, std::vector<Value>& values) {
+                                 values[slot] = Value::int4(static_cast<std::int32_t>(at + stride * static_cast<std::int64_t>(n)));
+                             });
             function.values[slot].set({type_oid::kInt4}, static_cast<std::int32_t>(at));
             if (const std::optional<Flow> end = TRY(turn(function))) {
                 function.set_found(true);
@@ -129,12 +137,18 @@ class QueryLoop final : public LoopStep {
         for (std::uint64_t ahead = one_by_one ? 1 : 10;; ahead = one_by_one ? 1 : 50) {
             const Chunk rows = TRY(function.sql.fetch(portal, ahead));
             if (rows.size == 0) break;
+            LaterIterations later(function, body);
             for (std::size_t at = 0; at < rows.size; ++at) {
                 found = true;
                 std::vector<Value> row;
                 row.reserve(rows.columns.size());
                 for (const Vector& column : rows.columns) row.push_back(column.value(at));
                 TRY(places.assign(function, fields, std::move(row)));
+                if (later.needs_more())
+                    later.expect(rows.size - at, [&, at](std::size_t n, std::vector<Value>& values) {
+                        for (std::size_t i = 0; i < rows.columns.size(); ++i)
+                            later.assign(places, i, rows.columns[i].value(at + n), values);
+                    });
                 if (const std::optional<Flow> end = TRY(turn(function))) {
                     function.set_found(true);
                     return *end;
@@ -178,9 +192,18 @@ class ArrayLoop final : public LoopStep {
         const Type element{view.element_type(), -1};
         bool found = false;
         ArrayView::Cursor at = view.elements();
+        LaterIterations later(function, body);
         while (at.next()) {
             found = true;
             Value value = value_at(at, element);
+            if (slice == 0 && places.places.size() == 1 && !places.is_record && later.needs_more()) {
+                std::vector<Value> next{value};
+                for (auto ahead = at; next.size() < LaterIterations::kMaxCount && ahead.next();)
+                    next.push_back(value_at(ahead, element));
+                later.expect(next.size(), [&, next](std::size_t n, std::vector<Value>& values) {
+                    later.assign(places, 0, next[n], values);
+                });
+            }
             if (slice > 0) {
                 ArrayBuilder builder(element.oid);
                 for (std::size_t i = 0; i < size; ++i) {

@@ -70,6 +70,8 @@ struct Program {
     Oid routine = kInvalidOid;
     bool is_procedure = false;
     bool prints_strict_params = false;
+    /// Set once a statement or expression has been planned that may write, lock or wait.
+    bool has_effects = false;
     StepPtr body;
     Variables::Conflict conflict = Variables::Conflict::kRefuse;
     std::vector<std::uint32_t> outputs;  // OUT parameters
@@ -95,6 +97,8 @@ class Step {
     virtual Result<Flow> run(Activation& function) = 0;
     /// Returns the statement's name for the CONTEXT of errors, such as "SQL statement" or "RAISE".
     virtual std::string_view name() const = 0;
+    /// Returns whether the step runs a fixed SQL statement and assigns no variable.
+    virtual bool is_plain_statement() const { return false; }
     const int line;
 
     /// Set by a step that only assigns a ScalarTree result to a variable's slot. Loops then do that inline, without
@@ -160,6 +164,7 @@ class Activation {
     // Use the calling statement's snapshot, because the function is not volatile.
     bool reads_as_caller = false;
     bool in_procedure = false;
+    LaterRuns* later = nullptr;  // the later iterations of the innermost loop, or else the later calls
     std::string exit_label;
     std::uint64_t row_count = 0;
     const Error* handled = nullptr;  // the error that an exception handler is handling

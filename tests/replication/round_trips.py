@@ -2,6 +2,8 @@
 
 The tests kill no node, and share the cluster of group_remote_rows_test.py. A standalone node supplies the results.
 """
+from concurrent.futures import ThreadPoolExecutor
+
 from servers import Node, equal
 
 SCHEMA = [
@@ -25,6 +27,26 @@ SCHEMA = [
     """CREATE FUNCTION spent(account bigint) RETURNS numeric STABLE LANGUAGE plpgsql AS 'DECLARE own int; BEGIN
        SELECT org_id INTO own FROM accounts WHERE id = account;
        RETURN own + (SELECT sum(total) FROM orders WHERE account_id = account); END'""",
+    """CREATE FUNCTION orders_of(bigint) RETURNS bigint LANGUAGE sql
+       AS 'SELECT count(*) FROM orders WHERE account_id = $1'""",
+    """CREATE FUNCTION total_of(n int) RETURNS numeric LANGUAGE plpgsql AS 'DECLARE s numeric = 0; r record; BEGIN
+       FOR i IN 1..n LOOP s = s + (SELECT sum(total) FROM orders WHERE account_id = i); END LOOP;
+       FOR r IN SELECT g FROM generate_series(n, n + 39) g LOOP
+           s = s + (SELECT org_id FROM accounts WHERE id = r.g); END LOOP;
+       RETURN s; END'""",
+    """CREATE FUNCTION change_each(ids int[]) RETURNS void LANGUAGE plpgsql AS 'DECLARE one bigint; BEGIN
+       FOREACH one IN ARRAY ids LOOP UPDATE orders SET total = total + 1 WHERE id = one; END LOOP;
+       FOREACH one IN ARRAY ids LOOP
+           UPDATE orders SET total = total * 2, account_id = one WHERE account_id = one; END LOOP;
+       FOR i IN 1..cardinality(ids) LOOP INSERT INTO items VALUES (-i, ids[i], 1); END LOOP; END'""",
+    """CREATE TABLE logins (id int PRIMARY KEY, token text UNIQUE, tags int[], key text,
+                            email text REFERENCES accounts (email) ON UPDATE CASCADE ON DELETE CASCADE)""",
+    """INSERT INTO logins SELECT g, 't' || g, ARRAY[g % 400], CASE WHEN g <= 160 THEN (SELECT
+       string_agg(md5(g || ':' || n), '') FROM generate_series(1, 300) n) END, g || '@example.org'
+       FROM generate_series(1, 2000) g""",
+    "CREATE INDEX ON logins (email); CREATE INDEX ON logins USING gin (tags)",
+    "CREATE TABLE badges (id int PRIMARY KEY, login_id int REFERENCES logins INITIALLY DEFERRED)",
+    "INSERT INTO badges SELECT g, 1000 + g FROM generate_series(1, 1000) g; CREATE INDEX ON badges (login_id)",
     "ANALYZE",
 ]
 LOOPS = "SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off"
@@ -52,14 +74,29 @@ STATEMENTS = [
            UNION SELECT a.id FROM staff s JOIN accounts a ON a.boss = s.id) SELECT count(*) FROM staff"""),
     (2, "SELECT org_name(id::int) FROM accounts WHERE id <= {n}"),
     (4, "SELECT id, spent(id) FROM accounts WHERE id <= {n}"),
+    (3, "SELECT id, orders_of(id) FROM accounts WHERE id <= {n}"),
+    (9, "SELECT total_of({n})"),
+    (7, "SELECT change_each(ARRAY[{ids}])"),
     (2, "UPDATE orders SET total = total + 1 WHERE account_id IN ({ids}) RETURNING id, total"),
-    (3, "UPDATE accounts SET email = 'new' || email WHERE id <= {n} RETURNING email"),
+    (7, "UPDATE accounts SET email = 'new' || email WHERE id BETWEEN 200 AND 200 + {n} RETURNING email"),
+    (3, "UPDATE logins SET token = 'new' || token WHERE id BETWEEN 200 AND 200 + {n} RETURNING token"),
+    (4, "SELECT g, (SELECT sum(id) FROM logins WHERE tags @> ARRAY[g]) FROM generate_series(1, {n}) g"),
+    (3, """SELECT id, (SELECT count(*) FROM accounts b WHERE b.boss = a.id OR b.email = a.id || '@example.org')
+           FROM accounts a WHERE id <= {n}"""),
+    (5, "SELECT md5(key) FROM logins WHERE id <= {n}"),
+    (5, "SELECT (SELECT md5(key) FROM logins WHERE id = g) FROM generate_series(1, {n}) g"),
+    (2, " UNION ALL ".join(f"SELECT total FROM orders WHERE account_id = {{n}} + {i}" for i in range(8))),
+    (2, "SELECT " + ", ".join(f"(SELECT sum(total) FROM orders WHERE account_id = {{n}} + {i})" for i in range(8))),
+    (5, "INSERT INTO logins (id, email) SELECT -g, g || '@example.org' FROM generate_series(1, {n}) g RETURNING id"),
+    (5, """INSERT INTO logins (id, token) SELECT 1980 + g, 't' || g * 30 FROM generate_series(1, {n}) g
+           ON CONFLICT DO NOTHING RETURNING id"""),
     (2, "SELECT id FROM orders WHERE account_id IN ({ids}) FOR UPDATE"),
     (6, "DELETE FROM orders WHERE id BETWEEN 4500 AND 4500 + {n} RETURNING id"),
     (2, """INSERT INTO accounts (id, org_id, email) SELECT -g, g, 'x' || g FROM generate_series(1, {n}) g
            RETURNING id"""),
 ]
-STATE = "SELECT (SELECT sum(total) FROM orders), (SELECT sum(id) FROM items), (SELECT count(boss) FROM accounts)"
+STATE = """SELECT (SELECT sum(total) FROM orders), (SELECT sum(id) FROM items), (SELECT count(boss) FROM accounts),
+           (SELECT sum(id * length(email)) FROM logins)"""
 # A restart, and table locks whose lease has just ended. Without batching, a statement takes 160 trips or more.
 OVERHEAD = 3
 
@@ -133,6 +170,21 @@ def test_dry_runs_have_no_effects(cluster, member, outsider):
     shop.fails("22012", LOOPS, division)
     shop.sql("CREATE DOMAIN small AS int CHECK (VALUE < 5)")
     equal(shop.sql(LOOPS, division.replace("1 / (a.id - 5)", "account_id::small") + " LIMIT 3"), [(1,), (2,), (3,)])
+
+
+def test_repeated_statements_see_what_they_wait_for(cluster, member, outsider):
+    shop = outsider.database("shop")
+    shop.sql("""CREATE FUNCTION logins_after_lock(n int) RETURNS int LANGUAGE plpgsql AS 'DECLARE seen int; BEGIN
+                    SELECT logins INTO seen FROM accounts WHERE id = n; PERFORM pg_advisory_xact_lock(n);
+                    RETURN (SELECT logins FROM accounts WHERE id = n); END'""")
+    holder, waiter = open_sessions(member, outsider)
+    holder.execute("BEGIN; SELECT pg_advisory_xact_lock(1003); UPDATE accounts SET logins = 7 WHERE id IN (1003, 1004)")
+    with ThreadPoolExecutor() as pool:
+        done = pool.submit(waiter.execute, "SELECT logins_after_lock(g) FROM generate_series(1001, 1004) g")
+        outsider.wait_for("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'advisory'", 1)
+        holder.execute("COMMIT")
+        done.result()
+    equal(waiter.fetchall(), [(0,), (0,), (7,), (7,)])
 
 
 def test_batches_beyond_the_cache(cluster, member, outsider):

@@ -232,29 +232,34 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
     return sql_.convert(std::move(*function.result), wanted);
 }
 
+struct RoutineCalls::LaterCalls {
+    LaterRuns runs;
+    const Program* program = nullptr;  ///< of the current call
+};
+
 Status RoutineCalls::call(const Routine& routine, std::span<const Vector> arguments,
                           std::size_t count, Vector& out) {
     std::vector<Value> values(arguments.size());
-    // The statements of such a function share the caller's snapshot, and usually depend on its arguments.
+    LaterCalls later;
+    // The statements of a function usually depend on its arguments.
     const auto assign = [&](std::size_t row, std::vector<Value>& variables) {
-        const Program& program = *stack_.later.program;
         for (std::size_t i = 0; i < arguments.size(); ++i)
-            if (program.argument_slots[i] < variables.size())
-                variables[program.argument_slots[i]] = arguments[i].value(row);
+            if (const std::uint32_t slot = later.program->argument_slots[i]; slot < variables.size())
+                variables[slot] = arguments[i].value(row);
     };
-    LaterRuns runs{std::ref(assign), 0, count};
-    const bool is_repeated = count > 1 && routine.descriptor.volatility != 'v';
-    const ScopedValue later(stack_.later, {is_repeated ? &runs : nullptr, stack_.depth + 1});
+    later.runs.assign = std::ref(assign);
+    later.runs.count = count;
+    const bool is_repeated = count > 1 && sql_.batches_statements();
     for (std::size_t row = 0; row < count; ++row) {
-        runs.current = row;
+        later.runs.current = row;
         for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
-        out.set_value(row, TRY(call_one(routine, values, out.type())));
+        out.set_value(row, TRY(call_one(routine, values, out.type(), is_repeated ? &later : nullptr)));
     }
     return {};
 }
 
 Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> arguments,
-                                     Type result) {
+                                     Type result, LaterCalls* later) {
     constexpr unsigned kCallsBetween = 16;  // calls between time slice checks
     TRY(calls_++ % kCallsBetween == 0 ? session_.eval().check_interrupts()
                                       : session_.cancel_token().check());
@@ -271,8 +276,11 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
                      "trigger functions can only be called as triggers");
     if (routine.descriptor.strict && std::ranges::any_of(arguments, &Value::is_null))
         return Value::null(result);
-    if (stack_.later.depth == stack_.depth + 1) stack_.later.program = program.get();
     Activation function(*program, sql_);
+    if (later) {
+        later->program = program.get();
+        function.later = &later->runs;
+    }
     function.result_type = result;
     TRY(assign_arguments(function, arguments));
     TRY(run(*program, routine, function));

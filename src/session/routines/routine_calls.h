@@ -29,6 +29,8 @@ struct DdlEvent {
 /// Executes the routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
   public:
+    struct LaterCalls;
+
     RoutineCalls(SessionContext& session, SessionTransaction& transaction,
                  SessionStatistics& statistics, SessionFeatures& features, Concealment& concealment,
                  StatementRunner& runner, PortalRunner& cursors)
@@ -47,7 +49,8 @@ class RoutineCalls {
     Result<std::unique_ptr<SetSource>> open(const Routine& routine,
                                             std::span<const Value> arguments);
     /// Calls a function for one row and converts its result to the type `result`. Moves from `arguments`.
-    Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result);
+    /// `later` has the arguments of the later calls.
+    Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result, LaterCalls* later = nullptr);
     /// Executes CALL and returns the values of the procedure's output parameters.
     Result<std::vector<Value>> call_procedure(const Routine& routine, std::vector<Value> arguments);
     /// Executes a DO block.

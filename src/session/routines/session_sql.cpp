@@ -50,6 +50,10 @@ plpgsql::ExtraChecks SessionSql::extra_checks() const {
     return session_.settings().hot().extra_checks;
 }
 
+bool SessionSql::batches_statements() const {
+    return session_.storage().cluster() != nullptr;
+}
+
 std::uint64_t SessionSql::epoch() const {
     return transaction_.count();
 }
@@ -99,11 +103,11 @@ std::unique_ptr<ExecContext> SessionSql::expression_context() {
 
 Result<std::uint64_t> SessionSql::run(Prepared& prepared, const std::vector<Value>& variables,
                                       bool reads_as_caller, PushTarget& target,
-                                      const RowsByNumber* rows) {
+                                      const RowsByNumber* rows, LaterRuns* later) {
     TRY(check_not_speculative());
     if (!prepared.is_query && prepared.returns_rows)
         return push_utility_rows(prepared, variables, target);
-    return runner_.run_embedded(prepared, variables, reads_as_caller, target, rows);
+    return runner_.run_embedded(prepared, variables, reads_as_caller, target, rows, later);
 }
 
 Result<std::string> SessionSql::run_utility_statement(Prepared& prepared, Variables& names,

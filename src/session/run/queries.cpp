@@ -5,6 +5,7 @@
 #include "planner/physical/explain_format.h"
 #include "session/run/measured_plan.h"
 #include "session/run/pipeline.h"
+#include "session/run/repeated_run.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
 #include "session/state/portals.h"
@@ -125,19 +126,20 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     StatementRun run = TRY(StatementRun::begin(prepared, runner_, StatementRun::Start::kAtOnce));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
     ClientTarget target(client, portal.formats, session_.eval());
-    ExecContext* context = nullptr;
-    const auto execute = [&](ExecContext& opened) -> Status {
-        context = &opened;
-        if (run.plan()->constant_error) return run.plan()->constant_error->clone();
-        run.allow_workers();
+    std::optional<RepeatedRun> repeated;
+    if (portal.pipeline && !narrow)
+        repeated.emplace(prepared, portal.parameters, portal.pipeline->runs(), run, session_, runner_);
+    ExecContext* context = TRY(run.open(portal.parameters));
+    if (run.plan()->constant_error) return run.plan()->constant_error->clone();
+    if (repeated) repeated->attach(*context);
+    run.allow_workers();
+    {
         const SessionEval::Away away = session_.away();
-        return session_.settings().hot().logged_plan_ms < 0
-                   ? run.run(target)
-                   : run_explained(run, opened, prepared, target, session_.settings(), log_);
-    };
-    TRY(portal.pipeline && !narrow ? portal.pipeline->run(prepared, portal.parameters, run,
-                                                          session_.transaction(), runner_, execute)
-                                   : execute(*TRY(run.open(portal.parameters))));
+        TRY(session_.settings().hot().logged_plan_ms < 0
+                ? run.run(target)
+                : run_explained(run, *context, prepared, target, session_.settings(), log_));
+    }
+    repeated.reset();
     TRY(session_.transaction().precheck_commit());
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!session_.in_transaction_block()) TRY(constraints_.settle_deferred(true));

@@ -2,10 +2,10 @@
 
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
-#include "executor/operators/later_runs.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
 #include "session/run/measured_plan.h"
+#include "session/run/repeated_run.h"
 #include "session/run/statement_run.h"
 #include "session/state/concealment.h"
 #include "session/state/session_constraints.h"
@@ -104,7 +104,7 @@ Result<std::uint64_t> StatementRunner::run_plan(const PhysicalPlanPtr& plan, Pus
 
 Result<std::uint64_t> StatementRunner::run_embedded(
     Prepared& statement, const std::vector<Value>& variables, bool reads_as_caller,
-    PushTarget& target, const std::map<std::uint32_t, CteSource*>* rows) {
+    PushTarget& target, const std::map<std::uint32_t, CteSource*>* rows, LaterRuns* later) {
     if (statement.kind == ast::StatementKind::kCreateTableAs)
         return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
     ASSERT(statement.is_query);
@@ -120,14 +120,16 @@ Result<std::uint64_t> StatementRunner::run_embedded(
     const std::optional<Snapshot>& callers = session_.frame().snapshot;
     if (reads_as_caller && callers)
         TRY(check_snapshot_access(prepared.accesses, callers->timestamp, session_));
+    if (narrow) later = nullptr;
+    std::optional<RepeatedRun> repeated;
+    if (later && !reads_as_caller) repeated.emplace(prepared, variables, *later, run, session_, *this);
     ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers, variables)
                                                       : TRY(run.open_with_variables(variables));
     context->statement.variables = &variables;
     if (rows) context->statement.ctes = *rows;
     std::optional<LaterRunsLoop> loop;
-    if (LaterRuns* later = session_.call_stack().later_calls();
-        later && reads_as_caller && callers && !narrow)
-        loop.emplace(prepared.plan, *later, *context);
+    if (later && reads_as_caller && callers) loop.emplace(prepared.plan, *later, *context);
+    if (repeated) repeated->attach(*context);
     CountingTarget counted(target);
     TRY(run.run(counted));
     const std::uint64_t count = prepared.kind == ast::StatementKind::kSelect

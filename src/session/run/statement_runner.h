@@ -57,10 +57,10 @@ class StatementRunner {
     Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target);
     /// Runs a query inside a function and returns the number of rows returned or changed. `reads_as_caller` is true if
     /// the function is not VOLATILE, so that the query uses the calling statement's snapshot. `rows` holds the
-    /// transition tables of a trigger function, or is nullptr.
+    /// transition tables of a trigger function, or is nullptr. `later` has the values of later runs, if they are known.
     Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                        bool reads_as_caller, PushTarget& target,
-                                       const std::map<std::uint32_t, CteSource*>* rows);
+                                       const std::map<std::uint32_t, CteSource*>* rows, LaterRuns* later = nullptr);
     /// Runs a utility statement inside a function and returns its command tag. Fails with 0A000 for transaction control
     /// and for COPY to or from the client.
     Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client);

@@ -70,15 +70,17 @@ Result<std::int64_t> SessionTransaction::durable_id() {
 
 Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> newest,
                                                      bool is_nested) {
-    // A function that polls for the commit of another session sees it at most this much, and a round trip, later.
-    constexpr std::int64_t kMaxAgeNanos = 20'000'000;
+    // A function that polls for the commit of another session sees it at most this much, and a round trip, later. On a
+    // slow network, the limit is that of a number of round trips.
+    constexpr std::int64_t kMaxAgeNanos = 20'000'000, kRoundTrips = 16;
     if (!session_.storage().cluster()) return transaction_->begin_statement(newest);
     const std::int64_t now = system_clock().monotonic_nanos();
-    if (is_nested && !newest && leader_asked_at_ && leader_asked_at_->first == count_ &&
-        now - leader_asked_at_->second < kMaxAgeNanos)
+    if (is_nested && !newest && shared_snapshot_ && shared_snapshot_->first == count_ &&
+        now < shared_snapshot_->second)
         return transaction_->begin_statement(session_.storage().transactions().visible());
     const Snapshot snapshot = TRY(transaction_->begin_statement(newest));
-    leader_asked_at_ = {count_, system_clock().monotonic_nanos()};
+    const std::int64_t end = system_clock().monotonic_nanos();
+    shared_snapshot_ = {count_, end + std::clamp(kRoundTrips * (end - now), kMaxAgeNanos, 10 * kMaxAgeNanos)};
     return snapshot;
 }
 

@@ -87,7 +87,7 @@ class SessionTransaction {
     /// client request has just made one, and sees everything that this node has applied. This is safe because the
     /// client has not received a response in between.
     Result<Snapshot> begin_statement(std::optional<Timestamp> newest, bool is_nested);
-    void begin_request() { leader_asked_at_.reset(); }
+    void begin_request() { shared_snapshot_.reset(); }
 
     /// Creates a savepoint and returns its position, from 0. Savepoints of functions have an empty name.
     std::size_t add_savepoint(std::string_view name);
@@ -151,8 +151,8 @@ class SessionTransaction {
     SessionConstraints& constraints_;
     TransactionState state_ = TransactionState::kIdle;
     bool has_exported_ = false;
-    /// The count() and the monotonic time at which begin_statement() last made a round trip to the leader.
-    std::optional<std::pair<std::uint64_t, std::int64_t>> leader_asked_at_;
+    /// The count(), and the monotonic time until which nested statements may rely on the last round trip to the leader.
+    std::optional<std::pair<std::uint64_t, std::int64_t>> shared_snapshot_;
     std::unique_ptr<Transaction> transaction_;
     std::uint64_t count_ = 0;
     SavepointId base_savepoint_ = 0;
