@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures three nodes of aerolith against PostgreSQL 15 with two synchronous standbys, of which one must answer (ANY 1), on this
-# machine and with equal durability: tpcb-like transactions per second and their 99th percentile, at the leader and at another node,
+# machine and with equal durability: tpcb-like transactions and one-row updates per second and their 99th percentile, at the leader and at another node,
 # and what the leader does when the nodes sign nothing, and that of four in byzantine mode. Each has the machine to itself, and is
 # loaded for a while before it is measured, so that it does not still move what was loaded.
 #   bench/replicated.sh BINARY [seconds per measurement, 5] [pgbench scale, 10]
@@ -20,17 +20,20 @@ load() { # load <server>
     run_pgbench $1 -i -s "$scale" -q > "$work/init" 2>&1 || { cat "$work/init"; exit 1; }
     run_pgbench $1 -n -T "$((2 * seconds))" -M prepared -c 8 -j 1 > /dev/null 2>&1
 }
-declare -A tps p99 cpu
+printf '%s\n' "\\set id random(1, $((scale * 100000)))" 'UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :id' > "$work/update.sql"
+declare -A tps p99 cpu scripts=([tpcb-like,]='-b tpcb-like' [one-row,]="-f $work/update.sql")
+rows=({tpcb-like,one-row}", "{1,8,32}" clients")
 our_pids=()
 measure() { # measure <server> <name in the table>
-    for clients in 1 8 32; do
+    for row in "${rows[@]}"; do
+        read -r script clients _ <<< "$row"
         rm -f "$work"/log.*
         before=$(all_cpu_millis)
-        run_pgbench $1 -n -T "$seconds" -M prepared -c $clients -j 1 -l --log-prefix="$work/log" > "$work/out" 2>&1 || { cat "$work/out"; exit 1; }
-        tps[$2.$clients]=$(awk '/^tps/ {print $3}' "$work/out")
-        cpu[$2.$clients]=$(awk -v before="$before" -v after="$(all_cpu_millis)" \
+        run_pgbench $1 -n -T "$seconds" -M prepared ${scripts[$script]} -c $clients -j 1 -l --log-prefix="$work/log" > "$work/out" 2>&1 || { cat "$work/out"; exit 1; }
+        tps[$2.$row]=$(awk '/^tps/ {print $3}' "$work/out")
+        cpu[$2.$row]=$(awk -v before="$before" -v after="$(all_cpu_millis)" \
             '/actually processed/ { printf "%.0f", (after - before) * 1000 / $NF }' "$work/out")
-        p99[$2.$clients]=$(cat "$work"/log.* | awk '{print $3}' | sort -n | awk '{a[NR] = $1} END {printf "%.1f", a[int(NR * 0.99)] / 1000}')
+        p99[$2.$row]=$(cat "$work"/log.* | awk '{print $3}' | sort -n | awk '{a[NR] = $1} END {printf "%.1f", a[int(NR * 0.99)] / 1000}')
     done
 }
 
@@ -64,13 +67,13 @@ for mode in crash unsigned byzantine; do
 done
 
 printf '%-34s %12s %12s %12s %12s %12s   %s\n' "tps (99th percentile, ms)" leader "other node" unsigned byzantine postgresql "leader / postgresql"
-for clients in 1 8 32; do
-    shown() { printf '%.0f (%s)' "${tps[$1.$clients]}" "${p99[$1.$clients]}"; }
-    printf '%-34s %12s %12s %12s %12s %12s   x %.2f\n' "tpcb-like, prepared, $clients clients" "$(shown crash)" "$(shown other)" "$(shown unsigned)" \
-        "$(shown byzantine)" "$(shown postgresql)" "$(awk -v l="${tps[crash.$clients]}" -v p="${tps[postgresql.$clients]}" 'BEGIN { print l / p }')"
+for row in "${rows[@]}"; do
+    shown() { printf '%.0f (%s)' "${tps[$1.$row]}" "${p99[$1.$row]}"; }
+    printf '%-34s %12s %12s %12s %12s %12s   x %.2f\n' "$row" "$(shown crash)" "$(shown other)" "$(shown unsigned)" \
+        "$(shown byzantine)" "$(shown postgresql)" "$(awk -v l="${tps[crash.$row]}" -v p="${tps[postgresql.$row]}" 'BEGIN { print l / p }')"
 done
 printf '\n%s\n' "CPU of all nodes, us per transaction"
-for clients in 1 8 32; do
-    printf '%-34s %12s %12s %12s %12s\n' "tpcb-like, prepared, $clients clients" "${cpu[crash.$clients]}" "${cpu[other.$clients]}" \
-        "${cpu[unsigned.$clients]}" "${cpu[byzantine.$clients]}"
+for row in "${rows[@]}"; do
+    printf '%-34s %12s %12s %12s %12s\n' "$row" "${cpu[crash.$row]}" "${cpu[other.$row]}" \
+        "${cpu[unsigned.$row]}" "${cpu[byzantine.$row]}"
 done

@@ -26,6 +26,17 @@ LAYOUTS = "default", "sharded"
 KEYS = "".join(f"\\set {key} random(1, {ROWS})\n" for key in "atb")
 READ = "SELECT balance FROM account WHERE id = :a;\n"
 UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = :a;\n"
+WAREHOUSES, ITEMS = 180, 200
+
+
+def order_line(n):
+    """Returns the statements for one line of an order. The items ascend, so that orders cannot deadlock."""
+    return f"""\\set i random({n * ITEMS // 10 + 1}, {(n + 1) * ITEMS // 10})
+        SELECT price FROM item WHERE i = :i;
+        UPDATE stock SET quantity = quantity - 1 WHERE w = :w AND i = :i RETURNING quantity;
+        INSERT INTO order_line VALUES (:w, :d, :o, {n}, :i);\n"""
+
+
 # The script of each load, and the number of transactions in a short round on the whole cluster.
 LOADS = {
     "point read": (READ, 11_520),
@@ -34,6 +45,12 @@ LOADS = {
                       UPDATE branch SET balance = balance + 1 WHERE id = :b;
                       INSERT INTO history VALUES (:a, :t, :b, now());
                       END;\n""", 864),
+    "TPC-C new-order": (f"""\\set w random(1, {WAREHOUSES})\n\\set d random(1, 10)\nBEGIN;
+        UPDATE district SET next_order = next_order + 1 WHERE w = :w AND d = :d RETURNING next_order AS o \\gset
+        INSERT INTO customer_order VALUES (:w, :d, :o);\n{"".join(map(order_line, range(10)))}END;\n""", 432),
+    "serializable transfer": (f"""BEGIN ISOLATION LEVEL SERIALIZABLE;\n{READ}{UPDATE}
+        UPDATE account SET balance = balance - 1 WHERE id = :b;\nEND;\n""", 1_440),
+    "update with a changefeed": (UPDATE.replace("account", "watched"), 2_880),
 }
 STATEMENTS = {
     "insert of 2,000 rows": f"INSERT INTO account SELECT n + {ROWS}, 0 FROM generate_series(1, 2000) n",
@@ -162,12 +179,24 @@ def create_tables(cluster, layout):
 
     leader = cluster.leader()
     cluster.sql(leader, f"CREATE SCHEMA {layout}_tables; SET search_path = {layout}_tables")
-    for table in "account", "teller", "branch":
+    for table in "account", "teller", "branch", "watched":
         cluster.sql(leader, f"""
             CREATE TABLE {table} (id serial PRIMARY KEY, balance int)
                 {options("" if table == "account" else ", colocated_with = account")};
             INSERT INTO {table} (balance) SELECT 0 FROM generate_series(1, {ROWS}); ANALYZE {table}""")
     cluster.sql(leader, f"CREATE TABLE history (account int, teller int, branch int, at timestamptz) {options()}")
+    by_warehouse = options(", hash_columns = 1, colocated_with = account")
+    cluster.sql(leader, f"""
+        CREATE TABLE item (i int PRIMARY KEY, price numeric) {"WITH (replicas = 'all')" * (layout == "sharded")};
+        CREATE TABLE stock (w int, i int, quantity int, PRIMARY KEY (w, i)) {by_warehouse};
+        CREATE TABLE district (w int, d int, next_order int, PRIMARY KEY (w, d)) {by_warehouse};
+        CREATE TABLE customer_order (w int, d int, o int, PRIMARY KEY (w, d, o)) {by_warehouse};
+        CREATE TABLE order_line (w int, d int, o int, n int, i int, PRIMARY KEY (w, d, o, n),
+            FOREIGN KEY (w, d, o) REFERENCES customer_order, FOREIGN KEY (w, i) REFERENCES stock) {by_warehouse};
+        INSERT INTO item SELECT i, 1 FROM generate_series(1, {ITEMS}) i;
+        INSERT INTO stock SELECT w, i, 0 FROM generate_series(1, {WAREHOUSES}) w, item;
+        INSERT INTO district SELECT w, d, 0 FROM generate_series(1, {WAREHOUSES}) w, generate_series(1, 10) d;
+        ANALYZE item, stock, district""")
 
 
 def measure_load(cluster, layout, load, clients, length):
@@ -178,7 +207,7 @@ def measure_load(cluster, layout, load, clients, length):
     each = max(1, length * total // (clients * len(cluster.nodes)))
 
     def run():
-        runs = [subprocess.Popen(["pgbench", "-n", "-Mprepared", f"-c{clients}", f"-t{each}", f"-f{script}",
+        runs = [subprocess.Popen(["pgbench", "-n", "-Mprepared", "--max-tries=20", f"-c{clients}", f"-t{each}", f"-f{script}",
                                   cluster.conninfo(node, layout)], stdout=subprocess.DEVNULL) for node in cluster.nodes]
         if any([process.wait() for process in runs]):
             sys.exit(f"bench: pgbench failed: {layout}, {load}")
@@ -208,7 +237,10 @@ def measure(build, binary, size, options, loads, statements):
                 cluster.measure_idle()
             else:  # Subtracting work that then ends would look like a speed-up.
                 print(f"note: {build}, {size} nodes: the {layout} figures include moves of replicas or leaders")
-            for load in LOADS:
+            for load in options.loads:
+                if "changefeed" in load:
+                    cluster.sql(1, f"""CREATE CHANGEFEED FOR TABLE {layout}_tables.watched
+                        INTO 'file://{folder}/{layout}' WITH (initial_scan = false)""")
                 rounds = [measure_load(cluster, layout, load, options.clients, 1 if options.short else 4)
                           for _ in range(1 if options.short else 5)]
                 loads.setdefault(f"{layout}, {load}", {})[build, size] = sorted(rounds)[len(rounds) // 2]
@@ -296,6 +328,7 @@ def main():
                         help="cluster sizes; the first is the reference")
     parser.add_argument("--simulator", help="the path of transaction_sim, for the simulated figures")
     parser.add_argument("--layouts", nargs="+", default=LAYOUTS, choices=LAYOUTS, help="kinds of tables")
+    parser.add_argument("--loads", nargs="+", default=LOADS, choices=LOADS)
     parser.add_argument("--clients", type=int, default=16, help="clients per node")
     parser.add_argument("--plot", type=Path, default=Path("build/bench/scale-out.svg"), help="file for the picture")
     options = parser.parse_intermixed_args()
