@@ -60,6 +60,11 @@ class BlockStep final : public Step {
         return Flow::kNext;
     }
 
+    bool is_plain_function() const override {
+        return handlers.empty() && initials.empty() && body.size() == 2 &&
+               body[0]->is_plain_statement() && body[1]->is_plain_return();
+    }
+
     std::string label;
     std::vector<Initial> initials;
     Steps body;

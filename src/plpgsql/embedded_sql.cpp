@@ -1,3 +1,6 @@
+#include <boost/algorithm/string/predicate.hpp>
+#include <boost/algorithm/string/trim.hpp>
+
 #include "executor/operators/later_runs.h"
 #include "parser/parser.h"
 #include "planner/physical/plan.h"
@@ -297,6 +300,10 @@ Result<std::optional<std::uint64_t>> EmbeddedSql::run_utility_statement(Activati
     if (!tag->empty() && std::isdigit(tag->back()))
         count = std::stoull(tag->substr(tag->rfind(' ')));
     return count;
+}
+
+bool EmbeddedSql::is_null_literal() const {
+    return boost::iequals(boost::trim_right_copy(text_), "SELECT NULL");
 }
 
 std::string EmbeddedSql::context_line() const {

@@ -104,7 +104,8 @@ class FunctionSql {
     using RowsByNumber = std::map<std::uint32_t, CteSource*>;
     virtual Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
                                       bool reads_as_caller, PushTarget& target,
-                                      const RowsByNumber* rows = nullptr, LaterRuns* later = nullptr) = 0;
+                                      const RowsByNumber* rows = nullptr,
+                                      LaterRuns* later = nullptr) = 0;
     /// Returns whether run() gains from the values of `later` runs.
     virtual bool batches_statements() const = 0;
     /// Runs `sql` as a read-only query that sees the same data as the current statement, and passes each chunk of its

@@ -3,7 +3,8 @@
 namespace aerolith::plpgsql {
 
 void LaterIterations::expect(std::size_t count, decltype(LaterRuns::assign) assign) {
-    runs_ = std::make_unique<LaterRuns>(std::move(assign), 0, std::min(count, kMaxCount));
+    runs_ =
+        std::make_unique<LaterRuns>(std::move(assign), 0, std::min(count, LaterRuns::kMaxCount));
     runs_->is_certain = body_.size() == 1 && body_[0]->is_plain_statement();
     function_.later = count > 1 ? runs_.get() : nullptr;
 }
@@ -25,7 +26,9 @@ void LaterIterations::assign(const Places& targets, std::size_t column, Value va
         slot = variable.slot;
         type = variable.type;
     }
-    const auto is_integer = [](Oid oid) { return oid == type_oid::kInt4 || oid == type_oid::kInt8; };
+    const auto is_integer = [](Oid oid) {
+        return oid == type_oid::kInt4 || oid == type_oid::kInt8;
+    };
     if (slot >= values.size()) return;
     if (value.type().oid == type.oid && (type.typmod < 0 || value.type() == type)) {
         values[slot] = std::move(value);

@@ -10,10 +10,10 @@ namespace aerolith::plpgsql {
 /// batch their requests. See docs/internals/batched-reads.md.
 class LaterIterations {
   public:
-    static constexpr std::size_t kMaxCount = 1024;
-
     LaterIterations(Activation& function, const Steps& body)
-        : function_(function), body_(body), outer_(function.later, nullptr),
+        : function_(function),
+          body_(body),
+          outer_(function.later, nullptr),
           is_wanted_(function.sql.batches_statements()) {}
 
     /// Begins an iteration. If it returns true, the caller must call expect().
@@ -22,7 +22,8 @@ class LaterIterations {
     void expect(std::size_t count, decltype(LaterRuns::assign) assign);
     /// Stores `value` in `values` as the target of this column would. Does nothing if that needs more than a conversion
     /// between integers.
-    void assign(const Places& targets, std::size_t column, Value value, std::vector<Value>& values) const;
+    void assign(const Places& targets, std::size_t column, Value value,
+                std::vector<Value>& values) const;
 
   private:
     Activation& function_;

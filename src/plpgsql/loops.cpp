@@ -66,7 +66,8 @@ class RangeLoop final : public LoopStep {
             if (later.needs_more()) [[unlikely]]
                 later.expect(static_cast<std::size_t>((last - at) / stride + 1),
                              [=](std::size_t n, std::vector<Value>& values) {
-                                 values[slot] = Value::int4(static_cast<std::int32_t>(at + stride * static_cast<std::int64_t>(n)));
+                                 values[slot] = Value::int4(static_cast<std::int32_t>(
+                                     at + stride * static_cast<std::int64_t>(n)));
                              });
             function.values[slot].set({type_oid::kInt4}, static_cast<std::int32_t>(at));
             if (const std::optional<Flow> end = TRY(turn(function))) {
@@ -145,10 +146,11 @@ class QueryLoop final : public LoopStep {
                 for (const Vector& column : rows.columns) row.push_back(column.value(at));
                 TRY(places.assign(function, fields, std::move(row)));
                 if (later.needs_more())
-                    later.expect(rows.size - at, [&, at](std::size_t n, std::vector<Value>& values) {
-                        for (std::size_t i = 0; i < rows.columns.size(); ++i)
-                            later.assign(places, i, rows.columns[i].value(at + n), values);
-                    });
+                    later.expect(
+                        rows.size - at, [&, at](std::size_t n, std::vector<Value>& values) {
+                            for (std::size_t i = 0; i < rows.columns.size(); ++i)
+                                later.assign(places, i, rows.columns[i].value(at + n), values);
+                        });
                 if (const std::optional<Flow> end = TRY(turn(function))) {
                     function.set_found(true);
                     return *end;
@@ -196,9 +198,10 @@ class ArrayLoop final : public LoopStep {
         while (at.next()) {
             found = true;
             Value value = value_at(at, element);
-            if (slice == 0 && places.places.size() == 1 && !places.is_record && later.needs_more()) {
+            if (slice == 0 && places.places.size() == 1 && !places.is_record &&
+                later.needs_more()) {
                 std::vector<Value> next{value};
-                for (auto ahead = at; next.size() < LaterIterations::kMaxCount && ahead.next();)
+                for (auto ahead = at; next.size() < LaterRuns::kMaxCount && ahead.next();)
                     next.push_back(value_at(ahead, element));
                 later.expect(next.size(), [&, next](std::size_t n, std::vector<Value>& values) {
                     later.assign(places, 0, next[n], values);

@@ -97,8 +97,12 @@ class Step {
     virtual Result<Flow> run(Activation& function) = 0;
     /// Returns the statement's name for the CONTEXT of errors, such as "SQL statement" or "RAISE".
     virtual std::string_view name() const = 0;
-    /// Returns whether the step runs a fixed SQL statement and assigns no variable.
+    /// Returns whether the step runs one fixed SQL statement, and has no other effect.
     virtual bool is_plain_statement() const { return false; }
+    /// Returns whether the step is a RETURN without an expression that could have an effect.
+    virtual bool is_plain_return() const { return false; }
+    /// Returns whether the step is a block of a plain statement and a plain return.
+    virtual bool is_plain_function() const { return false; }
     const int line;
 
     /// Set by a step that only assigns a ScalarTree result to a variable's slot. Loops then do that inline, without
@@ -164,7 +168,8 @@ class Activation {
     // Use the calling statement's snapshot, because the function is not volatile.
     bool reads_as_caller = false;
     bool in_procedure = false;
-    LaterRuns* later = nullptr;  // the later iterations of the innermost loop, or else the later calls
+    LaterRuns* later =
+        nullptr;  // the later iterations of the innermost loop, or else the later calls
     std::string exit_label;
     std::uint64_t row_count = 0;
     const Error* handled = nullptr;  // the error that an exception handler is handling
@@ -226,6 +231,7 @@ class EmbeddedSql {
                              bool is_positioned = true);
     /// Makes the variables with numbers in [first, end) invisible, because they are declared after this text.
     void hide_variables(std::uint32_t first, std::uint32_t end) { hidden_ = {first, end}; }
+    bool is_null_literal() const;
     /// Returns the line of an error's CONTEXT for this statement.
     std::string context_line() const;
     /// Returns the variables or USING values that the statement reads, as in "a = '1', b = NULL".

@@ -102,7 +102,9 @@ class ExecuteStep final : public Step {
         return Flow::kNext;
     }
 
-    bool is_plain_statement() const override { return !query.is_dynamic && !is_call && into.empty(); }
+    bool is_plain_statement() const override {
+        return !query.is_dynamic && !is_call && into.empty();
+    }
 
     QueryText query;
     Places into;

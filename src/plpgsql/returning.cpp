@@ -19,6 +19,7 @@ class ReturnStep final : public Step {
             function.result = TRY(value->evaluate(function));
         return Flow::kReturn;
     }
+    bool is_plain_return() const override { return record || !value || value->is_null_literal(); }
     SqlPtr value;
     std::optional<std::uint32_t> record;  // set if a whole record variable is returned
 };

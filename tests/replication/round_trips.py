@@ -39,6 +39,11 @@ SCHEMA = [
        FOREACH one IN ARRAY ids LOOP
            UPDATE orders SET total = total * 2, account_id = one WHERE account_id = one; END LOOP;
        FOR i IN 1..cardinality(ids) LOOP INSERT INTO items VALUES (-i, ids[i], 1); END LOOP; END'""",
+    "CREATE TABLE payments (order_id bigint REFERENCES orders, amount int)",
+    """CREATE FUNCTION pay() RETURNS trigger LANGUAGE plpgsql
+       AS 'BEGIN UPDATE orders SET total = total - NEW.amount WHERE id = NEW.order_id; RETURN NULL; END'""",
+    "CREATE TRIGGER pay AFTER INSERT ON payments FOR EACH ROW EXECUTE FUNCTION pay()",
+    "CREATE INDEX ON payments (order_id)",
     """CREATE TABLE logins (id int PRIMARY KEY, token text UNIQUE, tags int[], key text,
                             email text REFERENCES accounts (email) ON UPDATE CASCADE ON DELETE CASCADE)""",
     """INSERT INTO logins SELECT g, 't' || g, ARRAY[g % 400], CASE WHEN g <= 160 THEN (SELECT
@@ -75,6 +80,7 @@ STATEMENTS = [
     (2, "SELECT org_name(id::int) FROM accounts WHERE id <= {n}"),
     (4, "SELECT id, spent(id) FROM accounts WHERE id <= {n}"),
     (3, "SELECT id, orders_of(id) FROM accounts WHERE id <= {n}"),
+    (5, "INSERT INTO payments SELECT g * 3 % 100 + 1, g FROM generate_series(1, {n}) g RETURNING amount"),
     (9, "SELECT total_of({n})"),
     (7, "SELECT change_each(ARRAY[{ids}])"),
     (2, "UPDATE orders SET total = total + 1 WHERE account_id IN ({ids}) RETURNING id, total"),

@@ -96,8 +96,7 @@ Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
         const auto expected = TRY(gather_terms(table, index, newest.snapshot(), context, job));
         const std::unique_ptr<ExecContext> exec = context.make_exec_context();
         exec->snapshot = newest.snapshot();
-        const PostingParts parts =
-            TRY(PostingParts::read(index.storage, *exec));
+        const PostingParts parts = TRY(PostingParts::read(index.storage, *exec));
         PostingCheck check(*table, index, parts, *exec);
         for (const PostingPart& part : parts.parts) TRY(check.open(part));
         TRY(expected->read(

@@ -107,7 +107,8 @@ class BitmapScan final : public Operator {
 
     /// Under SERIALIZABLE, reading a segment would count as reading all of its rows.
     std::optional<SegmentRequest> wanted_segments() const {
-        if (context_.transaction.isolation() == IsolationLevel::kSerializable || context_.is_dry_run())
+        if (context_.transaction.isolation() == IsolationLevel::kSerializable ||
+            context_.is_dry_run())
             return std::nullopt;
         return segment_request(node_, context_);
     }

@@ -126,8 +126,7 @@ Result<RowCursorPtr> IndexSearchResult::open_terms(const RowSearch& search,
                                                    IndexSearchResult& result) {
     ExecContext& context = result.context_;
     TermQuery query = TRY(term_query_of(search.terms, context));
-    PostingParts index =
-        TRY(PostingParts::read(search.index->storage, context));
+    PostingParts index = TRY(PostingParts::read(search.index->storage, context));
     Terms& terms = result.terms_.emplace_back(std::move(query), std::move(index));
     return open_term_rows(terms.query, terms.index, *result.scan_.table, result.room_, context);
 }
@@ -146,8 +145,8 @@ Result<RowCursorPtr> IndexSearchResult::open_entries(const IndexDescriptor* inde
     EntryRows entry_rows(*format, context_);
     std::vector<std::string> keys;
     for (auto span = spans.begin(); span != spans.end(); ++span) {
-        const auto entries = TRY(
-            context_.scan(*span, {.next_spans = {span + 1, spans.end()}, .reads_all = true}));
+        const auto entries =
+            TRY(context_.scan(*span, {.next_spans = {span + 1, spans.end()}, .reads_all = true}));
         do {
             TRY(context_.eval.check_interrupts());
             TRY(entries->next(batch, kVectorSize));

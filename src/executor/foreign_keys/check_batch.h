@@ -23,6 +23,8 @@ class CheckBatch {
     Status add(std::size_t position, const ConstraintEvent& event);
     /// Performs the pending work.
     Status flush();
+    /// Returns whether the check of a referencing row may have to wait.
+    bool is_blocked() const { return is_blocked_; }
     /// Returns whether the event needs no further check.
     bool has_passed(std::size_t position, const ConstraintEvent& event) const;
 
@@ -31,8 +33,8 @@ class CheckBatch {
     struct Checks {
         std::vector<ConstraintEvent> pending;
         std::size_t pending_end = 0;  ///< the position after that of the last pending event
-        std::size_t passed_end = 0;  ///< the events before this position have passed
-        bool has_ended = false;  ///< no further event can pass
+        std::size_t passed_end = 0;   ///< the events before this position have passed
+        bool has_ended = false;       ///< no further event can pass
     };
 
     Transaction& transaction_;

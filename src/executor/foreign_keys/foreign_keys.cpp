@@ -430,7 +430,8 @@ bool can_process_together(const ConstraintEvent& event, const Catalog& catalog) 
         if (user_key_equality(event.use, i, catalog)) return false;
     if (event.is_check()) return true;
     // Triggers and rules could observe the order of the actions. Partitions may have triggers of their own.
-    const bool deletes = event.kind == ConstraintEvent::Kind::kReferencedDelete && event.action() == 'c';
+    const bool deletes =
+        event.kind == ConstraintEvent::Kind::kReferencedDelete && event.action() == 'c';
     const auto fires = [&](const TriggerDescriptor& trigger) {
         return trigger.events & (deletes ? TriggerDescriptor::kDelete : TriggerDescriptor::kUpdate);
     };
@@ -448,7 +449,7 @@ Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQ
     const bool moves = !first.is_check() && !on_delete && first.action() == 'c';
     std::vector<Value> arrays;
     std::string functions, names, assignments;
-    const auto add_columns = [&](std::vector<Value> ConstraintEvent::* key, char name) {
+    const auto add_columns = [&](std::vector<Value> ConstraintEvent::*key, char name) {
         for (std::size_t i = 0; i < first.key.size(); ++i) {
             const Oid type = (first.*key)[i].type().oid;
             ArrayBuilder elements(type);
@@ -456,24 +457,29 @@ Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQ
             std::string bytes;
             elements.finish(bytes);
             arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
-            functions += fmt::format("{}pg_catalog.unnest(${})", names.empty() ? "" : ", ", arrays.size());
+            functions +=
+                fmt::format("{}pg_catalog.unnest(${})", names.empty() ? "" : ", ", arrays.size());
             names += fmt::format("{}{}, ", name, i + 1);
         }
     };
     add_columns(&ConstraintEvent::key, 'c');
     if (moves) add_columns(&ConstraintEvent::new_key, 'n');
-    const std::string keys = fmt::format("ROWS FROM ({}) WITH ORDINALITY k({}number)", functions, names);
+    const std::string keys =
+        fmt::format("ROWS FROM ({}) WITH ORDINALITY k({}number)", functions, names);
     if (first.kind == ConstraintEvent::Kind::kReferencing)
         return queries.finds_and_locks(
             check.referenced,
-            fmt::format("SELECT FROM (SELECT k.number FROM {}, {} x WHERE {} FOR KEY SHARE OF x SKIP LOCKED) s "
-                        "HAVING pg_catalog.count(DISTINCT number) OPERATOR(pg_catalog.=) pg_catalog.cardinality($1)",
+            fmt::format("SELECT FROM (SELECT k.number FROM {}, {} x WHERE {} FOR KEY SHARE OF x "
+                        "SKIP LOCKED) s "
+                        "HAVING pg_catalog.count(DISTINCT number) OPERATOR(pg_catalog.=) "
+                        "pg_catalog.cardinality($1)",
                         keys, table_name(check.use.referenced_schema, check.referenced),
                         check.match(check.referenced, check.constraint.referenced_columns)),
             std::move(arrays), false);
     for (std::size_t i = 0; moves && i < first.key.size(); ++i)
-        assignments += fmt::format("{}{} = k.n{}", i ? ", " : "",
-                                   quoted_name(check.table.column(check.constraint.columns[i]).name), i + 1);
+        assignments +=
+            fmt::format("{}{} = k.n{}", i ? ", " : "",
+                        quoted_name(check.table.column(check.constraint.columns[i]).name), i + 1);
     const std::string table = table_name(check.use.table_schema, check.table),
                       match = check.match(check.table, check.constraint.columns);
     const std::string sql =
@@ -483,7 +489,8 @@ Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQ
         : on_delete && first.action() == 'c'
             ? fmt::format("DELETE FROM {} x USING {} WHERE {}", table, keys, match)
             : fmt::format("UPDATE {} x SET {} FROM {} WHERE {}", table,
-                          moves ? assignments : check.assignments_of("NULL", on_delete), keys, match);
+                          moves ? assignments : check.assignments_of("NULL", on_delete), keys,
+                          match);
     const std::uint64_t rows = TRY(queries.run_as_owner(check.table, sql, std::move(arrays)));
     return !first.is_check() || rows == 0;
 }

@@ -51,13 +51,37 @@ Result<std::map<Oid, std::int64_t>> count_trigger_events(std::span<const Deferre
     return counts;
 }
 
-Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& context) {
+/// Returns the calls if the events are those of one immediate row trigger, apart from checks that will not wait.
+LaterTriggerCalls uniform_trigger_calls(std::span<const DeferredEvent> events,
+                                        InternalQueries& queries) {
+    LaterTriggerCalls calls;
+    for (const DeferredEvent& event : events) {
+        const TriggerEvent* call = as_trigger(event);
+        if (!call && std::get<ConstraintEvent>(event).kind == ConstraintEvent::Kind::kReferencing)
+            continue;
+        const TriggerEvent* first = calls.events.empty() ? call : calls.events.front().get();
+        if (!call || call->trigger != first->trigger || call->operation != first->operation ||
+            call->table != first->table || call->change)
+            return {};
+        calls.events.push_back(std::get<TriggerEventPtr>(event));
+    }
+    if (calls.events.size() < 2 || queries.is_deferred(trigger_of(*calls.events.front())))
+        return {};
+    return calls;
+}
+
+Status process_or_defer(DeferredEvent event, HeldKeys& held, LaterTriggerCalls& calls,
+                        ExecContext& context) {
     InternalQueries& queries = *context.session.internal;
     auto* check = std::get_if<ConstraintEvent>(&event);
     if (check && !TRY(held.renew(*check))) return {};
-    const bool waits = check ? is_deferred(*check, queries)
-                             : queries.is_deferred(trigger_of(*as_trigger(event)));
+    const bool waits =
+        check ? is_deferred(*check, queries) : queries.is_deferred(trigger_of(*as_trigger(event)));
     if (waits) return queries.defer(std::move(event));
+    if (!check && !calls.events.empty()) {
+        while (calls.events[calls.current].get() != as_trigger(event)) ++calls.current;
+        return fire_trigger(*as_trigger(event), queries, &calls);
+    }
     Status done = process_deferred_event(event, queries, context.eval.format(), false);
     // A deferrable key has no unique entry for Transaction::check_duplicate(), so any overwritten read counts.
     if (!done.ok() && done.error().state() == SqlState::kUniqueViolation && check &&
@@ -82,7 +106,8 @@ bool repeats_key(std::span<const ConstraintEvent> updates, const FormatSettings&
     for (const ConstraintEvent& update : updates)
         for (const std::vector<Value>* key : {&update.key, &update.new_key}) {
             std::string text;
-            for (const Value& value : *key) type_info(value.type().oid).print(value.datum(), settings, text += ',');
+            for (const Value& value : *key)
+                type_info(value.type().oid).print(value.datum(), settings, text += ',');
             if (!seen.insert(std::move(text)).second) return true;
         }
     return false;
@@ -151,13 +176,16 @@ Status process_statement_events(ExecContext& context) {
             queued = TRY(count_trigger_events(next, events));
             current_batch = &batch;
         }
+        LaterTriggerCalls calls;
+        if (!checks.is_blocked()) calls = uniform_trigger_calls(next, *context.session.internal);
         for (std::size_t i = 0; i < next.size(); ++i) {
             TRY(context.eval.check_interrupts());
             DeferredEvent& event = next[i];
-            if (!as_trigger(event) && checks.has_passed(i, std::get<ConstraintEvent>(event))) continue;
+            if (!as_trigger(event) && checks.has_passed(i, std::get<ConstraintEvent>(event)))
+                continue;
             if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())
                 batch.events_left = queued[trigger_of(*trigger).oid]--;
-            TRY(process_or_defer(std::move(event), held, context));
+            TRY(process_or_defer(std::move(event), held, calls, context));
             TRY(events.append(context.session.internal->take_events(), context.temp,
                               context.settings.work_mem_bytes));
         }

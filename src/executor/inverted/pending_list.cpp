@@ -86,7 +86,8 @@ Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
     return context.transaction.put(key, entry, PutKind::kInsertNew);
 }
 
-Result<std::shared_ptr<PendingPostings>> PendingPostings::read(KeySpan epochs, ExecContext& context) {
+Result<std::shared_ptr<PendingPostings>> PendingPostings::read(KeySpan epochs,
+                                                               ExecContext& context) {
     constexpr std::size_t kEntriesAtOnce = 128;
     auto all = std::make_shared<PendingPostings>();
     for (const auto entries = TRY(context.scan(std::move(epochs), {.reads_all = true}));;) {

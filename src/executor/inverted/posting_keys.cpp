@@ -49,7 +49,8 @@ Result<PostingParts> PostingParts::read(IndexId storage, ExecContext& context) {
         add(PostingPart::run(storage, run.number), run.exact_through);
     // The transaction may itself have written to an epoch that is newer than its snapshot.
     const KeySpan epochs = pending_span(storage, state.first_epoch, UINT64_MAX);
-    if (state.first_epoch == state.end_epoch && !context.transaction.has_written_in(epochs)) return all;
+    if (state.first_epoch == state.end_epoch && !context.transaction.has_written_in(epochs))
+        return all;
     const auto pending = TRY(PendingPostings::read(epochs, context));
     if (pending->size() > 0) add({{}, true, pending}, pending->exact_through());
     return all;

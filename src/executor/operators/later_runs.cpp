@@ -67,14 +67,17 @@ Chunk expected_rows(const PhysicalInsert& insert, const LaterRuns& runs, ExecCon
 
 /// Returns whether a change of the column at this position of the row needs a check of a unique or foreign key.
 static bool is_checked(const PhysicalUpdate& update, std::size_t position) {
-    const auto is_read = [&](std::int16_t number) { return number == 0 || number == update.row[position]; };
+    const auto is_read = [&](std::int16_t number) {
+        return number == 0 || number == update.row[position];
+    };
     return std::ranges::any_of(update.references,
                                [&](const ForeignKeyUse& use) {
                                    return std::ranges::any_of(use.constraint().columns, is_read);
                                }) ||
            std::ranges::any_of(update.table->indexes, [&](const IndexDescriptor& index) {
-               return index.unique && (index.predicate ||
-                      std::ranges::any_of(index.columns, is_read, &IndexColumn::number));
+               return index.unique &&
+                      (index.predicate ||
+                       std::ranges::any_of(index.columns, is_read, &IndexColumn::number));
            });
 }
 
@@ -107,7 +110,8 @@ static Result<bool> changes_key(const PhysicalUpdate& update, const Chunk& rows,
         if (!is_checked(update, position)) continue;
         const Vector assigned = TRY(make_evaluator(*value, dry)->evaluate(rows));
         for (std::size_t row = 0; row < rows.size; ++row)
-            if (!same_image(assigned.value(row), old_rows.columns[position].value(row))) return true;
+            if (!same_image(assigned.value(row), old_rows.columns[position].value(row)))
+                return true;
     }
     return false;
 }
@@ -115,8 +119,10 @@ static Result<bool> changes_key(const PhysicalUpdate& update, const Chunk& rows,
 bool lock_expected_rows(const PhysicalPlan& plan, LaterRuns& runs, ExecContext& context) {
     constexpr std::size_t kMaxRows = 2048;
     const PhysicalNode& root = *plan.root;
-    const auto* update = root.kind == PlanKind::kUpdate ? static_cast<const PhysicalUpdate*>(&root) : nullptr;
-    const PhysicalRowMark& mark = update ? update->mark : static_cast<const PhysicalDelete&>(root).mark;
+    const auto* update =
+        root.kind == PlanKind::kUpdate ? static_cast<const PhysicalUpdate*>(&root) : nullptr;
+    const PhysicalRowMark& mark =
+        update ? update->mark : static_cast<const PhysicalDelete&>(root).mark;
     struct Keys final : RowSink {
         std::function<Status(Chunk&)> add;
         Result<bool> push(Chunk& rows) override {
@@ -131,12 +137,16 @@ bool lock_expected_rows(const PhysicalPlan& plan, LaterRuns& runs, ExecContext& 
         // The statement raises the errors of the rows that it really reaches.
         const Status found = with_dry_run_context(context, runs.batcher, [&](ExecContext& dry) {
             dry.statement.variables = &parameters;
-            dry.worker.correlations.assign(std::max<std::size_t>(plan.correlation_count, dry.worker.correlations.size()), Value());
+            dry.worker.correlations.assign(
+                std::max<std::size_t>(plan.correlation_count, dry.worker.correlations.size()),
+                Value());
             sink.add = [&](Chunk& rows) -> Status {
-                if (keys.size() + rows.size > kMaxRows || (update && TRY(changes_key(*update, rows, dry))))
+                if (keys.size() + rows.size > kMaxRows ||
+                    (update && TRY(changes_key(*update, rows, dry))))
                     return not_in_dry_run();
                 for (std::size_t row = 0; row < rows.size; ++row)
-                    keys.emplace_back(rows.columns[mark.row_key_slot].at(row).as<std::string_view>());
+                    keys.emplace_back(
+                        rows.columns[mark.row_key_slot].at(row).as<std::string_view>());
                 return {};
             };
             return make_operator_tree(root.child(), dry)->run(sink);
@@ -145,9 +155,11 @@ bool lock_expected_rows(const PhysicalPlan& plan, LaterRuns& runs, ExecContext& 
     }
     const RowLockMode mode = update ? RowLockMode::kNoKeyUpdate : RowLockMode::kUpdate;
     Transaction& transaction = context.transaction;
-    transaction.lock_if_unchanged(context.snapshot, std::vector<std::string_view>(keys.begin(), keys.end()), mode);
+    transaction.lock_if_unchanged(context.snapshot,
+                                  std::vector<std::string_view>(keys.begin(), keys.end()), mode);
     return std::ranges::all_of(keys, [&](const std::string& key) {
-        return transaction.has_locked(key, mode) || transaction.has_written_in(KeySpan::of_key(key));
+        return transaction.has_locked(key, mode) ||
+               transaction.has_written_in(KeySpan::of_key(key));
     });
 }
 

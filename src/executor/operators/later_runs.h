@@ -10,6 +10,8 @@ namespace aerolith {
 /// The parameters with which the caller expects to run its statements next: the later rows of a function call, the
 /// later iterations of a loop, or the later statements of a pipeline. A wrong expectation costs only time. See docs/internals/batched-reads.md.
 struct LaterRuns {
+    static constexpr std::size_t kMaxCount = 1024;  ///< for callers that can choose the count
+
     /// Turns the parameters of the current run into those of the run with this number.
     std::function<void(std::size_t run, std::vector<Value>& parameters)> assign;
     std::size_t current = 0, count = 0;
@@ -25,7 +27,7 @@ struct LaterRuns {
     std::map<PhysicalPlanPtr, OfPlan> plans{};
     std::optional<Timestamp> snapshot{};
     std::size_t snapshots = 0;  ///< the number that have been taken
-    bool holds_rows = false;  ///< lock_expected_rows() has succeeded
+    bool holds_rows = false;    ///< lock_expected_rows() has succeeded
     TriggerBatch sequences{};
     std::shared_ptr<struct KnownConflicts> conflicts{};  ///< found by the first run of an INSERT
 };

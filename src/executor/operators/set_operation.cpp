@@ -22,7 +22,8 @@ class SetOperationOperator final : public Operator {
         SiblingLoop arms(plans_, context_);
         if (!node_.all) return unite(arms, target);
         Side side(*this, target);
-        for (std::size_t i = 0; i < children_.size() && (!side.stopped || node_.changes_data); ++i) {
+        for (std::size_t i = 0; i < children_.size() && (!side.stopped || node_.changes_data);
+             ++i) {
             arms.begin_plan(i);
             TRY(run_side(i, side));
         }

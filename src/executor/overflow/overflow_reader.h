@@ -53,7 +53,7 @@ class OverflowReader {
     Transaction& transaction_;
     boost::container::small_vector<std::uint32_t, 8> slots_;  // slots that can hold references
     std::map<std::size_t, DocumentParts> parts_;              // by slot; absent: the whole document
-    ExpectedPieces* expected_ = nullptr;  // during read()
+    ExpectedPieces* expected_ = nullptr;                      // during read()
     std::uint64_t values_read_ = 0, pieces_read_ = 0;
 };
 

@@ -45,11 +45,13 @@ Result<bool> OverflowScan::push(Chunk& rows, PushTarget& target) {
         rows.select(TRY(filter_.matching_one(asked, rows)));
     TRY(choose_parts());
     const std::uint64_t values = reader_.values_read(), pieces = reader_.pieces_read();
-    Result<bool> more =
-        reader_.read(rows, context_.snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
+    Result<bool> more = reader_.read(
+        rows, context_.snapshot,
+        [&](Chunk& some, std::size_t) -> Result<bool> {
             TRY(context_.eval.check_interrupts());
             return asked == conditions_.size() ? target.push(some) : filter_.push(some, target);
-        }, &context_.reads());
+        },
+        &context_.reads());
     if (context_.worker.statistics) {
         PlanNodeStatistics& counted = (*context_.worker.statistics)[&scan_];
         counted.large_values_read += reader_.values_read() - values;

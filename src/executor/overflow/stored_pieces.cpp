@@ -24,7 +24,8 @@ Result<bool> has_large_values(const RelationDescriptor& table, Transaction& tran
 }
 
 StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number,
-                           Transaction& transaction, const Snapshot& snapshot, ExpectedPieces* of_rows)
+                           Transaction& transaction, const Snapshot& snapshot,
+                           ExpectedPieces* of_rows)
     : table_(table),
       prefix_(index_prefix(table.overflow)),
       transaction_(transaction),

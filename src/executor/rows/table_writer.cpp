@@ -253,7 +253,8 @@ Result<bool> TableWriter::prelock_arbiters(const Chunk& rows, const std::vector<
                                            std::optional<RowLockMode> others) {
     Transaction& transaction = context_.transaction;
     known_ = std::make_shared<KnownConflicts>();
-    std::vector<ProposedRow> proposed = TRY(proposed_keys(rows, indexes));  // the locks point into it
+    std::vector<ProposedRow> proposed =
+        TRY(proposed_keys(rows, indexes));  // the locks point into it
     const bool is_key_arbiter = key_index() && is_arbiter(*key_index(), indexes);
     std::vector<std::string_view> keys;
     for (const auto& [key, conflicts] : proposed) {
@@ -277,7 +278,8 @@ Result<bool> TableWriter::prelock_arbiters(const Chunk& rows, const std::vector<
             if (!first->entry_key.empty())
                 first->row_key = TRY(format_->row_key_of(first->entry_key, buffer_.view()));
             if (!others || !first->entry_key.empty()) found.push_back(&*first);
-            others ? locks.push_back({first->row_key, *others}) : old_keys.push_back(first->row_key);
+            others ? locks.push_back({first->row_key, *others})
+                   : old_keys.push_back(first->row_key);
             continue;
         }
         if (!is_key_arbiter && !key.empty() && !TRY(exists(key)))

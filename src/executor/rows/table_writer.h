@@ -108,8 +108,9 @@ class TableWriter {
     /// Returns the key of the row's entry in `index`, or an empty string unless the entry must be unique.
     Result<std::string> unique_entry_key(const IndexDescriptor& index, const IndexedRow& row);
     struct ProposedRow {
-        std::string key;                  ///< empty if it is not known yet
-        std::vector<Conflict> conflicts;  ///< that the row could have, in the order of find_conflict()
+        std::string key;  ///< empty if it is not known yet
+        std::vector<Conflict>
+            conflicts;  ///< that the row could have, in the order of find_conflict()
     };
     Result<std::vector<ProposedRow>> proposed_keys(const Chunk& rows,
                                                    const std::vector<Oid>& indexes);

@@ -291,7 +291,7 @@ const TriggerDescriptor& trigger_of(const TriggerEvent& event) {
     return *std::ranges::find(event.table->triggers, event.trigger, &TriggerDescriptor::oid);
 }
 
-Status fire_trigger(const TriggerEvent& event, InternalQueries& queries) {
+Status fire_trigger(const TriggerEvent& event, InternalQueries& queries, LaterTriggerCalls* later) {
     const TriggerDescriptor* trigger = &trigger_of(event);
     if (!trigger->each_row && event.ending != event.change->ending) return {};
     TriggerCall call;
@@ -300,6 +300,7 @@ Status fire_trigger(const TriggerEvent& event, InternalQueries& queries) {
     call.operation = operation_name(event.operation);
     if (trigger->each_row) call.part = TriggerCall::Part::kFunction;
     call.fields = trigger_fields(*event.table, event.row);
+    call.later = later;
     std::vector<Value> old_row, new_row;
     if (event.before) call.old_row = &(old_row = row_of(*event.before, event.at));
     if (event.after) call.new_row = &(new_row = row_of(*event.after, event.at));

@@ -107,6 +107,7 @@ std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& row);
 /// Fires a queued AFTER trigger. A statement trigger is skipped if a later event for the same TableChange supersedes
 /// it.
-Status fire_trigger(const TriggerEvent& event, InternalQueries& queries);
+Status fire_trigger(const TriggerEvent& event, InternalQueries& queries,
+                    LaterTriggerCalls* later = nullptr);
 
 }  // namespace aerolith

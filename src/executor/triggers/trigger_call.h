@@ -14,6 +14,15 @@
 namespace aerolith {
 
 class CteSource;
+struct LaterRuns;
+struct TriggerEvent;
+
+/// The calls of one AFTER ROW trigger, between which nothing else writes or waits.
+struct LaterTriggerCalls {
+    std::vector<std::shared_ptr<const TriggerEvent>> events;
+    std::size_t current = 0;
+    std::shared_ptr<LaterRuns> runs;  ///< kept here for the function that runs the calls
+};
 
 /// The arguments and context of one call of a trigger function.
 struct TriggerCall {
@@ -30,6 +39,7 @@ struct TriggerCall {
     /// The WHEN condition of an AFTER ROW trigger is evaluated when the row changes, and its function is called later.
     /// For kCondition, each row may be followed by the values of its kSystemColumns.
     enum class Part : std::uint8_t { kBoth, kCondition, kFunction } part = Part::kBoth;
+    LaterTriggerCalls* later = nullptr;
 };
 
 }  // namespace aerolith

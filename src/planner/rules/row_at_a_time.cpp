@@ -2,13 +2,12 @@
 
 #include <set>
 
-
 namespace aerolith {
 namespace {
 
 struct Effects {
     std::size_t calls = 0;
-    int triggers = 0;  // among the calls
+    int triggers = 0;                  // among the calls
     std::set<std::int32_t> sequences;  // that the calls in column defaults advance
     bool runs_statements = false;
     bool changes_data = false;
@@ -37,7 +36,8 @@ bool fires_on_route(const Route& route) {
 
 void note_sequence(const Expr& call, Effects& effects) {
     const std::string_view name = call.call().function->signature.name;
-    if (!call.call().function->spec->in_turn || (name != "nextval" && name != "aerolith_next_identity"))
+    if (!call.call().function->spec->in_turn ||
+        (name != "nextval" && name != "aerolith_next_identity"))
         return;
     if (const Expr& sequence = *call.children[0];
         sequence.kind == ExprKind::kConstant && !sequence.value().is_null())

@@ -176,7 +176,8 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
     if (statement.kind == ast::StatementKind::kUnsupported)
         return not_supported(statement.as<ast::UnsupportedStatement>().name);
     TRY(prepare_on_full_disk(statement, backend));
-    const bool catches_up = needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend);
+    const bool catches_up =
+        needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend);
     if (catches_up) TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {

@@ -342,24 +342,27 @@ Status ConstraintQueries::settle_deferred(bool all) {
     };
     CheckBatch checks(session_.transaction(), *this, session_.format());
     TRY(concealment_.run_deferred([&]() -> Status {
-        TRY(deferred_.for_each_unsettled([&](std::size_t position, const DeferredEvent& queued) -> Status {
-            TRY(session_.cancel_token().check());
-            if (as_trigger(queued) || !is_due(queued)) return {};
-            const auto event = with_present_definitions(queued, session_.catalog());
-            return event ? checks.add(position, std::get<ConstraintEvent>(*event)) : Status();
-        }));
+        TRY(deferred_.for_each_unsettled(
+            [&](std::size_t position, const DeferredEvent& queued) -> Status {
+                TRY(session_.cancel_token().check());
+                if (as_trigger(queued) || !is_due(queued)) return {};
+                const auto event = with_present_definitions(queued, session_.catalog());
+                return event ? checks.add(position, std::get<ConstraintEvent>(*event)) : Status();
+            }));
         return checks.flush();
     }));
-    TRY(deferred_.settle_due(is_due, [&](std::size_t position, const DeferredEvent& queued) -> Status {
-        TRY(session_.cancel_token().check());
-        const std::optional<DeferredEvent> event =
-            with_present_definitions(queued, session_.catalog());
-        if (!event || (!as_trigger(*event) && checks.has_passed(position, std::get<ConstraintEvent>(*event))))
-            return {};
-        TRY(concealment_.run_deferred(
-            [&] { return process_deferred_event(*event, *this, session_.format(), true); }));
-        return deferred_.add(take_events());
-    }));
+    TRY(deferred_.settle_due(
+        is_due, [&](std::size_t position, const DeferredEvent& queued) -> Status {
+            TRY(session_.cancel_token().check());
+            const std::optional<DeferredEvent> event =
+                with_present_definitions(queued, session_.catalog());
+            if (!event || (!as_trigger(*event) &&
+                           checks.has_passed(position, std::get<ConstraintEvent>(*event))))
+                return {};
+            TRY(concealment_.run_deferred(
+                [&] { return process_deferred_event(*event, *this, session_.format(), true); }));
+            return deferred_.add(take_events());
+        }));
     if (transaction_.savepoint_depth() == 0) TRY(deferred_.discard_settled());
     return {};
 }

@@ -244,7 +244,8 @@ Status RoutineCalls::call(const Routine& routine, std::span<const Vector> argume
     // The statements of a function usually depend on its arguments.
     const auto assign = [&](std::size_t row, std::vector<Value>& variables) {
         for (std::size_t i = 0; i < arguments.size(); ++i)
-            if (const std::uint32_t slot = later.program->argument_slots[i]; slot < variables.size())
+            if (const std::uint32_t slot = later.program->argument_slots[i];
+                slot < variables.size())
                 variables[slot] = arguments[i].value(row);
     };
     later.runs.assign = std::ref(assign);
@@ -253,7 +254,8 @@ Status RoutineCalls::call(const Routine& routine, std::span<const Vector> argume
     for (std::size_t row = 0; row < count; ++row) {
         later.runs.current = row;
         for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
-        out.set_value(row, TRY(call_one(routine, values, out.type(), is_repeated ? &later : nullptr)));
+        out.set_value(row,
+                      TRY(call_one(routine, values, out.type(), is_repeated ? &later : nullptr)));
     }
     return {};
 }

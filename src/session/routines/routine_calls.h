@@ -50,7 +50,8 @@ class RoutineCalls {
                                             std::span<const Value> arguments);
     /// Calls a function for one row and converts its result to the type `result`. Moves from `arguments`.
     /// `later` has the arguments of the later calls.
-    Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result, LaterCalls* later = nullptr);
+    Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result,
+                           LaterCalls* later = nullptr);
     /// Executes CALL and returns the values of the procedure's output parameters.
     Result<std::vector<Value>> call_procedure(const Routine& routine, std::vector<Value> arguments);
     /// Executes a DO block.

@@ -28,8 +28,8 @@ class SessionSql final : public FunctionSql {
     std::unique_ptr<ExecContext> expression_context() override;
     Result<Value> call(const Routine& routine, std::span<Value> arguments, Type result) override;
     Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
-                              bool reads_as_caller, PushTarget& target,
-                              const RowsByNumber* rows, LaterRuns* later) override;
+                              bool reads_as_caller, PushTarget& target, const RowsByNumber* rows,
+                              LaterRuns* later) override;
     bool batches_statements() const override;
     Result<std::string> run_utility_statement(Prepared& prepared, Variables& names,
                                               const std::vector<Value>& variables,

@@ -10,7 +10,9 @@
 #include "session/state/session_statistics.h"
 #include "types/array/array.h"
 
-/// Calls the functions of table triggers.
+/// Calls the functions of table triggers.#include "executor/operators/later_runs.h"
+#include "executor/triggers/row_triggers.h"
+
 namespace aerolith {
 
 using plpgsql::Activation;
@@ -169,6 +171,25 @@ Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function
     return {};
 }
 
+/// Returns the runs of the function's statements in the later calls.
+static LaterRuns* later_runs(LaterTriggerCalls& calls, const Activation& function) {
+    if (calls.runs && ++calls.runs->current < calls.runs->count) return calls.runs.get();
+    const auto events = std::span(calls.events).subspan(calls.current);
+    const std::uint32_t old_slot = function.shapes[*function.program.old_row]->first,
+                        new_slot = function.shapes[*function.program.new_row]->first;
+    const auto assign = [=](std::size_t run, std::vector<Value>& values) {
+        const TriggerEvent& event = *events[run];
+        for (const auto& [rows, slot] :
+             {std::pair(event.before.get(), old_slot), std::pair(event.after.get(), new_slot)})
+            for (std::size_t i = 0; rows && i < event.row.size() && slot + i < values.size(); ++i)
+                values[slot + i] = rows->columns[i].value(event.at);
+    };
+    calls.runs =
+        std::make_shared<LaterRuns>(assign, 0, std::min(events.size(), LaterRuns::kMaxCount));
+    calls.runs->is_certain = function.program.body->is_plain_function();
+    return calls.runs.get();
+}
+
 Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
     if (stack_.is_unattended)
         TRY(require_trusted_trigger(*call.trigger, *call.table, session_.current_role(),
@@ -198,6 +219,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
     const ProgramPtr program = TRY(trigger_program(routine, *call.table));
     Activation function(*program, sql_);
     TRY(begin_trigger(call, function));
+    if (call.later && sql_.batches_statements()) function.later = later_runs(*call.later, function);
     {
         const TablesInUse::Hold table(runner_.tables_in_use(), call.table->oid);
         const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);

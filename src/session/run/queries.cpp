@@ -128,7 +128,8 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     ClientTarget target(client, portal.formats, session_.eval());
     std::optional<RepeatedRun> repeated;
     if (portal.pipeline && !narrow)
-        repeated.emplace(prepared, portal.parameters, portal.pipeline->runs(), run, session_, runner_);
+        repeated.emplace(prepared, portal.parameters, portal.pipeline->runs(), run, session_,
+                         runner_);
     ExecContext* context = TRY(run.open(portal.parameters));
     if (run.plan()->constant_error) return run.plan()->constant_error->clone();
     if (repeated) repeated->attach(*context);

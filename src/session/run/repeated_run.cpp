@@ -10,7 +10,8 @@
 namespace aerolith {
 
 RepeatedRun::RepeatedRun(const Prepared& prepared, const std::vector<Value>& parameters,
-                         LaterRuns& runs, StatementRun& run, SessionContext& session, StatementRunner& runner)
+                         LaterRuns& runs, StatementRun& run, SessionContext& session,
+                         StatementRunner& runner)
     : plan_(prepared.plan), runs_(runs) {
     // Functions and triggers could do anything between two runs.
     if (plan_->snapshot_use.is_unknown || !prepared.routines.empty() || prepared.as_of) return;
@@ -18,16 +19,17 @@ RepeatedRun::RepeatedRun(const Prepared& prepared, const std::vector<Value>& par
     // A statement that runs twice in one iteration may be waiting for a commit.
     if (std::exchange(known->second.last_run, runs.current) == runs.current) return;
     if (plan_->read_only) {
-        // Each new snapshot discards the reads that were made ahead.
-        constexpr std::size_t kSpareSnapshots = 2;
-        shares_snapshot_ = !plan_->snapshot_use.has_lasting_effects &&
-                           runs.snapshots <= runs.plans.size() + kSpareSnapshots;
+        shares_snapshot_ = !plan_->snapshot_use.has_lasting_effects;
     } else if (runs.is_certain) {
         inserts_ = plan_->root->kind == PlanKind::kInsert && plan_->snapshot_use.scans == 0;
         predicts_rows_ = runs.current == 0 && !inserts_ && session.storage().cluster() &&
-                         !lock_point_rows(parameters, session.transaction(), runner) && can_lock_expected_rows(*plan_);
+                         !lock_point_rows(parameters, session.transaction(), runner) &&
+                         can_lock_expected_rows(*plan_);
         shares_snapshot_ = runs.holds_rows && !is_new;
     }
+    // Each new snapshot discards the reads that were made ahead.
+    constexpr std::size_t kSpareSnapshots = 2;
+    if (runs.snapshots > runs.plans.size() + kSpareSnapshots) shares_snapshot_ = false;
     if (!shares_snapshot_ && !predicts_rows_) return;
     // No statement may read older data than an earlier one.
     const bool is_latest = !is_new && runs.snapshot == session.transaction().snapshot().timestamp;
@@ -35,7 +37,8 @@ RepeatedRun::RepeatedRun(const Prepared& prepared, const std::vector<Value>& par
     runs.snapshots += !is_latest;
 }
 
-bool RepeatedRun::lock_point_rows(std::vector<Value> parameters, Transaction& transaction, StatementRunner& runner) {
+bool RepeatedRun::lock_point_rows(std::vector<Value> parameters, Transaction& transaction,
+                                  StatementRunner& runner) {
     const std::optional<PointStatement> point = as_point_statement(*plan_);
     if (!point || !point->lock || may_check_keys(*plan_->root)) return false;
     ExecContext context = runner.exec_context(transaction.snapshot());
@@ -50,7 +53,8 @@ bool RepeatedRun::lock_point_rows(std::vector<Value> parameters, Transaction& tr
     const Snapshot snapshot{transaction.fixed_snapshot().value_or(Timestamp{UINT64_MAX}), 0};
     transaction.lock_if_unchanged(snapshot, std::vector<std::string_view>(keys.begin(), keys.end()),
                                   *point->lock);
-    return true;
+    // The request stops at an absent row. lock_expected_rows() finds out first which rows exist.
+    return keys.empty() || transaction.has_locked(keys.back(), *point->lock);
 }
 
 void RepeatedRun::attach(ExecContext& context) {

@@ -22,8 +22,10 @@ class RepeatedRun {
     void attach(ExecContext& context);
 
   private:
-    /// Locks the rows of all runs if the statement selects one by its primary key and checks no key.
-    bool lock_point_rows(std::vector<Value> parameters, Transaction& transaction, StatementRunner& runner);
+    /// Locks the rows of all runs if the statement selects one by its primary key and checks no key. Returns whether
+    /// it has locked them.
+    bool lock_point_rows(std::vector<Value> parameters, Transaction& transaction,
+                         StatementRunner& runner);
 
     const PhysicalPlanPtr plan_;
     LaterRuns& runs_;

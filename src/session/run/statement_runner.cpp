@@ -102,9 +102,11 @@ Result<std::uint64_t> StatementRunner::run_plan(const PhysicalPlanPtr& plan, Pus
     return context.statement.rows_affected;
 }
 
-Result<std::uint64_t> StatementRunner::run_embedded(
-    Prepared& statement, const std::vector<Value>& variables, bool reads_as_caller,
-    PushTarget& target, const std::map<std::uint32_t, CteSource*>* rows, LaterRuns* later) {
+Result<std::uint64_t> StatementRunner::run_embedded(Prepared& statement,
+                                                    const std::vector<Value>& variables,
+                                                    bool reads_as_caller, PushTarget& target,
+                                                    const std::map<std::uint32_t, CteSource*>* rows,
+                                                    LaterRuns* later) {
     if (statement.kind == ast::StatementKind::kCreateTableAs)
         return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
     ASSERT(statement.is_query);
@@ -122,7 +124,8 @@ Result<std::uint64_t> StatementRunner::run_embedded(
         TRY(check_snapshot_access(prepared.accesses, callers->timestamp, session_));
     if (narrow) later = nullptr;
     std::optional<RepeatedRun> repeated;
-    if (later && !reads_as_caller) repeated.emplace(prepared, variables, *later, run, session_, *this);
+    if (later && !reads_as_caller)
+        repeated.emplace(prepared, variables, *later, run, session_, *this);
     ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers, variables)
                                                       : TRY(run.open_with_variables(variables));
     context->statement.variables = &variables;

@@ -60,7 +60,8 @@ class StatementRunner {
     /// transition tables of a trigger function, or is nullptr. `later` has the values of later runs, if they are known.
     Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                        bool reads_as_caller, PushTarget& target,
-                                       const std::map<std::uint32_t, CteSource*>* rows, LaterRuns* later = nullptr);
+                                       const std::map<std::uint32_t, CteSource*>* rows,
+                                       LaterRuns* later = nullptr);
     /// Runs a utility statement inside a function and returns its command tag. Fails with 0A000 for transaction control
     /// and for COPY to or from the client.
     Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client);

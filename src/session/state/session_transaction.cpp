@@ -80,7 +80,8 @@ Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> ne
         return transaction_->begin_statement(session_.storage().transactions().visible());
     const Snapshot snapshot = TRY(transaction_->begin_statement(newest));
     const std::int64_t end = system_clock().monotonic_nanos();
-    shared_snapshot_ = {count_, end + std::clamp(kRoundTrips * (end - now), kMaxAgeNanos, 10 * kMaxAgeNanos)};
+    shared_snapshot_ = {
+        count_, end + std::clamp(kRoundTrips * (end - now), kMaxAgeNanos, 10 * kMaxAgeNanos)};
     return snapshot;
 }
 

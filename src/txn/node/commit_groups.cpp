@@ -48,7 +48,8 @@ void CommitGroups::start() {
     const std::lock_guard lock(mutex_);
     DEBUG_ASSERT(services_.empty());
     Scheduler& scheduler = host_.runtime.scheduler;
-    services_.push_back(scheduler.start_service({"groups"}, [this] { return stamper_.run_in_background(stopping_); }));
+    services_.push_back(scheduler.start_service(
+        {"groups"}, [this] { return stamper_.run_in_background(stopping_); }));
     services_.push_back(scheduler.start_service({"groups"}, [this] {
         recall_leases();
         return false;
@@ -174,11 +175,13 @@ Status CommitGroups::follow_leadership(GroupId group) {
     const Leadership leadership = replica ? replica->leadership() : Leadership();
     if (leadership.leader != host_.system.self()) return {};
     const auto next = std::make_shared<GroupLeader>(
-        GroupLeader::Host{host_.store, host_.disabled, [this](bool may_wait) { may_wait ? stamper_.run_here() : wake_service(kStampService); },
-                          [this] { wake_service(kRecallService); }, host_.spill,
-                          host_.commits.large_commit_bytes(),
-                          std::bind_front(&JournalAnnouncer::note_record, &announcer_),
-                          [this] { return host_.system.applied(); }},
+        GroupLeader::Host{
+            host_.store, host_.disabled,
+            [this](bool may_wait) { may_wait ? stamper_.run_here() : wake_service(kStampService); },
+            [this] { wake_service(kRecallService); }, host_.spill,
+            host_.commits.large_commit_bytes(),
+            std::bind_front(&JournalAnnouncer::note_record, &announcer_),
+            [this] { return host_.system.applied(); }},
         replica, leadership.term);
     TRY(next->recover(stopping_));
     const std::uint64_t replacements = host_.store.replacements();

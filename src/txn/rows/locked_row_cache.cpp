@@ -13,7 +13,8 @@ void LockedRowCache::add(std::string_view key, Version version, Timestamp valid_
     entry.version = std::move(version);
     entry.valid_through = valid_through;
     bytes_ += entry.bytes();
-    for (; bytes_ > 2 * PrefetchedVersions::kMaxBytes && entries_.size() > 1; entries_.pop_front()) {
+    for (; bytes_ > 2 * PrefetchedVersions::kMaxBytes && entries_.size() > 1;
+         entries_.pop_front()) {
         bytes_ -= entries_.front().bytes();
         by_key_.erase(entries_.front().key);
     }

@@ -162,8 +162,7 @@ Status DocumentSession::search() {
         needs_all ? query.require(std::move(term)) : query.allow(std::move(term));
     }
     query.set_column(0);
-    const PostingParts index =
-        TRY(PostingParts::read(world_.table->indexes[0].storage, *transaction_, context_.snapshot));
+    const PostingParts index = TRY(PostingParts::read(world_.table->indexes[0].storage, context_));
     std::size_t room = 1 << 20;
     const RowCursorPtr rows = TRY(open_term_rows(query, index, *world_.table, room, context_));
     RowKeys found(index_prefix(world_.table->storage));
