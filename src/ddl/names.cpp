@@ -215,11 +215,19 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
     return lock_found(table, name, mode, context, missing_ok);
 }
 
+bool is_of_another_session(const RelationDescriptor& relation, CatalogView& context) {
+    return relation.temporary &&
+           context.catalog().schema(relation.schema)->name != context.temporary_schema_name();
+}
+
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context) {
-    // DROP ... CASCADE may remove parts of another table despite its pending trigger events.
-    if (context.role_restriction() != kCascadedDrop &&
-        context.internal_queries().has_deferred_events(table.oid))
+    // DROP ... CASCADE may remove parts of any table, also despite its pending trigger events.
+    const bool is_cascaded = context.role_restriction() == kCascadedDrop;
+    if (!is_cascaded && is_of_another_session(table, context))
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot alter temporary tables of other sessions");
+    if (!is_cascaded && context.internal_queries().has_deferred_events(table.oid))
         return error(SqlState::kObjectInUse,
                      "cannot {} \"{}\" because it has pending trigger events", command, table.name);
     if (context.claim_table_for_ddl(table.oid)) return {};

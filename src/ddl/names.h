@@ -41,9 +41,11 @@ Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLock
 /// Like lock_table(), but also accepts a foreign table.
 Result<RelationPtr> lock_table_or_foreign(const ast::RelationName& name, RelationLockMode mode,
                                           StatementContext& context);
+/// Returns whether the relation is a temporary one of another session. Its rows may be on another node.
+bool is_of_another_session(const RelationDescriptor& relation, CatalogView& context);
 /// Fails with 55006 if the table has pending trigger events or is used by an active query of this session, such as one
-/// that fired the running trigger. Call it before changing a table's columns, indexes or contents. Corresponds to
-/// PostgreSQL's CheckTableNotInUse.
+/// that fired the running trigger, and with 0A000 if it belongs to another session. Call it before changing a table's
+/// columns, indexes or contents. Corresponds to PostgreSQL's CheckAlterTableIsSafe.
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context);
 /// Fails with 25001 inside a transaction block.

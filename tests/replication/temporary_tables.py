@@ -77,3 +77,18 @@ def test_temporary_rows_reach_no_other_node(cluster, member, outsider):
     cursor.execute("SELECT count(*) FROM noise")
     equal(cursor.fetchone(), (100_000,))
     cursor.connection.close()
+
+
+def test_no_session_changes_the_temporary_table_of_another(cluster, member, outsider):
+    cursor = outsider.connect().cursor()
+    cursor.execute("""CREATE TABLE parent (n int); CREATE TEMP TABLE child () INHERITS (parent);
+        INSERT INTO child VALUES (NULL); SELECT pg_my_temp_schema()::regnamespace || '.child'""")
+    child, = cursor.fetchone()
+    for statement in ("ALTER TABLE parent ALTER n SET NOT NULL", "ALTER TABLE parent ALTER n TYPE text",
+                      f"ALTER TABLE {child} ADD CHECK (n > 0)", f"CREATE INDEX ON {child} (n)", f"TRUNCATE {child}"):
+        member.fails("0A000", statement)
+    member.sql("TRUNCATE parent", "REINDEX SCHEMA public")
+    cursor.execute("TABLE parent")
+    equal(cursor.fetchall(), [(None,)])
+    member.sql("DROP TABLE parent CASCADE")
+    cursor.connection.close()

@@ -5,6 +5,7 @@
 #include "catalog/row_security.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
+#include "ddl/names.h"
 
 namespace aerolith {
 namespace {
@@ -82,12 +83,6 @@ Status check_relation(Oid role, const RelationAccess& access, const Catalog& cat
                  access.relation);
 }
 
-bool is_of_another_session(Oid relation, CatalogView& context) {
-    const RelationPtr table = context.catalog().relation(relation);
-    return table && table->temporary && table->has_rows() &&
-           context.catalog().schema(table->schema)->name != context.temporary_schema_name();
-}
-
 Error history_denied(const RelationDescriptor& table, std::string reason) {
     return error(SqlState::kInsufficientPrivilege,
                  "permission denied to read the history of table {}", table.name)
@@ -104,7 +99,8 @@ Status check_privileges(std::span<const RelationAccess> relations,
         const Oid role = access.role != kInvalidOid ? access.role : user;
         if (!authority.is_superuser(role))
             TRY(check_relation(role, access, context.catalog(), authority));
-        if (is_of_another_session(access.relation, context))
+        const RelationPtr table = context.catalog().relation(access.relation);
+        if (table && table->has_rows() && is_of_another_session(*table, context))
             return Error(SqlState::kFeatureNotSupported,
                          "cannot access temporary tables of other sessions");
     }

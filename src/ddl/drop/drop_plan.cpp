@@ -548,7 +548,8 @@ Status DropPlan::execute() {
         if (item.is_standalone() && item.named) TRY(lock_for_dependency(item.oid, true, context_));
     for (const Item& item : items_) {
         if (!is_whole(item)) continue;
-        TRY(require_unused(*item.relation, "DROP TABLE", context_));
+        if (!is_of_another_session(*item.relation, context_))
+            TRY(require_unused(*item.relation, "DROP TABLE", context_));
         TRY(context_.transaction().lock_relation(item.relation->oid,
                                                  RelationLockMode::kAccessExclusive));
     }

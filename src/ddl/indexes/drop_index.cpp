@@ -81,7 +81,8 @@ Status drop(const ast::RelationName& name, bool if_exists, bool cascade,
     const Catalog::IndexLocation place =
         TRY(lock_dropped(name, if_exists, RelationLockMode::kAccessExclusive, context));
     if (!place.index) return {};
-    TRY(require_unused(*place.table, "DROP INDEX", context));
+    if (!is_of_another_session(*place.table, context))
+        TRY(require_unused(*place.table, "DROP INDEX", context));
     TRY(drop_references_through(*place.index, *place.table, "index " + place.index->name, cascade,
                                 context));
     TRY(remove(context.catalog().index(place.index->oid), context));

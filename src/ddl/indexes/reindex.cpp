@@ -167,11 +167,8 @@ class Reindexing {
         if (statement_.target == ast::ReindexKind::kSystem) return {};
         std::vector<Oid> tables;
         for (const auto& [oid, table] : context_.catalog().relations()) {
-            const bool is_of_another =
-                table->temporary &&
-                context_.catalog().schema(table->schema)->name != context_.temporary_schema_name();
             if ((schema == kInvalidOid || table->schema == schema) && table->has_rows() &&
-                !table->partition_key && !is_of_another)
+                !table->partition_key && !is_of_another_session(*table, context_))
                 tables.push_back(oid);
         }
         for (Oid table : tables) {

@@ -33,9 +33,8 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
         TRY(require_privilege(*tables.back(), privilege::kTruncate, context));
     }
-    const auto is_of_another_session = [&](const RelationDescriptor& table) {
-        return table.temporary &&
-               context.catalog().schema(table.schema)->name != context.temporary_schema_name();
+    const auto is_skipped = [&](const RelationDescriptor& table) {
+        return is_of_another_session(table, context);
     };
     auto listed = [&](Oid oid) {
         return std::ranges::any_of(tables,
@@ -49,13 +48,13 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                     "directly.");
         if (statement.relations[i]->only) continue;
         TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context,
-                             is_of_another_session));
+                             is_skipped));
         for (RelationPtr& descendant :
              descendants_of(tables[i]->oid, context.catalog(), DetachPolicy::kLeftOut)) {
             if (descendant->server)
                 return foreign_access_error("TRUNCATE of a foreign table", descendant->server,
                                             context.catalog());
-            if (!is_of_another_session(*descendant) && !listed(descendant->oid))
+            if (!is_skipped(*descendant) && !listed(descendant->oid))
                 tables.push_back(std::move(descendant));
         }
     }
