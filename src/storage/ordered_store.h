@@ -165,6 +165,8 @@ class OrderedStore {
     /// Returns early if another thread sets `cancelled`.
     virtual Status compact(Family family, std::string_view lower, std::string_view upper,
                            std::atomic<bool>* cancelled) = 0;
+    /// Sets whether the store starts compactions on its own, as it does at first. Does not affect compact().
+    virtual Status allow_compactions(bool) { return {}; }
     /// Deletes the files whose keys are all in [lower, upper), without reading them.
     /// REQUIRES: the range has been erased and is never written again.
     virtual Status drop_files(Family, std::string_view /*lower*/, std::string_view /*upper*/) {

@@ -1,5 +1,7 @@
 #include "session/run/full_disk.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include "executor/rows/table_format.h"
 #include "parser/ast/maintenance.h"
 #include "runtime/blocking.h"
@@ -104,6 +106,10 @@ Status prepare_on_full_disk(const ast::Statement& statement, SessionContext& ses
     TRY(wait_briefly_for([&] { return !disk.store_lacks_space(); }, session.cancel_token()));
     // The history belongs to all roles, so owning a table is not enough to discard it.
     if (!is_vacuum || !session.roles().is_superuser() || !disk.is_full()) return {};
+    // After each recovery, RocksDB would retry a compaction that takes the released space from the flush.
+    OrderedStore& engine = session.storage().store().engine();
+    (void)engine.allow_compactions(false);  // takes effect even if RocksDB cannot store its options
+    const absl::Cleanup resume = [&] { (void)engine.allow_compactions(true); };
     return reclaim_dropped_tables(session);
 }
 

@@ -74,7 +74,7 @@ class RocksStore final : public OrderedStore {
         families_.assign(handles.begin() + 1, handles.end());
         TRY(staging_.emplace(*db_, families_, watcher_->stamps).open());
         // Not earlier: a compaction needs the stamps of the staged loads.
-        return from_rocks(db_->EnableAutoCompaction(families_));
+        return allow_compactions(true);
     }
 
     void set_hooks(StoreHooks hooks) override {
@@ -157,6 +157,15 @@ class RocksStore final : public OrderedStore {
             db_->CompactRange(options, families_[number(family)], lower.empty() ? nullptr : &begin,
                               upper.empty() ? nullptr : &end);
         if (status.IsManualCompactionPaused()) return {};
+        return from_rocks(status);
+    }
+    Status allow_compactions(bool allows) override {
+        rocksdb::Status status;
+        for (rocksdb::ColumnFamilyHandle* family : families_) {
+            const rocksdb::Status set =
+                db_->SetOptions(family, {{"disable_auto_compactions", allows ? "false" : "true"}});
+            if (status.ok()) status = set;
+        }
         return from_rocks(status);
     }
     Status drop_files(Family family, std::string_view lower, std::string_view upper) override {

@@ -53,7 +53,8 @@ struct WatchedBatch final : StoreBatch {
 
 class WatchedLoad final : public StoreLoad {
   public:
-    WatchedLoad(std::unique_ptr<StoreLoad> load, StateCache& states, const InvalidateRows& invalidate_rows)
+    WatchedLoad(std::unique_ptr<StoreLoad> load, StateCache& states,
+                const InvalidateRows& invalidate_rows)
         : load_(std::move(load)), states_(states), invalidate_rows_(invalidate_rows) {}
     Status put(Family family, std::string_view key, std::string_view value,
                std::string_view more) override {
@@ -118,6 +119,7 @@ class WatchedStore final : public OrderedStore {
     std::vector<StoreFile> files() override { return store_.files(); }
     Status verify(const StoreFile& file) override { return store_.verify(file); }
     Status flush() override { return store_.flush(); }
+    Status allow_compactions(bool allows) override { return store_.allow_compactions(allows); }
     Status compact(Family family, std::string_view lower, std::string_view upper,
                    std::atomic<bool>* cancelled) override {
         return store_.compact(family, lower, upper, cancelled);
@@ -142,7 +144,8 @@ class WatchedStore final : public OrderedStore {
 
 }  // namespace
 
-std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, StateCache& states, InvalidateRows invalidate_rows) {
+std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, StateCache& states,
+                                          InvalidateRows invalidate_rows) {
     return std::make_unique<WatchedStore>(store, states, std::move(invalidate_rows));
 }
 
