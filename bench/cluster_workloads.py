@@ -197,6 +197,14 @@ add_pipeline("pipeline of updates", 3, "UPDATE accounts SET logins = logins + 1 
 add_pipeline("pipeline of inserts", 4, "INSERT INTO orders (account_id, total) VALUES ($1, $2)", lambda run, key: [key, run])
 
 
+@workload(5)
+def pipeline_of_different_statements(run):
+    return [[execution for key in some(10, ACCOUNTS).split(", ") for execution in (
+        ("SELECT total FROM orders WHERE account_id = $1", [key]),
+        ("UPDATE accounts SET logins = logins + 1 WHERE id = $1", [key]),
+        ("INSERT INTO history VALUES (1, 1, $1, now(), 5)", [key]))]]
+
+
 def some_district():
     w, d = some(1, 4), some(1, 10)
     return w, d, f"w = {w} AND d = {d}"

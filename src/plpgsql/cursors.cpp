@@ -67,6 +67,7 @@ class FetchStep final : public Step {
                              "relative or absolute cursor position is null");
             movement += fmt::format(" {}", rows.as<std::int32_t>());
         }
+        function.program.has_effects = true;  // the query of any cursor may lock or wait
         FunctionSql::Fetched fetched = TRY(function.sql.move(portal, name(), movement));
         function.row_count = fetched.count;
         function.set_found(fetched.count > 0);

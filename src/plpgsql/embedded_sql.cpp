@@ -96,6 +96,7 @@ class EmbeddedSql::Names final : public Variables {
         const plpgsql::Variable& variable = function_.program.variables[number];
         Variable found;
         found.name = variable.name;
+        sql_.reads_found_ |= number == function_.program.found;
         if (!variable.is_record) {
             if (!rest.empty()) return std::optional<Variable>();
             found.places.push_back(
@@ -281,6 +282,7 @@ Result<std::uint64_t> EmbeddedSql::run(Activation& function, PushTarget& target)
     LaterRuns* later = function.later;
     if (later && !later->is_certain && !function.reads_as_caller && function.program.has_effects)
         later = nullptr;
+    if (reads_found_) later = nullptr;  // each run changes that value for the next
     Result<std::uint64_t> rows = function.sql.run(
         *prepared, function.values, function.reads_as_caller, target, &function.tables, later);
     prepared->variables = nullptr;

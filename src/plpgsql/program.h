@@ -254,6 +254,7 @@ class EmbeddedSql {
     const Scope& scope_;
     Type wanted_;
     bool is_expression_;
+    bool reads_found_ = false;
     std::pair<std::uint32_t, std::uint32_t> hidden_;
     std::map<std::uint32_t, std::string> read_names_;  // by slot, for parameters_text()
     PreparedPtr prepared_;

@@ -5,6 +5,7 @@
 #include "session/monitor/measuring_client.h"
 #include "session/run/pipeline.h"
 #include "session/session_impl.h"
+#include "session/state/session_constraints.h"
 #include "types/text/wire_text.h"
 #include "types/type_info.h"
 
@@ -362,26 +363,49 @@ Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, boo
     return is_suspended;
 }
 
-void SessionImpl::expect_executions(std::string_view name,
-                                    std::span<const std::vector<ParameterValue>> later) {
+Result<std::size_t> SessionImpl::expect_executions(std::string_view name,
+                                                   const LaterExecutions& next) {
+    constexpr std::size_t kMaxExecutions = 1000;
     pipeline_.reset();
     const Result<PortalPtr> first = backend_.portals().find(name, "portal");
-    if (!first.ok() || !(*first)->statement->is_query) return;
-    const std::vector<Value>& current = (*first)->parameters;
-    // The input function of a user-defined type can have effects.
-    if (std::ranges::any_of(current,
-                            [](const Value& each) { return each.type().oid >= kFirstUserOid; }))
-        return;
-    std::vector<std::vector<Value>> all{current};
-    for (const std::vector<ParameterValue>& parameters : later) {
+    if (!first.ok() || !(*first)->statement->is_query || (*first)->run || (*first)->done)
+        return std::size_t{0};
+    const auto pipeline =
+        std::make_shared<Pipeline>(Pipeline::Execution{(*first)->statement, (*first)->parameters});
+    std::map<StatementText, PreparedPtr> parsed;
+    const auto add = [&](const LaterExecution& later) -> Result<bool> {
         Portal portal;
-        portal.statement = (*first)->statement;
-        if (parameters.size() != current.size() || !decode_parameters(parameters, portal).ok())
-            break;
-        all.push_back(std::move(portal.parameters));
+        if (!later.text)
+            portal.statement = TRY(backend_.prepared_statements().find(later.statement));
+        if (!pipeline->may_add(later.text ? later.text->sql : portal.statement->text)) return false;
+        if (later.text) {
+            PreparedPtr& known = parsed[*later.text];
+            const auto& [sql, types] = *later.text;
+            if (!known) known = backend_.query_cache().find_unnamed(sql, types);
+            if (!known) known = TRY(prepare_text(sql, types, false));
+            portal.statement = known;
+        }
+        // The input function of a user-defined type can have effects.
+        const std::vector<Oid>& types = portal.statement->parameters;
+        if (later.parameters.size() != types.size() ||
+            std::ranges::any_of(types, [](Oid type) { return type >= kFirstUserOid; }))
+            return false;
+        TRY(decode_parameters(later.parameters, portal));
+        return pipeline->add({portal.statement, std::move(portal.parameters)});
+    };
+    // Each message reports its errors and notices when it is handled. Until then, planning must call no routine.
+    const ScopedValue muted(transaction_.constraints().notices_muted(), true);
+    const ScopedValue quiet(backend_.routines().sql().is_quiet, true);
+    while (pipeline->executions().size() < kMaxExecutions) {
+        const std::optional<LaterExecution> later = next();
+        if (!later) break;
+        Result<bool> added = add(*later);
+        if (!added.ok() && added.error().state() == SqlState::kQueryCanceled)
+            return fail(added.take_error());
+        if (!added.ok() || !*added) break;
     }
-    if (all.size() > 1)
-        pipeline_ = std::make_shared<Pipeline>(*(*first)->statement, std::move(all));
+    if (pipeline->executions().size() > 1) pipeline_ = pipeline;
+    return pipeline->executions().size() - 1;
 }
 
 Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows, bool ends,

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -86,10 +87,25 @@ class Session {
                                  Client& client) = 0;
     /// Returns whether expect_executions() saves any time.
     virtual bool batches_executions() { return false; }
-    /// Announces that the next execute() of `portal` is followed by executions of the same statement, with nothing but
-    /// Parse, Bind and Describe between them. `later` has their parameters.
-    virtual void expect_executions(std::string_view /*portal*/,
-                                   std::span<const std::vector<ParameterValue>> /*later*/) {}
+    struct StatementText {
+        std::string sql;
+        std::vector<Oid> parameter_types;
+        auto operator<=>(const StatementText&) const = default;
+    };
+    struct LaterExecution {
+        std::string statement;
+        const StatementText*
+            text;  ///< set if a Parse that is not handled yet defines the statement
+        std::vector<ParameterValue> parameters;
+    };
+    using LaterExecutions = std::function<std::optional<LaterExecution>()>;
+    /// Announces that the next execute() of `portal` is followed by the executions that `next` returns, with nothing but
+    /// Parse, Bind, Describe and Flush between them. Returns how many of them the session prepares for. Fails only
+    /// if it is cancelled.
+    virtual Result<std::size_t> expect_executions(std::string_view /*portal*/,
+                                                  const LaterExecutions& /*next*/) {
+        return std::size_t{0};
+    }
     /// Handles FunctionCall: calls a function by OID, as if by SELECT, and returns its result. The implicit transaction
     /// around the call has ended when this returns.
     virtual Result<Value> call_function(Oid function, std::span<const ParameterValue> arguments,

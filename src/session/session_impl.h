@@ -29,8 +29,8 @@ class SessionImpl final : public Session {
     Result<StatementDescription> describe_statement(std::string_view statement) override;
     Result<StatementDescription> describe_portal(std::string_view portal) override;
     bool batches_executions() override { return backend_.storage().cluster() != nullptr; }
-    void expect_executions(std::string_view portal,
-                           std::span<const std::vector<ParameterValue>> later) override;
+    Result<std::size_t> expect_executions(std::string_view portal,
+                                          const LaterExecutions& next) override;
     Result<bool> execute(std::string_view portal, std::uint64_t max_rows, bool ends,
                          Client& client) override;
     Result<Value> call_function(Oid function, std::span<const ParameterValue> arguments,
@@ -115,8 +115,8 @@ class SessionImpl final : public Session {
     std::int32_t cancel_key_ = 0;
     // The SessionTransaction::count() of the last transaction that ran a portal.
     std::optional<std::uint64_t> executed_in_;
-    std::shared_ptr<Pipeline>
-        pipeline_;                  // from expect_executions() until the last of them, or a Sync
+    // From expect_executions() until the last of them, or a Sync
+    std::shared_ptr<Pipeline> pipeline_;
     PreparedPtr active_statement_;  // statement of the running or just failed Bind or Execute
 };
 

@@ -31,7 +31,6 @@ Status Conversation::call(const MessageKind& kind, MessageReader& body) {
 void Conversation::handle(const Frame& frame) {
     const MessageKind& kind = *find_message(frame.type);
     if (skipping_ && !kind.ends_skipping) return;
-    if (frame.type == 'P') pipeline_.note_parse(frame.body);
     MessageReader body(frame.body, &session_.client_encoding());
     Status status = call(kind, body);
     channel_.return_to_io_thread();

@@ -51,7 +51,7 @@ SCHEMA = [
        FROM generate_series(1, 2000) g""",
     "CREATE INDEX ON logins (email); CREATE INDEX ON logins USING gin (tags)",
     "CREATE TABLE badges (id int PRIMARY KEY, login_id int REFERENCES logins INITIALLY DEFERRED)",
-    "INSERT INTO badges SELECT g, 1000 + g FROM generate_series(1, 1000) g; CREATE INDEX ON badges (login_id)",
+    "CREATE INDEX ON badges (login_id); INSERT INTO badges SELECT g, 1000 + g FROM generate_series(1, 1000) g",
     "ANALYZE",
 ]
 LOOPS = "SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off"

@@ -31,12 +31,14 @@ std::optional<std::string> referenced_row_key(const ForeignKeyUse& use,
 }
 
 Status CheckBatch::add(std::size_t position, const ConstraintEvent& event) {
+    follows_change_ |= !event.is_check();
     if (is_blocked_ || !event.is_check()) return {};
     Checks& checks = checks_[{event.use.constraint().oid, event.kind}];
     std::optional<std::string> key = event.kind == ConstraintEvent::Kind::kReferencing
                                          ? referenced_row_key(event.use, event.key)
                                          : std::nullopt;
-    checks.has_ended = checks.has_ended || key || !can_process_together(event, queries_.catalog());
+    checks.has_ended = checks.has_ended || follows_change_ || key ||
+                       !can_process_together(event, queries_.catalog());
     if (key) keys_.push_back(std::move(*key));
     if (!checks.has_ended) {
         checks.pending.push_back(event);

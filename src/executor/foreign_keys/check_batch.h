@@ -21,6 +21,8 @@ class CheckBatch {
     /// Adds an event that is due, and may call flush(). REQUIRES: the constraint's tables are locked, and the positions
     /// in the caller's queue ascend.
     Status add(std::size_t position, const ConstraintEvent& event);
+    /// Adds a trigger call that is due. No later check can pass ahead of it, because it may change any row.
+    void add_trigger() { follows_change_ = true; }
     /// Performs the pending work.
     Status flush();
     /// Returns whether the check of a referencing row may have to wait.
@@ -44,6 +46,7 @@ class CheckBatch {
     std::map<std::pair<Oid, ConstraintEvent::Kind>, Checks> checks_;
     std::size_t pending_ = 0;  // in `keys_` and `checks_`
     bool is_blocked_ = false;
+    bool follows_change_ = false;  // a trigger or an action precedes the next event
 };
 
 }  // namespace aerolith

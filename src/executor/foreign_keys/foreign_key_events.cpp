@@ -5,6 +5,7 @@
 #include "catalog/value_bytes.h"
 #include "executor/foreign_keys/check_batch.h"
 #include "executor/foreign_keys/exclusion.h"
+#include "executor/rows/available_tables.h"
 #include "executor/rows/key_columns.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
@@ -94,33 +95,51 @@ Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::
     return {};
 }
 
-Result<std::vector<std::string>> ForeignKeyEventCollector::referenced_row_keys(const Chunk& rows) {
-    std::vector<std::string> keys;
+Result<ForeignKeyEventCollector::ReferencedRows> ForeignKeyEventCollector::referenced_rows(
+    const Chunk& rows, bool may_call) {
+    ReferencedRows referenced;
     std::set<std::string> seen;
-    for (const ForeignKeyUse& use : node_.references) {
-        const ConstraintDescriptor& constraint = use.constraint();
-        // The new rows of a table can reference each other.
-        if (is_disabled() || constraint.kind != 'f' || constraint.deferrable ||
-            use.referenced->oid == use.table->oid)
-            continue;
-        const std::size_t before = keys.size();
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            auto key = referenced_row_key(use, values_of(constraint.columns, node_.row, rows, row));
-            if (key && seen.insert(*key).second) keys.push_back(std::move(*key));
+    std::set<Oid> tables;
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        for (const ForeignKeyUse& use : node_.references) {
+            const ConstraintDescriptor& constraint = use.constraint();
+            if ((constraint.kind == 'f' && is_disabled()) ||
+                (constraint.deferrable && context_.session.internal->is_deferred(constraint)))
+                continue;
+            const std::vector<Value> values = values_of(constraint.columns, node_.row, rows, row);
+            if (constraint.kind == 'f' && count_nulls(values) > 0) continue;
+            std::optional<std::string> key;
+            // The new rows of a table can reference each other.
+            if (constraint.kind == 'f' && use.referenced->oid != use.table->oid)
+                key = referenced_row_key(use, values);
+            if (key && tables.insert(use.referenced->oid).second) {
+                const Transaction::RelationToLock table{use.referenced->oid,
+                                                        RelationLockMode::kRowShare};
+                // Waiting for the table now would change the order of the locks.
+                Transaction& transaction = context_.transaction;
+                if (!TRY(may_call ? lock_available_tables({&table, 1}, transaction)
+                                  : transaction.lock_relations_locally({&table, 1})))
+                    key.reset();
+            }
+            if (!key) {
+                referenced.is_complete = false;
+                return referenced;
+            }
+            if (seen.insert(*key).second) referenced.keys.push_back(std::move(*key));
         }
-        const Transaction::RelationToLock table{use.referenced->oid, RelationLockMode::kRowShare};
-        // Waiting for the table now would change the order of the locks.
-        if (keys.size() > before && !TRY(context_.transaction.lock_relations_locally({&table, 1})))
-            keys.resize(before);
     }
-    return keys;
+    return referenced;
 }
 
 Status ForeignKeyEventCollector::inserted(const Chunk& rows) {
-    for (const ForeignKeyUse& use : node_.references) {
-        if (is_disabled() && use.constraint().kind == 'f') continue;
-        for (std::size_t row = 0; row < rows.size; ++row)
+    if (node_.references.empty()) return {};
+    // The checks lock and fail in PostgreSQL's order, row by row.
+    const bool skips_foreign_keys = is_disabled();
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        for (const ForeignKeyUse& use : node_.references) {
+            if (skips_foreign_keys && use.constraint().kind == 'f') continue;
             TRY(add_referencing(use, values_of(use.constraint().columns, node_.row, rows, row)));
+        }
     }
     return {};
 }
@@ -128,10 +147,12 @@ Status ForeignKeyEventCollector::inserted(const Chunk& rows) {
 Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after) {
     // Actions precede checks, as in PostgreSQL: in a table that references itself, they can repair the new rows.
     add_referenced(node_.referenced_by, before, &after);
-    for (const ForeignKeyUse& use : node_.references) {
-        if (is_disabled() && use.constraint().kind == 'f') continue;
-        const auto same = has_built_in_key(use) ? same_values : same_images;
-        for (std::size_t row = 0; row < after.size; ++row) {
+    if (node_.references.empty()) return {};
+    const bool skips_foreign_keys = is_disabled();
+    for (std::size_t row = 0; row < after.size; ++row) {
+        for (const ForeignKeyUse& use : node_.references) {
+            if (skips_foreign_keys && use.constraint().kind == 'f') continue;
+            const auto same = has_built_in_key(use) ? same_values : same_images;
             std::vector<Value> key = values_of(use.constraint().columns, node_.row, after, row);
             if (!same(key, values_of(use.constraint().columns, node_.row, before, row)))
                 TRY(add_referencing(use, std::move(key)));

@@ -12,9 +12,14 @@ class ForeignKeyEventCollector {
     ForeignKeyEventCollector(const PhysicalModify& node, ExecContext& context)
         : node_(node), context_(context) {}
 
-    /// Returns the keys of the rows that the immediate checks of these new rows lock, if they reference a primary key.
-    /// Locks the tables of those checks.
-    Result<std::vector<std::string>> referenced_row_keys(const Chunk& rows);
+    struct ReferencedRows {
+        std::vector<std::string> keys;  ///< in the order in which the checks lock them
+        bool is_complete = true;        ///< the checks wait for no other lock
+    };
+    /// Returns the rows that the immediate checks of these new rows lock, as far as they reference a primary key. Locks
+    /// the tables of those checks. The list ends at a table that is unavailable, or unless `may_call` at one whose lock
+    /// needs a call.
+    Result<ReferencedRows> referenced_rows(const Chunk& rows, bool may_call);
     Status inserted(const Chunk& rows);
     Status updated(const Chunk& before, const Chunk& after);
     void deleted(const Chunk& rows);

@@ -6,6 +6,7 @@
 #include "common/statement_boundary.h"
 #include "executor/context.h"
 #include "executor/foreign_keys/exclusion.h"
+#include "executor/foreign_keys/key_comparison.h"
 #include "executor/rows/table_format.h"
 #include "executor/triggers/row_triggers.h"
 #include "functions/text/text_functions.h"
@@ -25,86 +26,12 @@ std::string table_name(const std::string& schema, const RelationDescriptor& tabl
            quoted_name(table.name);
 }
 
-/// Returns the equality operator of column `i` of a foreign or unique key if a user-defined class supplies it, or null.
-const OperatorSpec* user_key_equality(const ForeignKeyUse& use, std::size_t i,
-                                      const Catalog& catalog) {
-    const IndexColumn* column = opaque_key_column(use.constraint(), i, *use.referenced);
-    if (!column || !column->user_class) return nullptr;
-    if (const OperatorSpec* equals = class_equality(*column, catalog)) return equals;
-    throw StatementFailure{
-        error(SqlState::kUndefinedFunction,
-              "the operator class that constraint \"{}\" uses has no equality operator",
-              use.constraint().name)};
-}
-
-/// Returns the equality of column `i` of a foreign or unique key.
-std::string key_equality(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
-    if (const OperatorSpec* equals = user_key_equality(use, i, catalog))
-        return exact_operator_sql(*equals, catalog);
-    const ConstraintDescriptor& constraint = use.constraint();
-    const Type own = use.table->column(constraint.columns[i]).type;
-    const Type other = constraint.kind == 'f'
-                           ? use.referenced->column(constraint.referenced_columns[i]).type
-                           : own;
-    return qualified_operator("=", own, other, catalog);
-}
-
-/// Returns the cast to append to the referenced column `i` of a foreign key.
-std::string referenced_cast(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
-    const OperatorSpec* equals = user_key_equality(use, i, catalog);
-    if (!equals) return "";
-    return operand_cast(use.referenced->column(use.constraint().referenced_columns[i]).type,
-                        *equals, catalog);
-}
-
-/// Returns the cast to append to a referencing value of column `i`, where operator resolution would otherwise choose
-/// another equality than that of the referenced key.
-std::string referencing_cast(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
-    const ConstraintDescriptor& constraint = use.constraint();
-    if (const OperatorSpec* equals = user_key_equality(use, i, catalog)) {
-        // A parameter has the type of either column.
-        const std::string cast =
-            operand_cast(use.table->column(constraint.columns[i]).type, *equals, catalog);
-        return cast.empty() && constraint.kind == 'f' ? referenced_cast(use, i, catalog) : cast;
-    }
-    if (constraint.kind != 'f') return "";
-    const Oid from = base_type(use.table->column(constraint.columns[i]).type).oid;
-    const Oid to = base_type(use.referenced->column(constraint.referenced_columns[i]).type).oid;
-    if (from == to) return "";
-    if (to == type_oid::kBpchar) return "::pg_catalog.bpchar";
-    if (to == type_oid::kVarchar && from == type_oid::kBpchar) return "::pg_catalog.text";
-    if (to == type_oid::kFloat4 && from != type_oid::kFloat8) return "::pg_catalog.float4";
-    return "";
-}
-
-/// Returns the COLLATE clause for comparing column `i`, or an empty string if it needs none. A foreign key compares
-/// by the collation of the referenced column, unless only that of the referencing column is nondeterministic and
-/// `is_referencing`, as in PostgreSQL.
-std::string key_collate(const ForeignKeyUse& use, std::size_t i, bool is_referencing,
-                        const Catalog& catalog) {
-    const ConstraintDescriptor& constraint = use.constraint();
-    const std::string& own = use.table->column(constraint.columns[i]).collation;
-    const std::string& other =
-        constraint.kind == 'f' ? use.referenced->column(constraint.referenced_columns[i]).collation
-                               : own;
-    if (own.empty() && other.empty()) return {};
-    const bool prevails =
-        !is_referencing || (!other.empty() && !find_collation(other)->is_deterministic);
-    return collate_clause(prevails ? other : own, catalog);
-}
-
 /// Returns false if the owner may have revoked a privilege that SELECT ... FOR KEY SHARE needs.
 bool owner_can_lock_rows(const RelationDescriptor& table) {
     return !table.acl || std::ranges::any_of(*table.acl, [&](const AclItem& item) {
         return item.grantee == table.owner && (item.granted & privilege::kSelect) &&
                (item.granted & privilege::kUpdate);
     });
-}
-
-/// Returns the operator that relates column `i` of a referencing and a referenced row: overlap for a period.
-std::string key_relation(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
-    const bool is_period = use.constraint().has_period && i + 1 == use.constraint().columns.size();
-    return is_period ? "OPERATOR(pg_catalog.&&)" : key_equality(use, i, catalog);
 }
 
 /// Returns a HAVING clause that holds if the periods of the referenced rows `p` together contain `period`.
@@ -413,6 +340,25 @@ Status process_deferred_event(const DeferredEvent& queued, InternalQueries& quer
         });
 }
 
+/// Returns whether the actions for updated keys can give another result in another order, even if no key occurs twice.
+static bool depends_on_order(const ForeignKeyUse& use) {
+    const ConstraintDescriptor& key = use.constraint();
+    for (std::size_t i = 0; i < key.columns.size(); ++i) {
+        const ColumnDescriptor& own = use.table->column(key.columns[i]);
+        const ColumnDescriptor& other = use.referenced->column(key.referenced_columns[i]);
+        if (own.type != other.type || own.collation != other.collation) return true;
+    }
+    const auto may_change = [&](const IndexColumn& column) {
+        return column.number <= 0 || use.table->column(column.number).generated ||
+               std::ranges::count(key.columns, column.number) > 0;
+    };
+    return use.table->oid == use.referenced->oid ||
+           std::ranges::any_of(use.table->indexes, [&](const IndexDescriptor& index) {
+               return (index.unique || index.constraint != kInvalidOid) &&
+                      (index.predicate || std::ranges::any_of(index.columns, may_change));
+           });
+}
+
 bool can_process_together(const ConstraintEvent& event, const Catalog& catalog) {
     const RelationDescriptor& table = *event.use.table;
     const ConstraintDescriptor& constraint = event.use.constraint();
@@ -437,8 +383,7 @@ bool can_process_together(const ConstraintEvent& event, const Catalog& catalog) 
     };
     return event.action() != 'd' && !table.partition_key && table.rules.empty() &&
            std::ranges::none_of(table.triggers, fires) &&
-           (event.kind == ConstraintEvent::Kind::kReferencedDelete ||
-            table.oid != event.use.referenced->oid);
+           (event.kind == ConstraintEvent::Kind::kReferencedDelete || !depends_on_order(event.use));
 }
 
 Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQueries& queries,
@@ -482,6 +427,13 @@ Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQ
                         quoted_name(check.table.column(check.constraint.columns[i]).name), i + 1);
     const std::string table = table_name(check.use.table_schema, check.table),
                       match = check.match(check.table, check.constraint.columns);
+    // A transaction that updates the referencing rows in the order of the keys must not deadlock with the join.
+    if (!first.is_check() && !on_delete)
+        TRY(queries.run_as_owner(
+            check.table,
+            fmt::format("SELECT FROM {}, {} x WHERE {} ORDER BY k.number FOR NO KEY UPDATE OF x",
+                        keys, table, match),
+            arrays));
     const std::string sql =
         first.is_check()
             ? fmt::format("SELECT FROM {}, LATERAL (SELECT FROM {} x WHERE {} LIMIT 1) r LIMIT 1",

@@ -94,6 +94,8 @@ Status check_together(std::span<DeferredEvent> events, HeldKeys& held, CheckBatc
                       InternalQueries& queries) {
     for (std::size_t i = 0; i < events.size(); ++i) {
         auto* check = std::get_if<ConstraintEvent>(&events[i]);
+        if (!check && !queries.is_deferred(trigger_of(*as_trigger(events[i]))))
+            checks.add_trigger();
         if (check && TRY(held.renew(*check)) && !is_deferred(*check, queries))
             TRY(checks.add(i, *check));
     }

@@ -4,8 +4,18 @@
 #include "executor/operators/modify.h"
 #include "executor/rows/key_columns.h"
 #include "planner/physical/plan.h"
+#include "runtime/clock.h"
 
 namespace aerolith {
+
+bool LaterRuns::has_expired() {
+    constexpr std::int64_t kMaxAgeNanos = 200'000'000;
+    const std::int64_t now = system_clock().monotonic_nanos();
+    if (!expires) expires = now + kMaxAgeNanos;
+    if (now < *expires) return false;
+    expires.reset();
+    return true;
+}
 
 static ExecContext& sharing_batcher(LaterRuns& runs, ExecContext& context) {
     context.worker.shared_batcher = &runs.batcher;

@@ -8,7 +8,8 @@
 namespace aerolith {
 
 /// The parameters with which the caller expects to run its statements next: the later rows of a function call, the
-/// later iterations of a loop, or the later statements of a pipeline. A wrong expectation costs only time. See docs/internals/batched-reads.md.
+/// later iterations of a loop, or the later statements of a pipeline. A wrong expectation costs only time. See
+/// docs/internals/batched-reads.md.
 struct LaterRuns {
     static constexpr std::size_t kMaxCount = 1024;  ///< for callers that can choose the count
 
@@ -26,10 +27,15 @@ struct LaterRuns {
     ReadBatcher batcher{};  ///< the runs gain from it if they have the same snapshot
     std::map<PhysicalPlanPtr, OfPlan> plans{};
     std::optional<Timestamp> snapshot{};
-    std::size_t snapshots = 0;  ///< the number that have been taken
-    bool holds_rows = false;    ///< lock_expected_rows() has succeeded
+    std::optional<std::int64_t> expires{};  ///< when queries stop sharing it, in monotonic ns
+    std::size_t snapshots = 0;              ///< the number that have been taken
+    bool holds_rows = false;                ///< lock_expected_rows() has succeeded
     TriggerBatch sequences{};
     std::shared_ptr<struct KnownConflicts> conflicts{};  ///< found by the first run of an INSERT
+
+    /// Returns whether queries have shared the snapshot for too long. The time begins at the first call, and again at
+    /// the first after one that has returned true.
+    bool has_expired();
 };
 
 /// While it exists, the reads of a statement that need the network take along those of its later runs.

@@ -1,6 +1,7 @@
 #include "executor/operators/row_inserter.h"
 
 #include "executor/foreign_keys/exclusion.h"
+#include "executor/operators/expected_locks.h"
 #include "executor/operators/later_runs.h"
 #include "executor/operators/partition_router.h"
 #include "executor/overflow/overflow_reader.h"
@@ -39,14 +40,25 @@ static bool is_short_list(const PhysicalNode& source) {
 }
 
 Status RowInserter::lock_expected_rows(LaterRuns& runs) {
+    if (!may_lock_ahead(node_)) return {};
     const Chunk rows = expected_rows(node_, runs, context_);
     if (rows.size < 2) return {};
-    if (node_.conflict != ConflictClause::Action::kNone) {
+    Transaction& transaction = context_.transaction;
+    const SavepointId before = transaction.savepoint();
+    auto referenced = foreign_keys_.referenced_rows(rows, true);
+    // The check of one run must not wait while the transaction holds the locks of later runs.
+    bool is_safe = referenced.ok() && referenced->is_complete;
+    if (is_safe && node_.conflict == ConflictClause::Action::kNone) {
+        writer_->lock_with_next_insert(referenced->keys);
+        writer_->lock_expected_rows(rows);
+    } else if (is_safe && referenced->keys.empty()) {  // a row that conflicts references no row
         runs.conflicts = writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
-        return {};
     }
-    writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_row_keys(rows)));
-    writer_->lock_expected_rows(rows);
+    const auto is_locked = [&](const std::string& key) { return transaction.has_locked(key); };
+    if (!is_safe || !std::ranges::all_of(referenced->keys, is_locked))
+        transaction.rollback_to(before);
+    transaction.release(before);
+    TRY(std::move(referenced));
     return {};
 }
 
@@ -88,7 +100,7 @@ Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
     // The checks take these locks after all others, so the statement must have no more rows to wait for.
     if (!node_.children.empty() && triggers_.empty() && !context_.statement.in_turn &&
         context_.statement.ctes.empty() && is_short_list(node_.child()))
-        writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_row_keys(rows)));
+        writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_rows(rows, false)).keys);
     TRY(writer_->insert(rows));
     TRY(note(Change::kInsert, nullptr, &rows));
     return push_returning(rows, nullptr, target);

@@ -355,6 +355,22 @@ void TableWriter::lock_expected_rows(const Chunk& rows) {
         (void)lock_new_keys(rows, *keys, true);
 }
 
+std::optional<std::vector<std::string>> TableWriter::expected_keys(const Chunk& row) {
+    if (!can_lock_ahead()) return std::nullopt;
+    std::vector<std::string> keys;
+    std::string row_key = kAnyKey;
+    if (have_keys(row, *format_)) {
+        format_->encode_key(row, 0, 0, row_key);
+        keys.push_back(row_key);
+    }
+    for (const IndexDescriptor* index : unique_) {
+        Result<std::string> entry = unique_entry_key(*index, {row, 0, row_key});
+        if (!entry.ok()) return std::nullopt;
+        if (!entry->empty()) keys.push_back(std::move(*entry));
+    }
+    return keys;
+}
+
 /// The journal value differs for every change: of two transactions that change the same row, the second has another
 /// snapshot or another id.
 Status TableWriter::note_change(std::string_view row_key) {

@@ -58,6 +58,9 @@ class TableWriter {
                        bool locks_rows, const Chunk* old_rows = nullptr);
     /// Calls lock_new_keys() for rows that later statements insert. A value that is not known yet is NULL.
     void lock_expected_rows(const Chunk& rows);
+    /// Returns the keys that an insert of the chunk's only row locks, or nullopt if they must not be locked ahead. A
+    /// value that is not known yet is NULL.
+    std::optional<std::vector<std::string>> expected_keys(const Chunk& row);
     /// Like lock_new_keys(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
     /// unless that is nullopt. Returns the conflicts that find_conflict() need not check again, or nullptr.
     std::shared_ptr<KnownConflicts> prelock_conflicts(const Chunk& rows,

@@ -345,7 +345,11 @@ Status ConstraintQueries::settle_deferred(bool all) {
         TRY(deferred_.for_each_unsettled(
             [&](std::size_t position, const DeferredEvent& queued) -> Status {
                 TRY(session_.cancel_token().check());
-                if (as_trigger(queued) || !is_due(queued)) return {};
+                if (!is_due(queued)) return {};
+                if (as_trigger(queued)) {
+                    checks.add_trigger();
+                    return {};
+                }
                 const auto event = with_present_definitions(queued, session_.catalog());
                 return event ? checks.add(position, std::get<ConstraintEvent>(*event)) : Status();
             }));

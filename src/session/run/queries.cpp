@@ -4,7 +4,7 @@
 #include "ddl/access/check_access.h"
 #include "planner/physical/explain_format.h"
 #include "session/run/measured_plan.h"
-#include "session/run/pipeline.h"
+#include "session/run/mixed_run.h"
 #include "session/run/repeated_run.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
@@ -123,16 +123,21 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     const PreparedPtr narrow =
         runner_.planner().plan_for_values(*portal.statement, portal.parameters);
     Prepared& prepared = narrow ? *narrow : *portal.statement;
+    Pipeline* const pipeline = narrow ? nullptr : portal.pipeline;
+    if (pipeline && pipeline->is_mixed()) TRY(MixedRun::lock_ahead(*pipeline, session_, runner_));
     StatementRun run = TRY(StatementRun::begin(prepared, runner_, StatementRun::Start::kAtOnce));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
     ClientTarget target(client, portal.formats, session_.eval());
     std::optional<RepeatedRun> repeated;
-    if (portal.pipeline && !narrow)
-        repeated.emplace(prepared, portal.parameters, portal.pipeline->runs(), run, session_,
-                         runner_);
+    std::optional<MixedRun> mixed;
+    if (pipeline && pipeline->is_mixed())
+        mixed.emplace(prepared, *pipeline, run, session_.transaction());
+    else if (pipeline)
+        repeated.emplace(prepared, portal.parameters, pipeline->runs(), run, session_, runner_);
     ExecContext* context = TRY(run.open(portal.parameters));
     if (run.plan()->constant_error) return run.plan()->constant_error->clone();
     if (repeated) repeated->attach(*context);
+    if (mixed) mixed->attach(*context);
     run.allow_workers();
     {
         const SessionEval::Away away = session_.away();
@@ -141,6 +146,7 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
                 : run_explained(run, *context, prepared, target, session_.settings(), log_));
     }
     repeated.reset();
+    mixed.reset();
     TRY(session_.transaction().precheck_commit());
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!session_.in_transaction_block()) TRY(constraints_.settle_deferred(true));

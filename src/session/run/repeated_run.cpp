@@ -1,6 +1,7 @@
 #include "session/run/repeated_run.h"
 
 #include "executor/foreign_keys/foreign_keys.h"
+#include "executor/operators/expected_locks.h"
 #include "executor/operators/key_range.h"
 #include "planner/physical/plan.h"
 #include "session/run/statement_run.h"
@@ -33,8 +34,11 @@ RepeatedRun::RepeatedRun(const Prepared& prepared, const std::vector<Value>& par
     if (!shares_snapshot_ && !predicts_rows_) return;
     // No statement may read older data than an earlier one.
     const bool is_latest = !is_new && runs.snapshot == session.transaction().snapshot().timestamp;
-    run.use_snapshot(is_latest ? runs.snapshot : std::nullopt);
     runs.snapshots += !is_latest;
+    if (!is_latest) runs.expires.reset();
+    // A loop that polls must see new commits. Locked rows cannot change.
+    const bool is_reused = is_latest && (!plan_->read_only || !runs.has_expired());
+    run.use_snapshot(is_reused ? runs.snapshot : std::nullopt);
 }
 
 bool RepeatedRun::lock_point_rows(std::vector<Value> parameters, Transaction& transaction,
@@ -65,7 +69,7 @@ void RepeatedRun::attach(ExecContext& context) {
     if (predicts_rows_) runs_.holds_rows = lock_expected_rows(*plan_, runs_, context);
     if (!inserts_) return;
     context.statement.pipeline = &runs_;
-    runs_.sequences.is_certain = true;
+    runs_.sequences.is_certain = has_fixed_calls(static_cast<const PhysicalInsert&>(*plan_->root));
     runs_.sequences.events_left = static_cast<std::int64_t>(runs_.count - runs_.current);
     sequences_.emplace(context.session.internal->trigger_batch, &runs_.sequences);
 }

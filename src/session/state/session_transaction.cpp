@@ -78,7 +78,9 @@ Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> ne
     if (is_nested && !newest && shared_snapshot_ && shared_snapshot_->first == count_ &&
         now < shared_snapshot_->second)
         return transaction_->begin_statement(session_.storage().transactions().visible());
+    const bool is_reused = newest == transaction_->snapshot().timestamp;
     const Snapshot snapshot = TRY(transaction_->begin_statement(newest));
+    if (is_reused) return snapshot;  // which is no younger than before
     const std::int64_t end = system_clock().monotonic_nanos();
     shared_snapshot_ = {
         count_, end + std::clamp(kRoundTrips * (end - now), kMaxAgeNanos, 10 * kMaxAgeNanos)};

@@ -44,6 +44,16 @@ Result<std::vector<Session::ParameterValue>> read_arguments(MessageReader& body,
     return arguments;
 }
 
+Result<ParseMessage> read_parse(MessageReader& body) {
+    ParseMessage parse;
+    parse.statement = TRY(body.text());
+    parse.sql = TRY(body.text());
+    for (auto count = static_cast<std::uint16_t>(TRY(body.int16())); count > 0; --count)
+        parse.parameter_types.push_back(static_cast<Oid>(TRY(body.int32())));
+    TRY(body.finish());
+    return parse;
+}
+
 Result<BindMessage> read_bind(MessageReader& body, const Encoding& encoding) {
     std::string_view portal = TRY(body.text());
     std::string_view statement = TRY(body.text());

@@ -18,7 +18,14 @@ Result<std::vector<Session::ParameterValue>> read_arguments(MessageReader& body,
                                                             const std::vector<ValueFormat>& formats,
                                                             const Encoding& encoding);
 
-/// The views point into the message.
+/// The views are valid as long as the reader and the message.
+struct ParseMessage {
+    std::string_view statement, sql;
+    std::vector<Oid> parameter_types;
+};
+Result<ParseMessage> read_parse(MessageReader& body);
+
+/// The views are valid as long as the reader and the message.
 struct BindMessage {
     std::string_view portal, statement;
     std::vector<Session::ParameterValue> parameters;

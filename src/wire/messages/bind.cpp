@@ -9,7 +9,6 @@ namespace {
 
 Status handle_bind(Conversation& conversation, MessageReader& body) {
     const BindMessage bind = TRY(read_bind(body, conversation.session().client_encoding()));
-    conversation.pipeline().note_bind(bind.portal, bind.statement);
     TRY(conversation.session().bind(bind.portal, bind.statement, bind.parameters,
                                     bind.result_formats));
     write_empty_message(conversation.output(), '2');

@@ -13,7 +13,7 @@ Status handle_execute(Conversation& conversation, MessageReader& body) {
     auto max_rows = static_cast<std::uint64_t>(std::max(limit, 0));
     const std::string_view input = conversation.channel().buffered_input();
     const bool ends = input.starts_with(kSyncMessage.type);
-    conversation.pipeline().announce(portal, input, conversation.session());
+    TRY(conversation.pipeline().announce(portal, input, conversation.session()));
     bool suspended =
         TRY(conversation.session().execute(portal, max_rows, ends, conversation.client()));
     if (suspended) write_empty_message(conversation.output(), 's');

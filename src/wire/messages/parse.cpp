@@ -1,4 +1,5 @@
 #include "wire/conversation.h"
+#include "wire/messages/arguments.h"
 #include "wire/messages/list.h"
 #include "wire/protocol/message_writer.h"
 
@@ -7,15 +8,9 @@ namespace aerolith {
 namespace {
 
 Status handle_parse(Conversation& conversation, MessageReader& body) {
-    std::string_view statement = TRY(body.text());
-    std::string_view sql = TRY(body.text());
-    auto count = static_cast<std::uint16_t>(TRY(body.int16()));
-    std::vector<Oid> types;
-    types.reserve(count);
-    for (std::size_t i = 0; i < count; ++i) types.push_back(static_cast<Oid>(TRY(body.int32())));
-    TRY(body.finish());
-    conversation.set_statement_text(sql);
-    TRY(conversation.session().parse(statement, sql, types));
+    const ParseMessage parse = TRY(read_parse(body));
+    conversation.set_statement_text(parse.sql);
+    TRY(conversation.session().parse(parse.statement, parse.sql, parse.parameter_types));
     write_empty_message(conversation.output(), '1');
     return {};
 }

@@ -57,6 +57,18 @@ Status check_width(std::size_t width, int location, std::size_t columns,
     return {};
 }
 
+/// Returns whether the row must be evaluated together with the defaults, in the order of the table's columns. A call of
+/// currval() then sees the value of an earlier serial column, as in PostgreSQL.
+bool depends_on_call_order(const std::vector<ExprPtr>& row) {
+    bool shares_state = false, has_subquery = false;
+    for (const ExprPtr& value : row)
+        walk(*value, [&](const Expr& node) {
+            shares_state |= node.kind == ExprKind::kFunction && node.call().function->spec->in_turn;
+            has_subquery |= node.kind == ExprKind::kSubquery;
+        });
+    return shares_state && !has_subquery;
+}
+
 /// Returns the plan that produces the rows to insert. Appends to `values` an expression over those rows for each target
 /// column that gets a value.
 Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatement& statement,
@@ -113,6 +125,12 @@ Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatemen
         if (rows->rows.back().size() != rows->rows.front().size())
             return error(SqlState::kSyntaxError, "VALUES lists must all be the same length")
                 .at(row[0]->location);
+    }
+    if (rows->rows.size() == 1 && !context.set_calls.any_since(calls) &&
+        table.kind == RelationKind::kTable && table.rules.empty() &&
+        !context.rules->outer_scope() && depends_on_call_order(rows->rows.front())) {
+        values = std::move(rows->rows.front());
+        return std::make_unique<LogicalEmpty>();
     }
     for (std::size_t i = 0; i < rows->rows.front().size(); ++i) {
         const ColumnDescriptor& column = to.targets[i];
