@@ -27,6 +27,7 @@ KEYS = "".join(f"\\set {key} random(1, {ROWS})\n" for key in "atb")
 READ = "SELECT balance FROM account WHERE id = :a;\n"
 UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = :a;\n"
 WAREHOUSES, ITEMS = 180, 200
+STARTUP_TRANSACTIONS = 6  # of each client, after which its statements have generic plans
 
 
 def order_line(n):
@@ -37,20 +38,20 @@ def order_line(n):
         INSERT INTO order_line VALUES (:w, :d, :o, {n}, :i);\n"""
 
 
-# The script of each load, and the number of transactions in a short round on the whole cluster.
+# The script of each load, and the number of transactions of each client in a short round.
 LOADS = {
-    "point read": (READ, 11_520),
-    "update": (UPDATE, 2_880),
+    "point read": (READ, 400),
+    "update": (UPDATE, 100),
     "tpcb-like": (f"""BEGIN;\n{UPDATE}{READ}UPDATE teller SET balance = balance + 1 WHERE id = :t;
                       UPDATE branch SET balance = balance + 1 WHERE id = :b;
                       INSERT INTO history VALUES (:a, :t, :b, now());
-                      END;\n""", 864),
+                      END;\n""", 40),
     "TPC-C new-order": (f"""\\set w random(1, {WAREHOUSES})\n\\set d random(1, 10)\nBEGIN;
         UPDATE district SET next_order = next_order + 1 WHERE w = :w AND d = :d RETURNING next_order AS o \\gset
-        INSERT INTO customer_order VALUES (:w, :d, :o);\n{"".join(map(order_line, range(10)))}END;\n""", 432),
+        INSERT INTO customer_order VALUES (:w, :d, :o);\n{"".join(map(order_line, range(10)))}END;\n""", 10),
     "serializable transfer": (f"""BEGIN ISOLATION LEVEL SERIALIZABLE;\n{READ}{UPDATE}
-        UPDATE account SET balance = balance - 1 WHERE id = :b;\nEND;\n""", 1_440),
-    "update with a changefeed": (UPDATE.replace("account", "watched"), 2_880),
+        UPDATE account SET balance = balance - 1 WHERE id = :b;\nEND;\n""", 40),
+    "update with a changefeed": (UPDATE.replace("account", "watched"), 100),
 }
 STATEMENTS = {
     "insert of 2,000 rows": f"INSERT INTO account SELECT n + {ROWS}, 0 FROM generate_series(1, 2000) n",
@@ -85,6 +86,7 @@ class Cluster:
     def __init__(self, binary, size, folder, port=None):
         self.nodes, self.folder, self.port = range(1, size + 1), folder, port or random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
+        self.has_reference_tables = b"replicas=all" in Path(binary).read_bytes()  # a baseline may lack them
         command = ["start"] if size == 1 else ["demo", f"--nodes={size}"]
         flags = []
         if can_disable_polling(binary):
@@ -187,7 +189,8 @@ def create_tables(cluster, layout):
     cluster.sql(leader, f"CREATE TABLE history (account int, teller int, branch int, at timestamptz) {options()}")
     by_warehouse = options(", hash_columns = 1, colocated_with = account")
     cluster.sql(leader, f"""
-        CREATE TABLE item (i int PRIMARY KEY, price numeric) {"WITH (replicas = 'all')" * (layout == "sharded")};
+        CREATE TABLE item (i int PRIMARY KEY, price numeric)
+            {"WITH (replicas = 'all')" * (layout == "sharded" and cluster.has_reference_tables)};
         CREATE TABLE stock (w int, i int, quantity int, PRIMARY KEY (w, i)) {by_warehouse};
         CREATE TABLE district (w int, d int, next_order int, PRIMARY KEY (w, d)) {by_warehouse};
         CREATE TABLE customer_order (w int, d int, o int, PRIMARY KEY (w, d, o)) {by_warehouse};
@@ -201,18 +204,24 @@ def create_tables(cluster, layout):
 
 def measure_load(cluster, layout, load, clients, length):
     """Runs one round, and returns its figures per transaction in the order of print_loads()."""
-    text, total = LOADS[load]
+    text, each = LOADS[load]
     script = cluster.folder / "script.sql"
     script.write_text(KEYS + text)
-    each = max(1, length * total // (clients * len(cluster.nodes)))
+    each *= length
 
-    def run():
-        runs = [subprocess.Popen(["pgbench", "-n", "-Mprepared", "--max-tries=20", f"-c{clients}", f"-t{each}", f"-f{script}",
+    def run(count):
+        runs = [subprocess.Popen(["pgbench", "-n", "-Mprepared", "--max-tries=20", f"-c{clients}", f"-t{count}", f"-f{script}",
                                   cluster.conninfo(node, layout)], stdout=subprocess.DEVNULL) for node in cluster.nodes]
         if any([process.wait() for process in runs]):
             sys.exit(f"bench: pgbench failed: {layout}, {load}")
 
-    cpu, frames, entries, syncs = cluster.net_work(run, each * clients * len(cluster.nodes))
+    def work_of(count):
+        return list(cluster.net_work(lambda: run(count), each * clients * len(cluster.nodes)))
+
+    # The difference of two runs leaves out connecting and planning, which grow with the number of nodes.
+    run(STARTUP_TRANSACTIONS)
+    startup, whole = work_of(STARTUP_TRANSACTIONS), work_of(STARTUP_TRANSACTIONS + each)
+    cpu, frames, entries, syncs = ([max(0, a - b) for a, b in zip(*figure)] for figure in zip(whole, startup))
     busiest = max(cpu) or math.nan  # if background work has distorted the idle measurement
     return busiest, sum(cpu), statistics.mean(entries), statistics.mean(syncs), frames[cluster.leader() - 1], *cpu
 

@@ -1,7 +1,9 @@
 """Tests changes, notifications and transaction IDs on six nodes; see docs/internals/journals.md."""
+import contextlib
 import re
 import select
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from servers import Cluster, equal, run_tests, wait_until
 
@@ -55,13 +57,47 @@ def recorded(node):
     return [int(match[1]) for data, in node.sql(CHANGES) if (match := re.search(r"n\[integer\]:(\d+)", data))]
 
 
-def test_records_arrive_in_commit_order_without_the_system_log(cluster):
-    numbers, system_log = list(range(300)), "SELECT applied_index FROM aerolith.raft_groups WHERE consensus_group = 1"
-    listeners = [listen(cluster.nodes[0]), listen(cluster.nodes[5])]
-    before, began = cluster.value(system_log), time.monotonic()
-    write(cluster.nodes, numbers)
+@contextlib.contextmanager
+def system_entries(cluster, expected):
+    """Checks the number of entries that the system group logs meanwhile."""
+    index = "SELECT applied_index FROM aerolith.raft_groups WHERE consensus_group = 1"
+    before, began = cluster.value(index), time.monotonic()
+    yield
     # The oracle logs a few marks each second, and IDs are reserved in blocks.
-    assert cluster.value(system_log) - before < 50 + 10 * (time.monotonic() - began)
+    logged = cluster.value(index) - before
+    assert logged < expected + 50 + 10 * (time.monotonic() - began), logged
+
+
+def test_serializable_commits_across_any_groups_avoid_the_system_log(_):
+    cluster = Cluster(3, "--commit-groups=3")
+    cluster.sql("CREATE TABLE account (id int PRIMARY KEY, n int)", "ALTER TABLE account SPLIT AT VALUES (10), (20)",
+                "INSERT INTO account SELECT g, 0 FROM generate_series(0, 29) g")
+    cluster.wait_for("""SELECT count(DISTINCT consensus_group) FROM aerolith.shards WHERE relation = 'account'::regclass
+        AND NOT EXISTS (SELECT FROM aerolith.row_places WHERE state <> 'complete')""", 3)
+    with system_entries(cluster, 0):
+        cluster.sql("SET default_transaction_isolation = serializable", *(
+            f"UPDATE account SET n = n + 1 WHERE id IN ({k % 3 * 10}, {(k + 1) % 3 * 10})" for k in range(450)))
+    equal(cluster.value("SELECT sum(n) FROM account"), 900)
+    cluster.kill()
+
+
+def test_snapshots_wait_for_a_system_commit_without_logging_entries(cluster):
+    cursor = cluster.nodes[0].connect().cursor()
+    with system_entries(cluster, 200), ThreadPoolExecutor(6) as pool:
+        writer = pool.submit(lambda: [cursor.execute(f"COMMENT ON TABLE item IS '{n}'") for n in range(200)])
+
+        def read(node):
+            reader = node.connect().cursor()
+            while not writer.done():
+                reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1; COMMIT")
+        list(pool.map(read, cluster.nodes[1:]))
+        writer.result()
+
+
+def test_records_arrive_in_commit_order_without_the_system_log(cluster):
+    numbers, listeners = list(range(300)), [listen(cluster.nodes[0]), listen(cluster.nodes[5])]
+    with system_entries(cluster, 0):
+        write(cluster.nodes, numbers)
     for listener in listeners:
         equal(received(listener, len(numbers)), numbers)
     equal(recorded(cluster.nodes[3]), numbers)

@@ -1,10 +1,19 @@
 
 #include "cluster/commands/originated.h"
 #include "cluster/commands/timestamp_advance.h"
+#include "runtime/timeout_scale.h"
 #include "txn/commit/commit_pipeline.h"
 #include "txn/protocol/oracle_time.h"
 
 namespace aerolith {
+
+/// Waits until `commit` is applied. Gives up after a while, because a commit that fails never is.
+static void await_applied(Replica& replica, Timestamp commit, CancelToken& cancel) {
+    constexpr std::chrono::milliseconds kPatience{100};
+    const auto applied = std::make_shared<Event>();
+    replica.when_visible(commit, [applied] { applied->set(); });
+    (void)wait(*applied, Deadline::after(kPatience * failure_timeout_scale), &cancel);
+}
 
 Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count,
                                                    const std::atomic<bool>& ended,
@@ -21,12 +30,20 @@ Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count,
     oracle_.advance_to(last);
     issued_at_ = clock_.monotonic_nanos();
     const Timestamp commit = last_commit_;
-    const bool is_decided = commit <= std::max(visible(), decided_through_);
+    const auto is_decided = [&] { return commit <= std::max(visible(), decided_through_); };
     // One caller renews the reservation early, so that the others need not wait for the log.
-    if (is_decided && last <= reserved_ && timestamp_after(last, kReserve / 3) <= reserving_)
-        return last;
+    if (last <= reserved_ && timestamp_after(last, kReserve / 3) <= reserving_) {
+        // Another entry would decide the commit too, but each caller would log its own.
+        if (!is_decided()) {
+            lock.unlock();
+            await_applied(replica_, commit, cancel);
+            lock.lock();
+        }
+        if (is_decided()) return last;
+    }
 
-    const Timestamp mark = reserving_ = timestamp_after(last, kReserve);
+    const Timestamp mark = timestamp_after(last, kReserve);
+    reserving_ = std::max(reserving_, mark);
     // The origin makes this a term with commits for OriginRegistry::had_commits_between().
     PendingProposal advance(
         replica_, encode_entry(OriginatedCommand{{}, encode_entry(TimestampAdvance{mark})}));

@@ -68,8 +68,7 @@ class CommitCoordinator {
 
     Status attempt() {
         DEBUG_ASSERT(voted_.empty() && accepted_.empty() && !failure_);
-        // Recovery assumes that a lost group has accepted. Only the first group can never be lost.
-        if (!certification_.empty() && open_.size() > 1 && !open_.contains(kFirstCommitGroup))
+        if (!certification_.empty() && open_.size() > 1 && !TRY(may_certify(open_.begin()->first)))
             has_system_share_ = true;
         std::vector<GroupId> participants;
         if (has_system_share_) participants.push_back(kSystemGroup);
@@ -95,6 +94,13 @@ class CommitCoordinator {
         remember_for_receipt();
         (void)host_.system.reach(time_, cancel_);  // the next snapshot waits again
         return {};
+    }
+
+    // Recovery assumes that a lost group has accepted. A group with a policy of its own may be lost with one node.
+    Result<bool> may_certify(GroupId group) const {
+        const auto directory = TRY(GroupDirectory::cached(host_.store));
+        const GroupSpec* spec = directory->find(group);
+        return spec && spec->policy == ReplicaPolicy();
     }
 
     void remember_for_receipt() {
