@@ -6,12 +6,13 @@ set -euo pipefail
 binary=$1 nodes=${2:-6} scale=${3:-1} here=$(dirname "$(realpath "$0")")
 command -v micromamba > /dev/null || { echo "TPC-H is left out: it needs micromamba."; exit 0; }
 work=$(mktemp -d /tmp/aerolith-tpch.XXXXXX)
-our_options=(-c aerolith.disabled_fast_paths=polling)
+our_options=(--digest-interval=0 -c aerolith.disabled_fast_paths=polling)
 . "$here/servers.sh"
 export PGOPTIONS='-c work_mem=256MB'
 generate_tpc tpch "$scale"
 
-is_moving() { [ "$(sql ours -c "SELECT count(*) FROM aerolith.row_places WHERE state <> 'complete'")" != 0 ]; }
+# Shard moves, compactions and ANALYZE would count as work of the queries.
+is_busy() { local before; before=$(all_cpu_millis); sleep 15; (($(all_cpu_millis) - before > 3000)); }
 for size in 1 "$nodes"; do
     restart_as_cluster "$size"
     echo "loading $size nodes" >&2
@@ -21,11 +22,12 @@ for size in 1 "$nodes"; do
     done
     sql ours -c 'CREATE INDEX ON lineitem (l_partkey, l_suppkey)' -c 'CREATE INDEX ON orders (o_custkey)' \
         -c 'CREATE INDEX ON partsupp (ps_suppkey)' -c ANALYZE -c CHECKPOINT
-    while sleep 10; is_moving; do :; done
+    while is_busy; do :; done
     for number in $(seq 22); do
         sql ours -f "$work/$number.sql" | sort > "$work/rows.$size.$number"
         cmp -s "$work/rows.1.$number" "$work/rows.$size.$number" || { echo "Q$number: not the rows of the standalone node"; exit 1; }
-        for _ in 1 2; do
+        # Each replica builds its own column segments when it first gets a range.
+        for _ in 1 2 3 4 5; do
             before=$(all_cpu_millis)
             sql ours -f "$work/$number.sql" > /dev/null
             echo $(($(all_cpu_millis) - before))

@@ -26,6 +26,11 @@ SCHEMA = [
 STATEMENTS = [
     "SELECT count(*), sum(price), max(length(note)) FROM sale",
     "SELECT name, avg(price) FROM sale JOIN shop ON shop.id = shop GROUP BY 1",
+    # These joins run at the gateway, because their input is volatile or too large.
+    """SELECT count(*) FROM sale LEFT JOIN (SELECT id FROM shop WHERE random() < 2) s ON s.id = shop
+       WHERE price = 999""",
+    """SELECT sum(ascii(pad)) FROM sale LEFT JOIN (SELECT id, repeat(name, 450000) pad FROM shop OFFSET 0) s
+       ON s.id = shop WHERE price = 999""",
     "SELECT id, md5(note) FROM sale WHERE price = 999",
     "SELECT count(*) FROM sale WHERE price > (SELECT 100 * max(id) FROM shop)",
     "SELECT id FROM sale ORDER BY price * shop DESC, id LIMIT 5",

@@ -158,10 +158,16 @@ OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context) {
         if (node.kind == PlanKind::kLockRows) return make_operator_tree(node.child(), context);
         return std::make_unique<DryRunEnd>();
     }
-    OperatorPtr plain = make_plain(node, context);
-    if (!context.worker.statistics) return plain;
-    return std::make_unique<MeasuredOperator>(std::move(plain),
-                                              (*context.worker.statistics)[&node]);
+    const auto make_local = [&]() -> OperatorPtr {
+        OperatorPtr plain = make_plain(node, context);
+        if (!context.worker.statistics) return plain;
+        return std::make_unique<MeasuredOperator>(std::move(plain),
+                                                  (*context.worker.statistics)[&node]);
+    };
+    if (node.kind == PlanKind::kScan && as<PhysicalScan>(node).is_pushed_down_alone &&
+        !context.worker.scope && !context.is_dry_run())
+        return make_pushed_down_scan(as<PhysicalScan>(node), make_local, context);
+    return make_local();
 }
 
 }  // namespace aerolith

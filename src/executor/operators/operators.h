@@ -33,6 +33,9 @@ namespace aerolith {
 /// dispatches to them.
 OperatorPtr make_empty(const PhysicalEmpty& node, ExecContext& context);
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context);
+/// Runs the scan at the nodes that store its rows, or else runs the result of `make_local`.
+OperatorPtr make_pushed_down_scan(const PhysicalScan& node, std::function<OperatorPtr()> make_local,
+                                  ExecContext& context);
 OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);
 OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_bitmap_scan(const PhysicalScan& node, ExecContext& context);

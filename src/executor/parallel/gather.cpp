@@ -7,14 +7,21 @@ namespace {
 
 class GatherOperator final : public Operator {
   public:
-    GatherOperator(const PhysicalGather& node, ExecContext& context)
-        : node_(node), context_(context) {}
+    /// EXPLAIN ANALYZE shows the workers at `node`, whose rows `input` produces.
+    GatherOperator(const PhysicalNode& node, const PhysicalNode& input, Parallelism division,
+                   std::uint64_t row_bound, std::function<OperatorPtr()> make_serial,
+                   ExecContext& context)
+        : node_(node),
+          input_(input),
+          division_(division),
+          bound_(row_bound > 0 ? row_bound : UINT64_MAX),
+          make_serial_(std::move(make_serial)),
+          context_(context) {}
 
     Status run(PushTarget& target) override {
-        ParallelPipeline pipeline({node_.child(), node_.division, node_.child(), bound()},
-                                  context_);
+        ParallelPipeline pipeline({input_, division_, input_, bound_}, context_);
         const bool parallel = TRY(pipeline.prepare()) && TRY(gather(pipeline, target));
-        if (!parallel) TRY(make_operator_tree(node_.child(), context_)->run(target));
+        if (!parallel) TRY(make_serial_()->run(target));
         if (context_.worker.statistics) {
             context_.note(node_, parallel ? pipeline.report()
                                           : std::vector<std::string>{"Workers Launched: 0"});
@@ -23,8 +30,6 @@ class GatherOperator final : public Operator {
     }
 
   private:
-    std::uint64_t bound() const { return node_.row_bound > 0 ? node_.row_bound : UINT64_MAX; }
-
     /// Buffers each part's rows in a spool, so that parts are pushed in order. Returns false, without having pushed a row,
     /// if the plan must run serially.
     Result<bool> gather(ParallelPipeline& pipeline, PushTarget& target) {
@@ -36,7 +41,7 @@ class GatherOperator final : public Operator {
                 rows[part] = std::make_unique<RowSpool>(
                     node_.types, context_.temp,
                     std::max<std::size_t>(context_.settings.work_mem_bytes / ahead, 1 << 16));
-                BoundedSpoolTarget spool(*rows[part], bound());
+                BoundedSpoolTarget spool(*rows[part], bound_);
                 TRY(worker->run(part, spool));
                 return rows[part]->finish();
             };
@@ -57,14 +62,26 @@ class GatherOperator final : public Operator {
         return true;
     }
 
-    const PhysicalGather& node_;
+    const PhysicalNode& node_;
+    const PhysicalNode& input_;
+    const Parallelism division_;
+    const std::uint64_t bound_;
+    const std::function<OperatorPtr()> make_serial_;
     ExecContext& context_;
 };
 
 }  // namespace
 
 OperatorPtr make_gather(const PhysicalGather& node, ExecContext& context) {
-    return std::make_unique<GatherOperator>(node, context);
+    return std::make_unique<GatherOperator>(
+        node, node.child(), node.division, node.row_bound,
+        [&] { return make_operator_tree(node.child(), context); }, context);
+}
+
+OperatorPtr make_pushed_down_scan(const PhysicalScan& node, std::function<OperatorPtr()> make_local,
+                                  ExecContext& context) {
+    return std::make_unique<GatherOperator>(node, node, Parallelism{.is_pushed_down = true}, 0,
+                                            std::move(make_local), context);
 }
 
 }  // namespace aerolith

@@ -42,6 +42,12 @@ std::string shipped_rows(const RowStore& rows) {
     return out;
 }
 
+std::size_t table_bytes(const std::vector<std::unique_ptr<HashJoinBuild>>& builds) {
+    std::size_t bytes = 0;
+    for (const std::unique_ptr<HashJoinBuild>& build : builds) bytes += build->table().bytes();
+    return bytes;
+}
+
 }  // namespace
 
 bool ends_statement(const Error& error) {
@@ -124,6 +130,11 @@ Result<bool> ParallelPipeline::spread() {
         if (spans_.size() < 2) return false;
     }
     if (!TRY(build_joins())) return false;
+    const auto* scan = dynamic_cast<const PhysicalScan*>(scope_.source);
+    // Local threads would fetch whole rows.
+    if (scan && scan->is_pushed_down_alone && !nodes.empty() &&
+        table_bytes(builds_) > kMaxShippedBytes)
+        return false;
     parts_ = std::vector<Part>(spans_.size());
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));
@@ -181,8 +192,7 @@ Result<bool> ParallelPipeline::build_joins() {
 }
 
 Status ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& nodes) {
-    std::size_t bytes = 0;
-    for (const std::unique_ptr<HashJoinBuild>& build : builds_) bytes += build->table().bytes();
+    const std::size_t bytes = table_bytes(builds_);
     if (nodes.empty() || bytes > kMaxShippedBytes) return {};
     std::optional<std::string> view = TRY(export_view(scope_, context_));
     if (!view) return {};

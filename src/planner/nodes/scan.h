@@ -83,6 +83,8 @@ struct PhysicalScan : PhysicalNode {
     /// The output slots whose large out-of-line values are not loaded. A scan with such slots is sent to other
     /// nodes only without its parents.
     std::vector<std::uint32_t> unread;
+    /// Whether the scan runs at the nodes that store the rows if the joins above it run at this node.
+    bool is_pushed_down_alone = false;
 
     /// Returns whether EXPLAIN shows an index scan rather than a sequential scan. Meaningless if `search` or `by_ctid`
     /// is set.

@@ -134,6 +134,20 @@ double parallel_cost(const Exchange& exchange, const Parallelism& division,
     return cost;
 }
 
+double push_down_source(PhysicalNode& pipeline, const ParallelSettings& settings) {
+    const PhysicalNode* source = pipeline.pipeline_source();
+    if (!settings.may_push_down || !source || source->kind != PlanKind::kScan ||
+        !has_join(pipeline) || !can_distribute(*source, settings.eval))
+        return 0;
+    const double gain =
+        pushdown_gain({*source, source->rows, source->rows}, *source, input_of(*source, settings));
+    if (gain <= 0) return 0;
+    PhysicalNode* scan = &pipeline;
+    while (scan != source) scan = scan->children[0].get();
+    static_cast<PhysicalScan*>(scan)->is_pushed_down_alone = true;
+    return gain;
+}
+
 Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragment,
                              const ParallelSettings& settings) {
     Parallelism best;

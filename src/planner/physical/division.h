@@ -17,6 +17,9 @@ struct Exchange {
 /// plan that other nodes would run.
 Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragment,
                              const ParallelSettings& settings);
+/// Sets PhysicalScan::is_pushed_down_alone for the source of a pipeline with joins, if that pays. Returns the cost that it
+/// saves, or 0.
+double push_down_source(PhysicalNode& pipeline, const ParallelSettings& settings);
 /// Returns the numeric value of a setting, in bytes if it has a memory unit. Returns 0 if it cannot be read.
 double number_setting(EvalContext& eval, std::string_view name);
 /// Returns the fixed cost of starting the workers and remote nodes of `division`.

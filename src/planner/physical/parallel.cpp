@@ -42,7 +42,12 @@ Parallelism divide(PhysicalNode& pipeline, const Exchange& exchange, const Physi
     if (settings.may_run_ahead) partition_joins(pipeline, settings.eval);
     const Parallelism division = best_parallelism(exchange, fragment, settings);
     if (!division.any()) unpartition_joins(pipeline);
-    return division;
+    const double gain = push_down_source(pipeline, settings);
+    if (gain == 0 || division.nodes > 0 || division.is_pushed_down) return division;
+    // Local threads would fetch whole rows.
+    if (gain <= pipeline.cost - parallel_cost(exchange, division, settings)) return division;
+    unpartition_joins(pipeline);
+    return {};
 }
 
 /// Fewer groups would leave the partitions uneven.
