@@ -31,9 +31,12 @@ void CommitStamper::run_here() {
 
 bool CommitStamper::run_in_background(CancelToken& stopping) {
     if (!try_acquire()) return false;
+    // A batch that run_here() has left lacks the commits that were marked since.
+    const bool is_left_over = !batch_.empty();
     const bool has_commits = prepare_batch();
     if (has_commits) finish_batch(ask_oracle(stopping));
     release();
+    if (is_left_over) host_.wake();
     return has_commits;
 }
 
