@@ -81,12 +81,17 @@ def test_temporary_rows_reach_no_other_node(cluster, member, outsider):
 
 def test_no_session_changes_the_temporary_table_of_another(cluster, member, outsider):
     cursor = outsider.connect().cursor()
-    cursor.execute("""CREATE TABLE parent (n int); CREATE TEMP TABLE child () INHERITS (parent);
-        INSERT INTO child VALUES (NULL); SELECT pg_my_temp_schema()::regnamespace || '.child'""")
+    cursor.execute("""CREATE TABLE parent (n int); CREATE DOMAIN pin AS int;
+        CREATE TEMP TABLE child (p pin PRIMARY KEY) INHERITS (parent); INSERT INTO child VALUES (NULL, 42);
+        SELECT pg_my_temp_schema()::regnamespace || '.child'""")
     child, = cursor.fetchone()
     for statement in ("ALTER TABLE parent ALTER n SET NOT NULL", "ALTER TABLE parent ALTER n TYPE text",
-                      f"ALTER TABLE {child} ADD CHECK (n > 0)", f"CREATE INDEX ON {child} (n)", f"TRUNCATE {child}"):
-        member.fails("0A000", statement)
+                      f"ALTER TABLE {child} ADD CHECK (n > 0)", f"CREATE INDEX ON {child} (n)", f"TRUNCATE {child}",
+                      f"REINDEX TABLE {child}", "ALTER DOMAIN pin ADD CHECK (VALUE <> 42)"):
+        for node in member, outsider:
+            node.fails("0A000", statement)
+    member.fails("42P16", f"CREATE TEMP TABLE other (p pin REFERENCES {child})")
+    member.fails("42809", f"CREATE TEMP TABLE other () INHERITS ({child})")
     member.sql("TRUNCATE parent", "REINDEX SCHEMA public")
     cursor.execute("TABLE parent")
     equal(cursor.fetchall(), [(None,)])

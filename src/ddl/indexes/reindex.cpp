@@ -209,6 +209,9 @@ class Reindexing {
             TRY(lock(oid, concurrently_ ? RelationLockMode::kShareUpdateExclusive
                                         : RelationLockMode::kShare));
         if (!table) return {};
+        if (is_of_another_session(*table, context_))
+            return Error(SqlState::kFeatureNotSupported,
+                         "cannot reindex temporary tables of other sessions");
         const bool is_online = concurrently_ && !table->temporary;
         std::vector<Oid> chosen;
         for (const IndexDescriptor& index : table->indexes) {

@@ -2,6 +2,7 @@
 #include "catalog/key_equality.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
+#include "ddl/names.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
@@ -151,6 +152,10 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
                      table_.temporary ? "temporary" : "permanent",
                      table_.temporary ? "temporary" : "permanent");
     }
+    if (is_of_another_session(*referenced, context_))
+        return Error(
+            SqlState::kInvalidTableDefinition,
+            "constraints on temporary tables must involve temporary tables of this session");
     TRY(check_logged_reference(table_, *referenced));
     return referenced;
 }

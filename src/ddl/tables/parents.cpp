@@ -62,6 +62,9 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
     if (parent->temporary && !child.temporary)
         return error(SqlState::kWrongObjectType, "cannot inherit from temporary relation \"{}\"",
                      parent->name);
+    if (is_of_another_session(*parent, context))
+        return Error(SqlState::kWrongObjectType,
+                     "cannot inherit from temporary relation of another session");
     if (std::ranges::count(child.parents, parent->oid) > 0)
         return error(SqlState::kDuplicateTable,
                      "relation \"{}\" would be inherited from more than once", parent->name);

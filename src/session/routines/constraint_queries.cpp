@@ -3,6 +3,7 @@
 #include "catalog/key_equality.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/names.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
 #include "executor/foreign_keys/check_batch.h"
@@ -177,6 +178,11 @@ Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::s
                                                  std::vector<Value> parameters,
                                                  std::vector<Value>* first_row,
                                                  const EmbeddedExpressions& embedded) {
+    for (const Oid oid : tables)
+        if (const RelationPtr each = catalog().relation(oid);
+            each && is_of_another_session(*each, session_))
+            return Error(SqlState::kFeatureNotSupported,
+                         "cannot access temporary tables of other sessions");
     const RelationPtr table =
         session_.call_stack().is_unattended ? catalog().relation(tables.front()) : nullptr;
     std::uint64_t rows = 0;
