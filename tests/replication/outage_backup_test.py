@@ -25,6 +25,9 @@ class SplitCluster(Cluster):
         self.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
             WHERE consensus_group > 1 AND state = 'healthy' AND cardinality(voters) = 3""", [(6, 6)])
         self.wait_for("SELECT count(*) FROM aerolith.shards WHERE consensus_group = 3", 1)  # the spare indexes
+        # The shard map is ahead of the handover, which cannot finish once group 2 is down.
+        self.wait_for("SELECT bool_or(state = 'done') AND NOT bool_or(state = 'running') FROM aerolith.jobs "
+                      "WHERE kind = 'shard move'")
         groups = self.sql("SELECT voters FROM aerolith.group_health WHERE consensus_group > 1 ORDER BY consensus_group")
         (self.survivor, *self.lost), (self.observer, *_) = ([self.nodes[n - 1] for n in voters] for voters, in groups)
         self.sql("CREATE TABLE first (id int PRIMARY KEY)", "INSERT INTO first SELECT generate_series(1, 5000)")

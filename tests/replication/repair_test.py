@@ -24,6 +24,9 @@ class DamagedCluster(Cluster):
         self.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
             WHERE consensus_group > 1 AND state = 'healthy' AND cardinality(voters) = 3""", [(6, 6)])
         self.wait_for("SELECT count(*) FROM aerolith.shards WHERE consensus_group = 3", 1)  # the spare indexes
+        # The shard map is ahead of the handover, which cannot finish once group 2 is down.
+        self.wait_for("SELECT bool_or(state = 'done') AND NOT bool_or(state = 'running') FROM aerolith.jobs "
+                      "WHERE kind = 'shard move'")
         self.survivor, *self.lost = voters_of(self, 2)
         self.observer = self.nodes[voters_of(self, 3)[0] - 1]
         self.shop = self.observer.create_database("shop")
