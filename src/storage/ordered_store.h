@@ -167,6 +167,9 @@ class OrderedStore {
                            std::atomic<bool>* cancelled) = 0;
     /// Sets whether the store starts compactions on its own, as it does at first. Does not affect compact().
     virtual Status allow_compactions(bool) { return {}; }
+    /// Returns whether a compaction has run out of space since the last call. That changes no data and does not affect
+    /// health(). The store tries again while it may start compactions.
+    virtual bool take_compaction_failure() { return false; }
     /// Deletes the files whose keys are all in [lower, upper), without reading them.
     /// REQUIRES: the range has been erased and is never written again.
     virtual Status drop_files(Family, std::string_view /*lower*/, std::string_view /*upper*/) {

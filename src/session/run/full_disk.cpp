@@ -1,7 +1,5 @@
 #include "session/run/full_disk.h"
 
-#include <absl/cleanup/cleanup.h>
-
 #include "executor/rows/table_format.h"
 #include "parser/ast/maintenance.h"
 #include "runtime/blocking.h"
@@ -75,8 +73,7 @@ Status reclaim_dropped_tables(SessionContext& session) {
     };
     TRY(wait_briefly_for(are_removed, cancel));
     Status status;
-    // A background compaction can run out of space meanwhile. Until RocksDB has recovered from that, it refuses
-    // compactions whose input exceeds the free space, even if they write nothing.
+    // A compaction that was already running holds the released space until it fails.
     constexpr int kAttempts = 3;
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
         TRY(wait_briefly_for([&] { return !storage.disk_space().store_lacks_space(); }, cancel));
@@ -106,10 +103,6 @@ Status prepare_on_full_disk(const ast::Statement& statement, SessionContext& ses
     TRY(wait_briefly_for([&] { return !disk.store_lacks_space(); }, session.cancel_token()));
     // The history belongs to all roles, so owning a table is not enough to discard it.
     if (!is_vacuum || !session.roles().is_superuser() || !disk.is_full()) return {};
-    // After each recovery, RocksDB would retry a compaction that takes the released space from the flush.
-    OrderedStore& engine = session.storage().store().engine();
-    (void)engine.allow_compactions(false);  // takes effect even if RocksDB cannot store its options
-    const absl::Cleanup resume = [&] { (void)engine.allow_compactions(true); };
     return reclaim_dropped_tables(session);
 }
 

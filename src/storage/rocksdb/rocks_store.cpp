@@ -168,6 +168,9 @@ class RocksStore final : public OrderedStore {
         }
         return from_rocks(status);
     }
+    bool take_compaction_failure() override {
+        return watcher_->compaction_lacked_space.exchange(false);
+    }
     Status drop_files(Family family, std::string_view lower, std::string_view upper) override {
         const rocksdb::Slice begin = slice(lower), end = slice(upper);
         return from_rocks(rocksdb::DeleteFilesInRange(db_.get(), families_[number(family)], &begin,

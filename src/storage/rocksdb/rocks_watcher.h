@@ -88,6 +88,12 @@ class RocksEventListener final : public rocksdb::EventListener {
             is_corrupt_.store(true);
             return;
         }
+        if (reason == rocksdb::BackgroundErrorReason::kCompaction && status->IsNoSpace()) {
+            // RocksDB would stay in its error state until the whole input fits, and refuse the compactions that free space.
+            *status = rocksdb::Status::OK();
+            compaction_lacked_space.store(true);
+            return;
+        }
         error_ = *status;
         failed_.store(true);
     }
@@ -105,6 +111,7 @@ class RocksEventListener final : public rocksdb::EventListener {
 
     /// Atomic because RocksDB's threads are already running when the hooks are installed.
     std::atomic<const StoreHooks*> hooks{nullptr};
+    std::atomic<bool> compaction_lacked_space{false};
     MemtableSample sample;  // samples the rows family
     StagedStamps stamps;
 

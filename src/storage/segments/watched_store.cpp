@@ -120,6 +120,7 @@ class WatchedStore final : public OrderedStore {
     Status verify(const StoreFile& file) override { return store_.verify(file); }
     Status flush() override { return store_.flush(); }
     Status allow_compactions(bool allows) override { return store_.allow_compactions(allows); }
+    bool take_compaction_failure() override { return store_.take_compaction_failure(); }
     Status compact(Family family, std::string_view lower, std::string_view upper,
                    std::atomic<bool>* cancelled) override {
         return store_.compact(family, lower, upper, cancelled);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "common/mutex_held.h"
 #include "runtime/disk.h"
@@ -68,8 +69,10 @@ void DiskSpaceGuard::measure() {
     const std::int64_t headroom = space_ ? headroom_bytes(*space_) : 0;
     const bool was_low = is_low_;
     // A failed write frees the space that it used, but a retry would fail again with only that space.
-    const bool needs_more = was_low || store_lacks_space();
+    compaction_failed_ |= store_.take_compaction_failure();
+    const bool needs_more = was_low || compaction_failed_ || store_lacks_space();
     is_low_ = space_ && spare_bytes() < (needs_more ? headroom + headroom / 2 : headroom);
+    compaction_failed_ &= is_low_;
     credit_.store(is_low_ ? 0 : kBytesPerMeasurement);
     if (is_low_ == was_low || !report_) return;
     if (is_low_)
@@ -81,8 +84,7 @@ void DiskSpaceGuard::measure() {
 }
 
 bool DiskSpaceGuard::store_lacks_space() const {
-    if (!store_health_) return false;
-    const Status health = store_health_();
+    const Status health = store_.health();
     return !health.ok() && health.error().state() == SqlState::kDiskFull;
 }
 
@@ -121,6 +123,12 @@ void DiskSpaceGuard::release_reserve() {
     if (!is_full()) return;
     const std::lock_guard lock(mutex_);
     if (reserved_ > kRestartBallastBytes) resize_reserve(kRestartBallastBytes);
+    pause_compactions(true);  // not before: the store records its options on the disk
+}
+
+void DiskSpaceGuard::pause_compactions(bool pauses) {
+    DEBUG_ASSERT(is_held(mutex_));
+    if (std::exchange(are_compactions_paused_, pauses) != pauses) store_.allow_compactions(!pauses);
 }
 
 void DiskSpaceGuard::refresh() {
@@ -128,6 +136,7 @@ void DiskSpaceGuard::refresh() {
     measure();
     if (!space_ || store_lacks_space()) return;
     const std::uint64_t whole = ballast_bytes(*space_);
+    pause_compactions(is_low_ && (compaction_failed_ || reserved_ < whole));
     // On a full disk, restore only the restart ballast, and only if enough space remains for a VACUUM.
     const std::uint64_t wanted = !is_low_                             ? whole
                                  : space_->available >= whole / 4 * 3 ? kRestartBallastBytes

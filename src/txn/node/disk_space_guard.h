@@ -27,7 +27,8 @@ std::optional<DiskSpace> measure_disk_space(const std::string& path);
 ///
 /// The disk is *full* once the free space, minus the bytes missing from the ballast file, is below the *headroom* that
 /// flushes and compactions need. It stays full until that amount is one and a half times the headroom, so that the
-/// state does not flap.
+/// state does not flap. On a full disk, the store starts no compactions after one has run out of space or the ballast
+/// file was released, because they would take the space that a flush needs.
 class DiskSpaceGuard {
   public:
     /// Returns the current space. While it returns `nullopt`, no write is rejected.
@@ -38,9 +39,15 @@ class DiskSpaceGuard {
     /// the state and may be empty. REQUIRES: this process has locked `directory`.
     DiskSpaceGuard(Disk& disk, const std::string& directory, Probe probe, Report report);
 
-    /// Also treats the disk as full while `health` returns 53100, which covers quotas and writes
+    /// The methods of OrderedStore that the guard calls.
+    struct Store {
+        std::function<Status()> health = [] { return Status(); };
+        std::function<bool()> take_compaction_failure = [] { return false; };
+        std::function<void(bool)> allow_compactions = [](bool) {};
+    };
+    /// Also treats the disk as full while Store::health returns 53100, which covers quotas and writes
     /// larger than the headroom. REQUIRES: no other thread uses the guard yet.
-    void watch_store(std::function<Status()> health) { store_health_ = std::move(health); }
+    void watch_store(Store store) { store_ = std::move(store); }
 
     /// Returns 53100 if the disk is full, or if `bytes` more would leave less than half of the
     /// headroom. Reserves nothing. Measures the disk about once per megabyte that it admits.
@@ -62,19 +69,22 @@ class DiskSpaceGuard {
     void measure();
     std::int64_t spare_bytes() const;
     void resize_reserve(std::uint64_t bytes);
+    void pause_compactions(bool pauses);
 
     Disk& disk_;
     const std::string path_;
     const Probe probe_;
     const Report report_;
-    std::function<Status()> store_health_;
+    Store store_;
     /// Bytes that check_room() may admit before it measures again.
     std::atomic<std::int64_t> credit_{0};
     std::atomic<std::uint64_t> reserved_{0};
 
     std::mutex mutex_;
-    std::optional<DiskSpace> space_;  // under mutex_
-    bool is_low_ = false;             // under mutex_
+    std::optional<DiskSpace> space_;       // under mutex_
+    bool is_low_ = false;                  // under mutex_
+    bool compaction_failed_ = false;       // since the disk last had enough space; under mutex_
+    bool are_compactions_paused_ = false;  // under mutex_
 };
 
 }  // namespace aerolith

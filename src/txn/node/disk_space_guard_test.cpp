@@ -87,7 +87,7 @@ TEST_CASE("disk space guard: the disk is full while the store finds no space") {
     DiskSpaceGuard guard = disk.start();
     bool exceeds_quota = false;
     guard.watch_store(
-        [&] { return exceeds_quota ? Status(Error(SqlState::kDiskFull, "quota")) : Status(); });
+        {[&] { return exceeds_quota ? Status(Error(SqlState::kDiskFull, "quota")) : Status(); }});
     guard.refresh();
     exceeds_quota = true;
     CHECK(!guard.check_room(0).ok());
@@ -96,6 +96,32 @@ TEST_CASE("disk space guard: the disk is full while the store finds no space") {
     CHECK(disk.ballast_mb() == 8);
     exceeds_quota = false;
     CHECK(guard.check_room(0).ok());
+}
+
+TEST_CASE("disk space guard: compactions leave the space of a full disk to its repair") {
+    SmallFileSystem disk;
+    DiskSpaceGuard guard = disk.start();
+    bool has_failed = false, compacts = true;
+    guard.watch_store({.take_compaction_failure = [&] { return std::exchange(has_failed, false); },
+                       .allow_compactions = [&](bool allows) { compacts = allows; }});
+    const auto compacts_at = [&](std::uint64_t used_mb) {
+        disk.used_mb = used_mb;
+        guard.refresh();
+        return compacts;
+    };
+    CHECK(compacts_at(0));
+    CHECK(compacts_at(140));  // The headroom is there for them.
+    guard.release_reserve();
+    CHECK(!compacts);
+    CHECK(!compacts_at(140));
+    CHECK(compacts_at(0));
+
+    has_failed = true;
+    CHECK(!compacts_at(110));
+    CHECK(guard.is_full());
+    CHECK(!compacts_at(110));
+    CHECK(compacts_at(90));
+    CHECK(!guard.is_full());
 }
 
 }  // namespace

@@ -113,7 +113,11 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
     TRY(store->gc_horizon().open(runtime.disk, directory->gc_horizon_path()));
-    disk_space->watch_store([this] { return store->engine().health(); });
+    disk_space->watch_store(
+        {[this] { return store->engine().health(); },
+         [this] { return store->engine().take_compaction_failure(); },
+         // The change takes effect even if RocksDB cannot store its options.
+         [this](bool allows) { (void)store->engine().allow_compactions(allows); }});
     row_reader = runtime.scheduler.start_service(
         {"read-ahead"}, [this] { return !is_closing && store->row_cache().read_ahead(); });
     store->row_cache().enable_read_ahead([this] { row_reader->wake(); });
