@@ -30,7 +30,7 @@ Result<bool> copy_to_in_parallel(const PhysicalNode& plan, StatementContext& ses
     const Parallelism division{.workers = static_cast<int>(worker_group.threads) - 1};
     ParallelSpec divided{rows, division, rows};
     divided.min_parts = static_cast<std::size_t>(
-        std::min(session.stored_bytes(table) / kStoredBytesOfPart, kMaxCopyParts));
+        std::min(session.planned_bytes(table) / kStoredBytesOfPart, kMaxCopyParts));
     ParallelPipeline pipeline(divided, context);
     context.node.workers = worker_group.pool;
     if (!TRY(pipeline.prepare())) return false;

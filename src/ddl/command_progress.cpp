@@ -2,6 +2,7 @@
 
 #include <mutex>
 
+#include "ddl/catalog/table_size.h"
 #include "ddl/statement_context.h"
 #include "runtime/jobs.h"
 #include "txn/session_slot.h"
@@ -102,8 +103,7 @@ void CommandProgress::follow(const Job& job, const RelationDescriptor& table,
                              StatementContext& context) {
     const std::int32_t process_id = context.transaction().session().process_id();
     const std::uint64_t number = job.record().number;
-    const std::uint64_t blocks =
-        blocks_for(static_cast<std::uint64_t>(context.stored_bytes(table)));
+    const std::uint64_t blocks = table_blocks(table, context);
     RunningCommands& commands = running_commands();
     const std::lock_guard lock(commands.mutex);
     for (auto each = commands.all.rbegin(); each != commands.all.rend(); ++each) {

@@ -30,7 +30,7 @@ struct ProgressRecord {
     Oid database = kInvalidOid, role = kInvalidOid, relation = kInvalidOid;
     std::string database_name;
     std::string command;  ///< value of the view's column `command`; empty if it has none
-    std::string phase;  ///< for COPY, the value of the column `type`
+    std::string phase;    ///< for COPY, the value of the column `type`
     /// Numeric columns of the view. Those that are not listed are 0.
     std::vector<Counter> counters;
 
@@ -71,13 +71,8 @@ class CommandProgress {
   private:
     // All fields are guarded by the mutex of the global command list.
     ProgressRecord record_;
-    std::uint64_t job_ = 0;  // number of the job that supplies the row counts, or 0 if none
+    std::uint64_t job_ = 0;     // number of the job that supplies the row counts, or 0 if none
     std::uint64_t blocks_ = 0;  // size of the job's table in blocks
 };
-
-/// Returns how many blocks of 8 kB, the unit of PostgreSQL's views, hold `bytes`.
-inline std::uint64_t blocks_for(std::uint64_t bytes) {
-    return (bytes + 8191) / 8192;
-}
 
 }  // namespace aerolith

@@ -9,6 +9,7 @@
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/catalog/table_size.h"
 #include "ddl/names.h"
 #include "ddl/sharding/storage_id.h"
 #include "ddl/tables/stored_type.h"
@@ -78,7 +79,7 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
            std::ranges::any_of(statement.commands, may_write_rows) &&
            !context.transaction().has_writes() &&  // e.g. within a DROP, or after a trigger ran
            std::ranges::none_of(statement.commands, changes_shards) &&
-           context.stored_bytes(table) >=
+           static_cast<double>(table_bytes(table, context)) >=
                number_setting(context.eval(), "aerolith.min_online_alter_size");
 }
 

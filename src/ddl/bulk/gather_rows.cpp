@@ -1,5 +1,6 @@
 #include "ddl/bulk/gather_rows.h"
 
+#include "ddl/catalog/table_size.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/parallel/run_parts.h"
@@ -117,7 +118,7 @@ Status IndexRowConsumer::add_all(const Chunk& rows, const std::string_view* keys
 }
 
 WorkerGroup maintenance_workers(const RelationDescriptor& table, StatementContext& context) {
-    if (context.stored_bytes(table) <
+    if (static_cast<double>(table_bytes(table, context)) <
         number_setting(context.eval(), "min_parallel_table_scan_size"))
         return {};
     return WorkerGroup::for_maintenance(context.workers(), *context.make_exec_context());

@@ -12,7 +12,8 @@ Result<std::uint64_t> extrapolate_rows(const RelationDescriptor& table,
     constexpr std::uint64_t kPartBytes = 256 << 10, kMaxParts = 64;
     CommittedRows& rows = transactions.rows();
     const KeySpan all = KeySpan::of_prefix(index_prefix(table.storage));
-    const std::uint64_t wanted = std::min(rows.approximate_bytes(all) / kPartBytes, kMaxParts);
+    const std::uint64_t wanted =
+        std::min(rows.approximate_bytes(all, transactions.visible()) / kPartBytes, kMaxParts);
     const std::vector<KeySpan> parts =
         wanted > 1 ? TRY(rows.divide(all, wanted, cancel)) : std::vector{all};
     const auto cursor =

@@ -29,8 +29,9 @@ class CatalogView {
     virtual NodeStorage& storage() = 0;
     virtual EvalContext& eval() = 0;
     virtual CancelToken& cancel_token() = 0;
-    /// Returns the estimated size of the table's rows in the store, in bytes.
-    virtual double stored_bytes(const RelationDescriptor& table) = 0;
+    /// Returns the size of the table's rows in bytes for the planner, which accepts an estimate that is a second old.
+    /// Commands use table_bytes().
+    virtual double planned_bytes(const RelationDescriptor& table) = 0;
     /// Returns the number of bytes that this node may use for columnar segments.
     virtual double segment_bytes() = 0;
     /// Returns the variables of the routine that is running the statement, or nullptr if the statement cannot reference
@@ -48,7 +49,7 @@ class CatalogView {
             temporary_schema_name(),
             current_role(),
             database(),
-            [this](const RelationDescriptor& table) { return stored_bytes(table); },
+            [this](const RelationDescriptor& table) { return planned_bytes(table); },
             variables(),
             segment_bytes()};
     }

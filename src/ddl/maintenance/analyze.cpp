@@ -3,6 +3,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/bulk/table_job.h"
+#include "ddl/catalog/table_size.h"
 #include "ddl/command_progress.h"
 #include "ddl/maintenance/row_sample.h"
 #include "ddl/maintenance/sampled_expressions.h"
@@ -91,8 +92,7 @@ Status analyze_automatically(Oid oid, Job& job, StatementContext& context) {
 
 Status count_rows(const RelationPtr& table, StatementContext& context) {
     CommandProgress progress(ProgressView::kVacuum, {}, table->oid, "scanning heap", context);
-    progress.set("heap_blks_total",
-                 blocks_for(static_cast<std::uint64_t>(context.stored_bytes(*table))));
+    progress.set("heap_blks_total", table_blocks(*table, context));
     TableStatistics counted = TRY(learn(table, context, nullptr, nullptr));
     const TableStatisticsPtr known = context.catalog().statistics(table->oid);
     if (known && known->rows == counted.rows) return {};

@@ -7,6 +7,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/maintenance_access.h"
 #include "ddl/alter_table/row_copy.h"
+#include "ddl/catalog/table_size.h"
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
 #include "ddl/maintenance/analyze.h"
@@ -151,7 +152,7 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
 Status vacuum_storages_of(const RelationDescriptor& table, const VacuumOptions& options,
                           StatementContext& context) {
     CommandProgress progress(ProgressView::kVacuum, {}, table.oid, "vacuuming heap", context);
-    const auto blocks = blocks_for(static_cast<std::uint64_t>(context.stored_bytes(table)));
+    const auto blocks = table_blocks(table, context);
     progress.set("heap_blks_total", blocks);
     progress.set("heap_blks_scanned", blocks);
     if (options.process_main)

@@ -90,7 +90,7 @@ bool QueryCache::is_current(const Entry& entry) {
     return entry.prepared && entry.prepared->is_reusable &&
            entry.settings_version == session_.settings().planning_version() &&
            std::ranges::all_of(entry.table_bytes, [&](const auto& known) {
-               return session_.stored_bytes(*known.first) <=
+               return session_.planned_bytes(*known.first) <=
                       known.second * kMaxGrowth + kNegligibleBytes;
            });
 }
@@ -106,7 +106,7 @@ void QueryCache::keep(Entry& entry, const PreparedPtr& prepared) {
     for (const TableUse& use : prepared->tables)
         if (!only_inserts && use.table->has_rows() &&
             !session_.catalog().statistics(use.table->oid))
-            entry.table_bytes.emplace_back(use.table, session_.stored_bytes(*use.table));
+            entry.table_bytes.emplace_back(use.table, session_.planned_bytes(*use.table));
 }
 
 std::optional<QueryCache::Lookup> QueryCache::look_up(std::string_view statement, Parser& parser) {

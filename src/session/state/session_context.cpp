@@ -44,7 +44,7 @@ Result<Oid> SessionContext::new_oid() {
     return static_cast<Oid>(TRY(oids_.next(storage(), eval().statement_time())));
 }
 
-double SessionContext::stored_bytes(const RelationDescriptor& table) {
+double SessionContext::planned_bytes(const RelationDescriptor& table) {
     return static_cast<double>(parts().table_sizes->bytes(table.storage));
 }
 

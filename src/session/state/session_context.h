@@ -45,7 +45,7 @@ class SessionContext : public StatementContext {
     NodeStorage& storage() final { return *process_.node.storage; }
     SessionEval& eval() override = 0;
     CancelToken& cancel_token() final { return process_.cancel_token(); }
-    double stored_bytes(const RelationDescriptor& table) final;
+    double planned_bytes(const RelationDescriptor& table) final;
     double segment_bytes() final;
     Variables* variables() final { return frame_.embedding.names; }
 

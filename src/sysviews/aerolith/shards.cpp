@@ -57,8 +57,10 @@ Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit
         else
             keys.set_relation(row, shard.start);
         const auto size = sizes.find(shard.id);
+        // The view must answer while a group has no leader, so it does not wait for a replica.
+        CommittedRows& rows = storage.transactions().rows();
         row.set("bytes",
-                size != sizes.end() ? size->second : storage.approximate_bytes(rows_of(shard)));
+                size != sizes.end() ? size->second : rows.approximate_bytes(rows_of(shard)));
         TRY(row.emit());
     }
     return {};

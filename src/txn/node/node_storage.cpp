@@ -354,7 +354,7 @@ bool NodeStorage::was_created() const {
 }
 
 std::uint64_t NodeStorage::approximate_bytes(const KeySpan& span) {
-    return parts_->transactions->rows().approximate_bytes(span);
+    return parts_->transactions->rows().approximate_bytes(span, parts_->transactions->visible());
 }
 
 NodeStorage::Statistics NodeStorage::statistics() {

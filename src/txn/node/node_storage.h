@@ -149,7 +149,8 @@ class NodeStorage {
         std::uint64_t replayed_entries = 0;  ///< log entries replayed at the last start
     };
     Statistics statistics();
-    /// Returns the estimated size of the newest committed versions of the rows in `span`.
+    /// Returns the estimated size of the newest committed versions of the rows in `span`. Waits briefly for
+    /// local replicas that lack a commit which is visible on this node.
     std::uint64_t approximate_bytes(const KeySpan& span);
 
   private:
