@@ -1,5 +1,6 @@
 #pragma once
 
+#include "storage/encoding/key_hash.h"
 #include "txn/gateway/lease_demand.h"
 #include "txn/node/commit_groups.h"
 #include "txn/rows/locked_row_cache.h"
@@ -123,7 +124,8 @@ class GroupLocks {
     std::size_t bytes_ = 0;             // memory_of() the locks in all InGroup::held
     std::vector<std::uint16_t> order_;  // the group of each lock, oldest first
     std::size_t evicted_ = 0;           // how many leading locks of order_ are not in memory
-    boost::unordered_flat_map<std::string_view, Held*> by_key_;  // the newest lock on each key
+    boost::unordered_flat_map<std::string_view, Held*, KeyHash>
+        by_key_;  // the newest lock on each key
     std::set<GroupId> handed_over_;
     LockedRowCache rows_;
     std::map<GroupId, LeaseDemand> demands_;

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "runtime/wait.h"
+#include "storage/encoding/key_hash.h"
 #include "txn/group_leader/index_leases.h"
 #include "txn/group_leader/spilled_key_locks.h"
 
@@ -86,7 +87,7 @@ class KeyLockTable {
 
     LockToken last_token_;
     std::map<GlobalTransactionId, Holder> holders_;
-    boost::unordered_flat_map<std::string, Row> rows_;
+    boost::unordered_flat_map<std::string, Row, KeyHash> rows_;
     std::vector<const Holder*> with_spilled_;
     IndexLeases leases_;
     std::uint64_t arrivals_ = 0;

@@ -35,10 +35,11 @@ Status KeyLockFile::write(std::uint64_t position, std::span<const KeyLock> locks
     TRY(entries_.merge_if_due(pause));
     std::vector<std::size_t> order(locks.size());
     std::iota(order.begin(), order.end(), 0);
-    std::ranges::sort(order, [&](std::size_t a, std::size_t b) {
+    const auto precedes = [&](std::size_t a, std::size_t b) {
         const int by_key = locks[a].key.compare(locks[b].key);
         return by_key != 0 ? by_key < 0 : a > b;
-    });
+    };
+    if (!std::ranges::is_sorted(order, precedes)) std::ranges::sort(order, precedes);
     const auto produce = [&](const SpillSet::Add& add) -> Status {
         for (const std::size_t i : order) {
             const char mode = static_cast<char>(locks[i].mode);

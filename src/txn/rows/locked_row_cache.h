@@ -3,6 +3,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <deque>
 
+#include "storage/encoding/key_hash.h"
 #include "txn/rows/prefetched_versions.h"
 
 namespace aerolith {
@@ -37,7 +38,7 @@ class LockedRowCache {
     };
 
     std::deque<Entry> entries_;  // oldest first
-    boost::unordered_flat_map<std::string_view, Entry*> by_key_;
+    boost::unordered_flat_map<std::string_view, Entry*, KeyHash> by_key_;
     std::size_t bytes_ = 0;
 };
 

@@ -17,7 +17,7 @@ constexpr std::size_t kMinBatchReads = 8, kMaxBatchReads = 4096;
 /// The size of the replies of all groups to one request. A generation of the cache holds two of them.
 constexpr std::size_t kBatchBytes = 2u << 20;
 
-struct KeyHash : std::hash<std::string_view> {
+struct TransparentHash : std::hash<std::string_view> {
     using is_transparent = void;
 };
 
@@ -64,7 +64,7 @@ class ReadBatcher::Batch {
 /// The cache has two generations, and evicts the older one when the newer one is full.
 struct ReadBatcher::State {
     struct Generation {
-        std::unordered_map<std::string, Row, KeyHash, std::equal_to<>> rows;
+        std::unordered_map<std::string, Row, TransparentHash, std::equal_to<>> rows;
         std::unordered_map<std::string, ScanPagePtr> pages;
         std::size_t bytes = 0;
     };
