@@ -21,7 +21,11 @@ const PhysicalNode* PhysicalFilter::pipeline_source() const {
 }
 
 std::optional<ScanSlot> PhysicalFilter::filterable_source(std::uint32_t slot) const {
-    return all_parallel_safe(conditions) ? child().filterable_source(slot) : std::nullopt;
+    // These conditions are those of a pushed-down scan, which would have applied runtime filters first.
+    const bool is_of_scan =
+        child().kind == PlanKind::kGather && child().child().kind == PlanKind::kScan;
+    return is_of_scan || all_parallel_safe(conditions) ? child().filterable_source(slot)
+                                                       : std::nullopt;
 }
 
 }  // namespace aerolith

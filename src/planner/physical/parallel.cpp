@@ -7,7 +7,9 @@
 #include "planner/physical/division.h"
 #include "planner/physical/parallel_safety.h"
 #include "planner/physical/partition.h"
+#include "planner/physical/remote_rows.h"
 #include "planner/physical/row_search.h"
+#include "types/large_value.h"
 
 namespace aerolith {
 namespace {
@@ -90,6 +92,42 @@ void add_gather(PhysicalPtr& node, const ParallelSettings& settings, std::uint64
     node = finish(std::move(gather), std::move(node));
 }
 
+/// Returns whether the scan can return a large value that `conditions` do not read.
+bool returns_other_large_values(const PhysicalScan& scan, std::span<const ExprPtr> conditions) {
+    std::vector<Type> others = scan.types;
+    for (const ExprPtr& condition : conditions)
+        walk(*condition, [&](const Expr& expr) {
+            if (expr.kind == ExprKind::kSlot) others[expr.column()] = {type_oid::kBool};
+        });
+    return std::ranges::any_of(others, may_be_large);
+}
+
+/// Pushes a remote scan down with its leading conditions, if only the session can evaluate the next one. The rest moves
+/// to a filter above, in the same order, which row security relies on.
+void push_down_leading_conditions(PhysicalPtr& node, const ParallelSettings& settings) {
+    auto& scan = static_cast<PhysicalScan&>(*node);
+    const auto first = std::ranges::find_if_not(scan.filter, [](const ExprPtr& each) {
+        return can_filter_in_parallel({&each, 1});
+    });
+    // A scan loads large values only for the rows that pass all of its conditions.
+    if (first == scan.filter.end() || !settings.may_run_ahead || scan.search || scan.index ||
+        scan.expected_rows > 0 || !scan.parts.empty() || !scan.unread.empty() ||
+        remote_row_fraction(scan, settings.eval) == 0 ||
+        returns_other_large_values(scan, {first, scan.filter.end()}))
+        return;
+    auto filter = std::make_unique<PhysicalFilter>();
+    std::move(first, scan.filter.end(), std::back_inserter(filter->conditions));
+    scan.filter.erase(first, scan.filter.end());
+    filter->rows = std::exchange(scan.rows, scan.scanned_rows);
+    add_gather(node, settings);
+    if (node->kind == PlanKind::kGather) {
+        node = finish(std::move(filter), std::move(node));
+        return;
+    }
+    std::ranges::move(filter->conditions, std::back_inserter(scan.filter));
+    scan.rows = filter->rows;
+}
+
 bool begins_pipeline(const PhysicalNode& node) {
     return node.kind == PlanKind::kScan || node.kind == PlanKind::kProject ||
            node.kind == PlanKind::kFilter || node.kind == PlanKind::kProjectSet ||
@@ -119,6 +157,8 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
         }
         if (sort.division.any()) return enter_builds(*node->children[0], settings);
     }
+    if (node->kind == PlanKind::kScan && !node->pipeline_source())
+        return push_down_leading_conditions(node, settings);
     if (begins_pipeline(*node)) {
         PhysicalNode& pipeline = *node;
         add_gather(node, settings);
