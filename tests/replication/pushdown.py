@@ -31,6 +31,11 @@ STATEMENTS = [
        WHERE price = 999""",
     """SELECT sum(ascii(pad)) FROM sale LEFT JOIN (SELECT id, repeat(name, 450000) pad FROM shop OFFSET 0) s
        ON s.id = shop WHERE price = 999""",
+    # Only the runtime filters of these joins keep the number of rows low.
+    """SELECT sum(price) FROM sale JOIN (SELECT id FROM shop WHERE random() < 2 AND id * 2 = 8) s ON s.id = shop
+       WHERE price >= 990""",
+    """SELECT price, n FROM (SELECT id FROM shop WHERE id * 2 = 8) s LEFT JOIN
+       (SELECT shop, price, count(*) n FROM sale WHERE price >= 995 GROUP BY 1, 2) g ON shop = s.id""",
     "SELECT id, md5(note) FROM sale WHERE price = 999",
     "SELECT count(*) FROM sale WHERE price > (SELECT 100 * max(id) FROM shop)",
     "SELECT id FROM sale ORDER BY price * shop DESC, id LIMIT 5",
@@ -66,6 +71,21 @@ def test_pushed_down_scans_give_the_results_of_one_node(cluster, member, outside
     for statements in [too_many_writes, STATE], ["ALTER TABLE sale ADD tax int DEFAULT 1", "SELECT sum(tax) FROM sale"]:
         equal(in_transaction(cursor, *statements), in_transaction(expected, *statements))
     reference.kill()
+
+
+def test_the_gateway_applies_the_conditions_that_need_the_session(cluster, member, outsider):
+    cursor = outsider.database("sales").connect().cursor()
+    query = "SELECT id FROM sale WHERE price = 999 AND shop NOT IN (SELECT id FROM shop WHERE id > 2) ORDER BY id"
+    equal(in_transaction(cursor, query)[-1], [(id,) for id in range(999, 20000, 1000) if id % 7 <= 2])
+    plan = str(in_transaction(cursor, f"EXPLAIN ANALYZE {query}")[-1])
+    rows = [int(each) for each in re.findall(r"Node \d: parts=[1-9]\d* rows=(\d+)", plan)]
+    assert rows and sum(rows) < 50, plan
+    # A function must not see the rows that the policy hides.
+    spy = """CREATE FUNCTION spy(shop int) RETURNS bool STABLE COST 0.001 LANGUAGE plpgsql
+             AS 'BEGIN ASSERT shop NOT IN (2, 5); RETURN true; END'"""
+    outsider.database("sales").sql(spy)
+    equal(in_transaction(cursor, "SET LOCAL ROLE cashier", "SELECT count(*) FROM sale WHERE spy(shop)")[-1],
+          [(sum(id % 7 not in (2, 5) for id in range(1, 20001)),)])
 
 
 def test_the_input_of_a_join_runs_once(cluster, member, outsider):

@@ -2,10 +2,13 @@
 
 #include "executor/aggregate/partial_aggregate.h"
 #include "executor/distributed/rows_codec.h"
+#include "executor/filters/runtime_filter.h"
 #include "executor/joins/hash_join.h"
+#include "executor/parallel/fragment_reads.h"
 #include "executor/parallel/morsels.h"
 #include "executor/parallel/restricted_eval.h"
 #include "planner/fragment/fragment.h"
+#include "planner/logical/comparisons.h"
 #include "planner/physical/parallel.h"
 #include "runtime/failpoint.h"
 #include "runtime/fiber.h"
@@ -127,7 +130,22 @@ Status FragmentRun::prepare(CancelToken& cancel) {
     Eval eval(*this, cancel, closing_);
     std::unique_ptr<ExecContext> context = make_context(eval);
     TRY(build_joins(pipeline_of(*plan_), *context));
+    TRY(import_filters(*context));
     filters_ = context->worker.filters;
+    return {};
+}
+
+Status FragmentRun::import_filters(ExecContext& context) {
+    const std::vector<const PhysicalScan*> scans = divided_scans(scope_);
+    for (const SentFilter& sent : std::exchange(request_.filters, {})) {
+        const PhysicalScan* scan = sent.scan < scans.size() ? scans[sent.scan] : nullptr;
+        if (!scan || sent.slot >= scan->types.size() ||
+            !compare_as_integers(scan->types[sent.slot].oid, scan->types[sent.slot].oid))
+            return invalid_fragment();
+        imported_filters_.push_back(
+            std::make_shared<const RuntimeFilter>(TRY(RuntimeFilter::decode(sent.filter))));
+        context.worker.filters.push_back({scan, sent.slot, imported_filters_.back()});
+    }
     return {};
 }
 

@@ -66,6 +66,7 @@ class FragmentRun {
     Status decode(CancelToken& cancel);
     Status find_source();
     Status build_joins(const PhysicalNode& node, ExecContext& context);
+    Status import_filters(ExecContext& context);
     std::unique_ptr<ExecContext> make_context(EvalContext& eval);
     OperatorPtr make_tree(ExecContext& context) const;
 
@@ -86,7 +87,8 @@ class FragmentRun {
     std::vector<Type> types_;  // of the result rows
     ParallelScope scope_;
     std::vector<std::unique_ptr<HashJoinBuild>> builds_;
-    std::vector<PublishedFilter> filters_;  // published by builds_
+    std::vector<std::shared_ptr<const RuntimeFilter>> imported_filters_;
+    std::vector<PublishedFilter> filters_;  // the imported ones, and those of builds_
     std::unique_ptr<RemotePartitions> partitions_;
     KeyFiltering filtering_;
     const std::shared_ptr<ExchangeRows> exchange_rows_;

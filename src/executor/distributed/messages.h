@@ -32,7 +32,7 @@ enum class FragmentRequest : std::uint8_t {
     kSearchVectors = 8,  ///< belongs to no fragment; see vectors/vector_search.h
 };
 
-inline constexpr std::uint8_t kFragmentVersion = 5;
+inline constexpr std::uint8_t kFragmentVersion = 6;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
 /// The work units (scan ranges or join partitions) of one join input whose output rows are stored on `node`.
@@ -63,6 +63,14 @@ struct SentFormat {
     }
 };
 
+/// The runtime filter of a join that is not part of the fragment.
+struct SentFilter {
+    std::uint32_t scan = 0;  ///< position in divided_scans()
+    std::uint32_t slot = 0;  ///< of the scan's output
+    std::string filter;      ///< an encoded RuntimeFilter
+    void fields(auto& archive) { archive(scan, slot, filter); }
+};
+
 struct OpenFragment {
     static constexpr FragmentRequest kKind = FragmentRequest::kOpen;
     std::uint64_t fragment = 0;  ///< unique id, assigned by the coordinator
@@ -73,6 +81,7 @@ struct OpenFragment {
     std::uint64_t row_bound = 0;  ///< limit on the rows of a work unit, unless the root aggregates
     std::string parameters;       ///< the statement's encoded parameter values
     std::vector<std::string> shipped;  ///< build-side rows of each join in the plan
+    std::vector<SentFilter> filters;
     /// Locations of the left and right input rows, if the plan reads from a partitioned join.
     std::vector<ExchangeSide> sides;
     /// If the plan's root is an exchange (PhysicalExchange): an encoded Bloom filter (KeyFilter) that rows must pass to
@@ -88,8 +97,8 @@ struct OpenFragment {
     SentFormat format;
 
     void fields(auto& archive) {
-        archive(fragment, view, database, process_id, plan, row_bound, parameters, shipped, sides,
-                partners, filter_bytes, work_mem, hash_mem, temp_file_limit, measures,
+        archive(fragment, view, database, process_id, plan, row_bound, parameters, shipped, filters,
+                sides, partners, filter_bytes, work_mem, hash_mem, temp_file_limit, measures,
                 statement_time, format);
     }
 };

@@ -49,6 +49,7 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     request.row_bound = parts.bound;
     request.parameters = encode_values(parameters);
     request.shipped = std::move(parts.shipped);
+    request.filters = std::move(parts.filters);
     request.sides = std::move(parts.sides);
     request.partners = parts.filtering.partners.encode();
     request.filter_bytes = parts.filtering.filter_bytes;

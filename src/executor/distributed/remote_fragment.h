@@ -30,8 +30,9 @@ struct FragmentParts {
     std::string view;                  ///< see OpenFragment
     std::uint64_t bound = 0;           ///< see OpenFragment::row_bound
     std::vector<std::string> shipped;  ///< build-side rows of each hash join
-    std::vector<ExchangeSide> sides;   ///< inputs of a partitioned join
-    const KeyFiltering& filtering;     ///< used if the root is an exchange
+    std::vector<SentFilter> filters;
+    std::vector<ExchangeSide> sides;  ///< inputs of a partitioned join
+    const KeyFiltering& filtering;    ///< used if the root is an exchange
 };
 /// Serializes a fragment together with the statement's snapshot, parameters and settings.
 EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context);

@@ -1,6 +1,9 @@
 #include "executor/filters/runtime_filter.h"
 
 #include <bit>
+#include <cstring>
+
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 namespace {
@@ -71,6 +74,27 @@ RuntimeFilter::RuntimeFilter(std::span<const std::int64_t> keys) {
         else
             words_[bloom_word(mixed(key), words_.size())] |= bloom_bits(mixed(key));
     }
+}
+
+Result<RuntimeFilter> RuntimeFilter::decode(std::string_view bytes) {
+    RuntimeFilter filter;
+    std::string words;
+    FieldReader reader(bytes);
+    reader(filter.min_key_, filter.max_key_, filter.is_exact_, words);
+    filter.words_.resize(words.size() / sizeof(std::uint64_t));
+    if (!reader.finish().ok() || words.empty() || words.size() != filter.bytes() ||
+        !(filter.is_exact_ || std::has_single_bit(filter.words_.size())))
+        return Error(SqlState::kProtocolViolation,
+                     "received an invalid runtime filter from another node");
+    std::memcpy(filter.words_.data(), words.data(), words.size());
+    return filter;
+}
+
+std::string RuntimeFilter::encode() const {
+    FieldWriter writer;
+    writer(min_key_, max_key_, is_exact_,
+           std::string(reinterpret_cast<const char*>(words_.data()), bytes()));
+    return writer.take();
 }
 
 SelectionPtr RuntimeFilter::matching(const Vector& values, std::size_t rows) const {

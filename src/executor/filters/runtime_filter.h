@@ -1,7 +1,9 @@
 #pragma once
 
 #include <span>
+#include <string>
 
+#include "common/result.h"
 #include "types/vector.h"
 
 namespace aerolith {
@@ -11,6 +13,10 @@ namespace aerolith {
 class RuntimeFilter {
   public:
     explicit RuntimeFilter(std::span<const std::int64_t> keys);
+    /// Parses the output of encode(). Safe on untrusted input; fails with SQLSTATE 08P01.
+    static Result<RuntimeFilter> decode(std::string_view bytes);
+    std::string encode() const;
+    std::size_t bytes() const { return words_.size() * sizeof(words_[0]); }
 
     /// Returns the smallest key. For an empty set, least() > greatest().
     std::int64_t least() const { return min_key_; }
@@ -19,6 +25,8 @@ class RuntimeFilter {
     SelectionPtr matching(const Vector& values, std::size_t rows) const;
 
   private:
+    RuntimeFilter() = default;
+
     std::int64_t min_key_ = INT64_MAX, max_key_ = INT64_MIN;
     bool is_exact_ = false;
     std::vector<std::uint64_t> words_;

@@ -36,5 +36,18 @@ TEST_CASE("a runtime filter of a wide range passes its keys and few others") {
     }
 }
 
+TEST_CASE("a runtime filter from another node passes the same keys, or is refused") {
+    for (const std::int64_t step : {std::int64_t{3}, std::int64_t{1} << 40}) {
+        const std::int64_t keys[] = {-step, step, 5 * step}, others[] = {0, 2 * step};
+        const std::string bytes = RuntimeFilter(keys).encode();
+        const Result<RuntimeFilter> decoded = RuntimeFilter::decode(bytes);
+        REQUIRE(decoded.ok());
+        CHECK(count_passing(*decoded, keys) == 3);
+        CHECK(count_passing(*decoded, others) == 0);
+        for (std::size_t size = 0; size < bytes.size(); ++size)
+            CHECK(!RuntimeFilter::decode(bytes.substr(0, size)).ok());
+    }
+}
+
 }  // namespace
 }  // namespace aerolith

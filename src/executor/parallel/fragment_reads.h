@@ -1,8 +1,18 @@
 #pragma once
 
 #include "executor/context.h"
+#include "executor/distributed/messages.h"
 
 namespace aerolith {
+
+/// Returns the scans whose keys the work units of `scope` divide. The scans of a partitioned join belong to the fragments
+/// of its sides.
+std::vector<const PhysicalScan*> divided_scans(const ParallelScope& scope);
+
+/// Encodes the runtime filters that are published for the scans of `scope`. Leaves out a filter whose copies for `nodes`
+/// nodes would be larger than the rows of its scan.
+std::vector<SentFilter> export_filters(const ParallelScope& scope, std::size_t nodes,
+                                       std::span<const PublishedFilter> published);
 
 /// Returns the OpenFragment::view with which other nodes can run the scans of `scope` for the statement. Returns nullopt
 /// if they cannot.

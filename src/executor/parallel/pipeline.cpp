@@ -19,15 +19,15 @@ namespace {
 /// Enough parts that the workers finish at about the same time.
 constexpr std::size_t kPartsPerWorker = 16;
 
-/// Distributed queries use fewer parts, because each is a request that costs both nodes about half a millisecond. An
-/// aggregation neither buffers rows nor returns them early, so its parts are sized at several times that cost.
+/// Distributed queries use fewer parts, because each is a request that costs both nodes about half a millisecond. A part
+/// is sized at several times that cost, unless its buffered rows would then be large.
 std::size_t shared_parts(const PhysicalNode& fragment, std::size_t threads) {
-    constexpr std::size_t kMinPerThread = 2, kMaxPerThread = 6;
-    constexpr double kCostPerPart = 20'000;
-    if (fragment.kind != PlanKind::kAggregate) return kMaxPerThread * threads;
-    const double worthwhile = fragment.cost / kCostPerPart / static_cast<double>(threads);
-    return static_cast<std::size_t>(std::clamp<double>(worthwhile, kMinPerThread, kMaxPerThread)) *
-           threads;
+    constexpr double kMaxPerThread = 6, kCostPerPart = 20'000, kBytesPerPart = 256 << 10;
+    const double buffered =
+        fragment.kind == PlanKind::kAggregate ? 0 : fragment.rows * row_bytes(fragment.types);
+    const double parts = std::max(fragment.cost / kCostPerPart, buffered / kBytesPerPart);
+    const double per_thread = std::clamp(parts / static_cast<double>(threads), 1.0, kMaxPerThread);
+    return static_cast<std::size_t>(per_thread) * threads;
 }
 
 /// Serializes the rows of a hash table for other nodes.
@@ -56,7 +56,7 @@ bool ends_statement(const Error& error) {
 }
 
 ParallelPipeline::ParallelPipeline(const ParallelSpec& divided, ExecContext& context)
-    : divided_(divided), context_(context) {
+    : divided_(divided), context_(context), outer_filters_(context.worker.filters) {
     scope_.source = divided.pipeline.pipeline_source();
 }
 
@@ -202,12 +202,14 @@ Status ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& no
         shipped.push_back(shipped_rows(build->table().rows()));
     order_ = encode_fragment(
         {divided_.number, divided_.fragment, scope_.constants, std::move(*view), divided_.bound,
-         std::move(shipped), sides_ ? sides_->places() : std::vector<ExchangeSide>(),
-         divided_.filtering},
+         std::move(shipped), export_filters(scope_, nodes.size(), outer_filters_),
+         sides_ ? sides_->places() : std::vector<ExchangeSide>(), divided_.filtering},
         context_);
     constexpr std::size_t kMaxRepeatedBytes = 64u << 10;
-    const bool is_short = is_pushed_down_ && !context_.session.trace &&
-                          bytes + order_.request.view.size() <= kMaxRepeatedBytes;
+    std::size_t repeated = bytes + order_.request.view.size();
+    for (const SentFilter& sent : order_.request.filters) repeated += sent.filter.size();
+    const bool is_short =
+        is_pushed_down_ && !context_.session.trace && repeated <= kMaxRepeatedBytes;
     for (RaftNode node : nodes)
         remotes_.push_back(std::make_unique<RemoteFragment>(order_, node, is_short, context_));
     return {};

@@ -124,6 +124,8 @@ class ParallelPipeline {
     std::atomic<bool> stop_{false};
     ParallelScope scope_;
     std::vector<const PhysicalHashJoin*> broadcast_;  // see find_broadcast_joins()
+    /// The runtime filters of the joins above the pipeline. Other nodes build those of `builds_` themselves.
+    const std::vector<PublishedFilter> outer_filters_;
     std::vector<KeySpan> spans_;
     std::vector<std::unique_ptr<HashJoinBuild>> builds_;
     std::unique_ptr<PartitionedSides> sides_;

@@ -1,6 +1,5 @@
 #include "planner/physical/builder.h"
 #include "planner/physical/join_inputs.h"
-#include "planner/physical/remote_rows.h"
 
 namespace aerolith {
 namespace {
@@ -10,29 +9,28 @@ bool is_filter_key(const EquiCondition& equi) {
 }
 
 /// Predicts PhysicalNode::filterable_source() for a side that is not built yet.
-bool reaches_local_scan(const LogicalOp& op, ColumnId column, EvalContext& eval) {
+bool reaches_scan(const LogicalOp& op, ColumnId column) {
     const auto through = [&](const std::vector<ProjectItem>& items) {
         return std::ranges::any_of(items, [&](const ProjectItem& item) {
             return item.column.id == column && item.expr->kind == ExprKind::kColumn &&
-                   reaches_local_scan(op.child(), item.expr->column(), eval);
+                   reaches_scan(op.child(), item.expr->column());
         });
     };
     switch (op.kind) {
         case LogicalKind::kScan: {
             const auto& scan = static_cast<const LogicalScan&>(op);
-            return std::ranges::count(scan.columns, column, &ScanColumn::id) > 0 &&
-                   !expects_remote_rows(*scan.table, eval);
+            return std::ranges::count(scan.columns, column, &ScanColumn::id) > 0;
         }
         case LogicalKind::kFilter:
-            return reaches_local_scan(op.child(), column, eval);
+            return reaches_scan(op.child(), column);
         case LogicalKind::kProject:
             return through(static_cast<const LogicalProject&>(op).items);
         case LogicalKind::kAggregate:
             return through(static_cast<const LogicalAggregate&>(op).groups);
         case LogicalKind::kJoin:
-            return reaches_local_scan(op.child(0), column, eval) ||
+            return reaches_scan(op.child(0), column) ||
                    (static_cast<const LogicalJoin&>(op).join == JoinKind::kInner &&
-                    reaches_local_scan(op.child(1), column, eval));
+                    reaches_scan(op.child(1), column));
         default:
             return false;
     }
@@ -66,10 +64,7 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
     const LogicalJoin& op = inputs.op;
     auto join = std::make_unique<PhysicalHashJoin>();
     join->right_fraction = matching_fraction(inputs, left->rows, right->rows, [&](ColumnId key) {
-        const std::optional<ScanSlot> source =
-            right->filterable_source(slot_of(right->columns, key));
-        // Runtime filters are not sent to other nodes.
-        return source && !expects_remote_rows(*source->scan->table, inputs.search.methods.eval);
+        return right->filterable_source(slot_of(right->columns, key)).has_value();
     });
     join->left_first = join->right_fraction < 1;
     if (drops_unneeded) right = without_unneeded(std::move(right), op);
@@ -110,7 +105,7 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
                              std::ranges::any_of(join.equalities, is_filter_key);
     for (const PlanPath* left : join.paths(0, {}, join.goal.stops_early)) {
         const double share = matching_fraction(join, left->rows, right->rows, [&](ColumnId key) {
-            return reaches_local_scan(op.child(1), key, join.search.methods.eval);
+            return reaches_scan(op.child(1), key);
         });
         const double build = right->total_cost +
                              right->rows * share * PhysicalHashJoin::kBuildRowCost +
