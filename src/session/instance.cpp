@@ -23,7 +23,7 @@
 #include "session/notification_reader.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/read_cluster_health.h"
 #include "txn/node/removal_marker.h"

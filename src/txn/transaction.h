@@ -13,10 +13,10 @@
 #include "runtime/wait.h"
 #include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
+#include "txn/change_log.h"
 #include "txn/locks/lock_modes.h"
-#include "txn/rows/prefetched_versions.h"
+#include "txn/protocol/prefetched_versions.h"
 #include "txn/rows/read_batcher.h"
-#include "txn/writes/change_log.h"
 #include "txn/writes/sorted_run.h"
 #include "txn/writes/write_memory.h"
 
@@ -274,7 +274,7 @@ class Transaction {
     /// Returns the catalog keys that this transaction has written, including writes that were rolled back.
     std::vector<std::string> catalog_keys() const;
 
-    // --- The change stream (writes/change_log.cpp)
+    // --- The change stream (change_log.cpp)
     /// Returns whether changes of `table` must be appended to change_log(), because the database has a replication
     /// slot. REQUIRES: the table is locked for writing or is new; or `table` is kUnrecordedChangesLock.
     Result<bool> records_changes(Oid table) {
@@ -365,7 +365,7 @@ class Transaction {
     Status commit(const CommitOptions& options = {});
     void rollback();
 
-    // --- Two-phase commit (prepared/two_phase_commit.cpp)
+    // --- Two-phase commit (transaction_two_phase.cpp)
     /// Implements PREPARE TRANSACTION, in place of commit(). The writes and all locks are kept, across restarts and
     /// failovers, until another transaction calls end_prepared(). Fails with 42710 if the id is in use. After an error
     /// the transaction is rolled back.

@@ -1,11 +1,11 @@
 #include "cluster/commands/write_transaction.h"
 #include "storage/cache/index_summary.h"
-#include "txn/commit/commit_basis.h"
+#include "txn/byzantine/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/gateway/group_locks.h"
+#include "txn/gateway/locked_row_cache.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/protocol/leader_errors.h"
-#include "txn/rows/locked_row_cache.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 

@@ -11,8 +11,8 @@
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
 #include "txn/gateway/catalog_lease.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/locks/lock_manager.h"
-#include "txn/node/commit_groups.h"
 #include "txn/writes/write_set.h"
 
 namespace aerolith {

@@ -1,5 +1,5 @@
 // Lets a plan fragment on another node read as the statement's transaction does.
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"

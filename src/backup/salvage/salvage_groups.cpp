@@ -8,7 +8,7 @@
 #include "cluster/state/state_names.h"
 #include "storage/mvcc/history_reader.h"
 #include "txn/cleanup/slot_holds.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #include "backup/salvage/tail_votes.h"
 
 #include "cluster/state/state_machine.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

@@ -21,7 +21,7 @@
 #include "runtime/blocking.h"
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/type_parts.h"
 

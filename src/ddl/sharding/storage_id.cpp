@@ -1,7 +1,7 @@
 #include "ddl/sharding/storage_id.h"
 
 #include "storage/mvcc/spare_index_ids.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
 
 namespace aerolith {

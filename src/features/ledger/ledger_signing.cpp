@@ -9,7 +9,7 @@
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
 #include "storage/encoding/fields.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_placement.h"
 #include "txn/transaction_manager.h"
 

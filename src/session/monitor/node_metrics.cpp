@@ -12,8 +12,8 @@
 #include "runtime/wall_clock.h"
 #include "session/instance_parts.h"
 #include "storage/encryption/key_manager.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
-#include "txn/node/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/read_cluster_health.h"
 

@@ -16,7 +16,7 @@
 #include "session/state/session_hooks.h"
 #include "session/state/session_transaction.h"
 #include "session/system_time.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/type_info.h"
 

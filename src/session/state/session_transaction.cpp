@@ -13,7 +13,7 @@
 #include "session/state/session_statistics.h"
 #include "session/state/temporary_tables.h"
 #include "txn/commit/xid_registry.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/node/find_xid_source.h"
 #include "types/datetime/epoch.h"
 

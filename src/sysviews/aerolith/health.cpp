@@ -7,8 +7,8 @@
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
-#include "txn/node/commit_groups.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {

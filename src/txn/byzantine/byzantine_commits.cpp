@@ -4,7 +4,7 @@
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/commit_checker.h"
 #include "storage/spill/spill_space.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "cluster/signing/signing_guards.h"
-#include "txn/byzantine/read_quorum.h"
 #include "txn/gateway/gateway_commits.h"
+#include "txn/gateway/read_quorum.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include "cluster/shards/group_directory.h"
 #include "cluster/state/group_decisions.h"
-#include "txn/byzantine/member_state.h"
+#include "txn/gateway/member_state.h"
 
 namespace aerolith {
 

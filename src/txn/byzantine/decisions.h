@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/commands/checked_commit.h"
-#include "txn/byzantine/member_quorum.h"
+#include "txn/gateway/member_quorum.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "txn/byzantine/handover_check.h"
 
 #include "cluster/shards/group_directory.h"
-#include "txn/byzantine/member_state.h"
+#include "txn/gateway/member_state.h"
 #include "txn/placement/group_health.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #include "txn/byzantine/share_check.h"
 
-#include "txn/byzantine/member_state.h"
-#include "txn/group_leader/span_versions.h"
+#include "txn/gateway/member_state.h"
+#include "txn/local_rows/span_versions.h"
 
 namespace aerolith {
 namespace {

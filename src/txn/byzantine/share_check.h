@@ -1,6 +1,6 @@
 #pragma once
 
-#include "txn/byzantine/member_quorum.h"
+#include "txn/gateway/member_quorum.h"
 
 namespace aerolith {
 

@@ -9,11 +9,11 @@
 #include "cluster/replica/replica.h"
 #include "common/result.h"
 #include "txn/commit/commit_manager.h"
+#include "txn/commit/prepared_locks.h"
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/running_transactions.h"
 #include "txn/commit/timestamp.h"
 #include "txn/commit/undecided_commits.h"
-#include "txn/prepared/prepared_locks.h"
 
 namespace aerolith {
 

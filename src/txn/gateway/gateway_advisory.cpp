@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "runtime/statement_cancel.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/gateway/gateway_locks.h"
-#include "txn/node/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {

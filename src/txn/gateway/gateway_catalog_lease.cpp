@@ -1,5 +1,5 @@
 // Lets statements lock their tables and trust the catalog without any call to the system group.
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

@@ -6,9 +6,9 @@
 #include "common/assert.h"
 #include "common/mutex_held.h"
 #include "runtime/statement_cancel.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/locks/lock_wait_event.h"
 #include "txn/locks/lock_wait_timer.h"
-#include "txn/node/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {

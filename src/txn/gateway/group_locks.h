@@ -1,9 +1,9 @@
 #pragma once
 
 #include "storage/encoding/key_hash.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/gateway/lease_demand.h"
-#include "txn/node/commit_groups.h"
-#include "txn/rows/locked_row_cache.h"
+#include "txn/gateway/locked_row_cache.h"
 
 namespace aerolith {
 

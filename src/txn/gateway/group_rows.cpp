@@ -1,10 +1,10 @@
 #include "txn/gateway/group_rows.h"
 
-#include "txn/byzantine/member_reads.h"
-#include "txn/group_leader/span_versions.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
+#include "txn/gateway/member_reads.h"
+#include "txn/local_rows/execute_row_read.h"
+#include "txn/local_rows/span_versions.h"
 #include "txn/placement/group_health.h"
-#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "txn/gateway/leader_client.h"
 
 #include "cluster/replica/raft_replica.h"
-#include "txn/byzantine/read_quorum.h"
+#include "txn/gateway/read_quorum.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {

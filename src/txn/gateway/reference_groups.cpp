@@ -2,7 +2,7 @@
 
 #include "cluster/shards/group_directory.h"
 #include "common/scoped_value.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

@@ -6,9 +6,9 @@
 #include "txn/group_leader/lock_inheritance.h"
 #include "txn/group_leader/pending_commits.h"
 #include "txn/group_leader/prepared_holds.h"
-#include "txn/group_leader/span_versions.h"
 #include "txn/group_leader/staged_handover.h"
 #include "txn/group_leader/staged_writes.h"
+#include "txn/local_rows/span_versions.h"
 #include "txn/placement/group_repair.h"
 
 namespace aerolith {
@@ -90,7 +90,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<ReadOwnership::Answer> serve(const ReadOwnership& request, CancelToken& cancel);
     Result<bool> serve(const CorrectOwnership& request, CancelToken& cancel);
 
-    // --- Byzantine mode (byzantine/group_leader_checked.cpp)
+    // --- Byzantine mode (group_leader/group_leader_checked.cpp)
     /// Returns whether the members check the group's entries. resolve() then does nothing.
     bool is_checked() const { return is_checked_; }
     /// Starts or ends the checks to match the replication mode, once no commit is pending. New commits wait for that.

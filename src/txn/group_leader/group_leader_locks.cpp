@@ -2,8 +2,8 @@
 #include "common/mutex_held.h"
 #include "storage/cache/index_summary.h"
 #include "txn/group_leader/group_leader.h"
+#include "txn/local_rows/execute_row_read.h"
 #include "txn/protocol/leader_errors.h"
-#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "txn/journal/journals.h"
 
-#include "txn/node/commit_groups.h"
-#include "txn/rows/execute_row_read.h"
+#include "txn/gateway/commit_groups.h"
+#include "txn/local_rows/execute_row_read.h"
 
 namespace aerolith {
 

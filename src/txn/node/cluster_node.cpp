@@ -6,9 +6,9 @@
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_digests.h"
 #include "txn/node/data_directory.h"
-#include "txn/node/group_digests.h"
 #include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
 

@@ -1,6 +1,6 @@
 #include "txn/node/cluster_transactions.h"
 #include "storage/log/log_store.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_placement.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #include "txn/node/recovery_point_tracker.h"
 
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include "cluster/commands/set_group_placement.h"
 #include "txn/commit/commit_pipeline.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/protocol/placement_change.h"
 #include "txn/transaction_manager.h"
 

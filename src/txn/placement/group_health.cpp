@@ -4,7 +4,7 @@
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/ownership_repair.h"
 #include "txn/cleanup/dropped_indexes.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_repair.h"
 
 namespace aerolith {

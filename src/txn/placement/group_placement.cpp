@@ -2,7 +2,7 @@
 
 #include "cluster/placement/group_plan.h"
 #include "txn/cleanup/dropped_indexes.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/committed_rules.h"
 #include "txn/protocol/placement_change.h"
 

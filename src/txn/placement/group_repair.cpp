@@ -3,7 +3,7 @@
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/replica/pending_proposal.h"
 #include "cluster/shards/ownership_repair.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

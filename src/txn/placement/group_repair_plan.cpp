@@ -2,7 +2,7 @@
 #include <fmt/ranges.h>
 
 #include "cluster/shards/shard_assignment.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
 #include "txn/placement/group_repair.h"
 

@@ -1,7 +1,7 @@
 #include "txn/placement/idle_groups.h"
 
 #include "txn/cleanup/slot_holds.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

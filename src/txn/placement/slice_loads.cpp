@@ -1,6 +1,6 @@
 #include "txn/placement/slice_loads.h"
 
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "txn/placement/unavailable_keys.h"
 
 #include "cluster/snapshots/group_snapshot_source.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
 
 namespace aerolith {

@@ -5,8 +5,8 @@
 #include "txn/locks/lock_modes.h"
 #include "txn/protocol/group_layout.h"
 #include "txn/protocol/oracle_time.h"
-#include "txn/rows/prefetched_versions.h"
-#include "txn/rows/row_messages.h"
+#include "txn/protocol/prefetched_versions.h"
+#include "txn/protocol/row_messages.h"
 
 namespace aerolith {
 
@@ -22,7 +22,7 @@ enum class GroupMessage : std::uint8_t {
     kListOwned = 8,
     kAdopt = 9,  ///< from a leader to another
     kMeasure = 10,
-    // Byzantine mode; see byzantine/checked_messages.h
+    // Byzantine mode; see protocol/checked_messages.h
     kPrepareShare = 33,
     kCheckShare = 34,
     kReadAtMember = 35,

@@ -3,9 +3,9 @@
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cleanup/dropped_indexes.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
+#include "txn/local_rows/execute_row_read.h"
 #include "txn/placement/group_health.h"
-#include "txn/rows/execute_row_read.h"
 #include "txn/rows/row_locator.h"
 
 namespace aerolith {

@@ -6,9 +6,9 @@
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
 #include "txn/protocol/group_layout.h"
-#include "txn/rows/prefetched_versions.h"
+#include "txn/protocol/prefetched_versions.h"
+#include "txn/protocol/row_messages.h"
 #include "txn/rows/read_batcher.h"
-#include "txn/rows/row_messages.h"
 
 namespace aerolith {
 

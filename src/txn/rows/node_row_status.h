@@ -8,7 +8,7 @@
 #include "cluster/rpc/peer_network.h"
 #include "cluster/rpc/state_sender.h"
 #include "runtime/clock.h"
-#include "txn/rows/row_messages.h"
+#include "txn/protocol/row_messages.h"
 
 namespace aerolith {
 

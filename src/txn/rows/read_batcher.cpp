@@ -4,7 +4,7 @@
 #include <unordered_set>
 
 #include "common/scoped_value.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 

@@ -9,7 +9,7 @@
 #include "common/result.h"
 #include "runtime/wait.h"
 #include "storage/encoding/key_value.h"
-#include "txn/rows/read_time.h"
+#include "txn/protocol/read_time.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #include "txn/rows/row_locator.h"
 
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
 
 namespace aerolith {

@@ -4,7 +4,7 @@
 #include "cluster/state/state_names.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/gateway/catalog_lease.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term_reply.h"
 

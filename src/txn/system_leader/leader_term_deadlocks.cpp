@@ -1,5 +1,5 @@
 // Deadlock detection across the system group and the commit groups.
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/system_leader/leader_term_reply.h"
 
 namespace aerolith {

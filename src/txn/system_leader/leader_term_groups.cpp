@@ -6,7 +6,7 @@
 #include "cluster/shards/spare_indexes.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/ledger_keys.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/committed_rules.h"
 #include "txn/placement/group_health.h"
 #include "txn/placement/group_placement.h"

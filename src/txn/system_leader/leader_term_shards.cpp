@@ -7,7 +7,7 @@
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/dropped_indexes.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term.h"

@@ -1,7 +1,7 @@
 // The leader's handlers for requests about transaction IDs.
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/system_leader/leader_term.h"
 #include "txn/system_leader/leader_term_reply.h"
 

@@ -1,7 +1,7 @@
 #include "sim/transactions/commit_groups_story.h"
 
 #include "cluster/shards/group_directory.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 #include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith::sim {

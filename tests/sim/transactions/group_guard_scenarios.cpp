@@ -1,7 +1,7 @@
 // Races that random faults rarely produce. Each script returns whether a client has observed its anomaly.
 #include "sim/transactions/group_scenarios.h"
 #include "sim/transactions/scripted_cluster.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith::sim {
 namespace {

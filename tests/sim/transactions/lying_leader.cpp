@@ -2,7 +2,7 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/signing/row_proof.h"
-#include "txn/byzantine/read_quorum.h"
+#include "txn/gateway/read_quorum.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith::sim {

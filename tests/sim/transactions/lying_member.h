@@ -1,6 +1,6 @@
 #pragma once
 
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith::sim {
 

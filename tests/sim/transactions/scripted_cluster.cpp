@@ -1,6 +1,6 @@
 #include "sim/transactions/scripted_cluster.h"
 
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith::sim {
 

@@ -6,7 +6,7 @@
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
 #include "storage/mvcc/change_tracker.h"
-#include "txn/node/commit_groups.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith::sim {
 

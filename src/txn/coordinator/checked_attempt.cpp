@@ -1,0 +1,166 @@
+#include "txn/coordinator/checked_attempt.h"
+
+#include "cluster/state/checked_share.h"
+#include "cluster/state/group_decisions.h"
+#include "txn/byzantine/decisions.h"
+#include "txn/commit/recent_commits.h"
+
+namespace aerolith {
+
+static Error rejected_share(GroupId group, std::string detail) {
+    return error(SqlState::kSerializationFailure,
+                 "could not serialize access because commit group {} rejected the commit", group)
+        .detail(std::move(detail))
+        .hint("The transaction might succeed if retried.");
+}
+
+SpanSet take_group_reads(CommitConditions& conditions) {
+    SpanSet reads;
+    std::erase_if(conditions.reads, [&, data = data_keys()](const ReadCondition& read) {
+        if (read.end <= data.start) return false;
+        if (read.start < data.end)  // the others are reads of temporary tables
+            reads.add({std::max(read.start, data.start), std::min(read.end, data.end)});
+        return true;
+    });
+    return reads;
+}
+
+Result<bool> CheckedAttempt::prepare(const std::map<GroupId, RequestGroupVote>& shares) {
+    Result<bool> is_prepared = prepare_all(shares);
+    if (!is_prepared.ok() || !*is_prepared) finish(std::nullopt);
+    return is_prepared;
+}
+
+// In ascending order, the waits for conflicting commits form no cycle.
+Result<bool> CheckedAttempt::prepare_all(const std::map<GroupId, RequestGroupVote>& shares) {
+    for (const auto& [group, share] : shares)
+        if (!TRY(prepare_in(group, share))) return false;
+    return lock_decisions();
+}
+
+Result<bool> CheckedAttempt::prepare_in(GroupId group, RequestGroupVote share) {
+    using Kind = GroupVote::Kind;
+    std::vector<std::string> parts;
+    for (const std::uint32_t number : share.share->parts)
+        parts.push_back(writes_.digest_of_part(number));
+    CheckShare check{id_, digest_of_share(share.share->writes, parts, share.reads), 0,
+                     request_.snapshot};
+    AssignedGroups assigned = writes_.assigned_groups(group);
+    TRY(assigned.add_writes(host_.map, share.share->writes));
+    for (const KeySpan& span : share.reads) assigned.add_span(host_.map, span);
+    std::map<GroupId, PrepareShare> request;
+    request[group].vote = std::move(share);
+    asked_.insert(group);
+    for (Deadline deadline = host_.system.next_leader_deadline();
+         !deadline.passed() && !host_.system.stopped(); host_.system.pause()) {
+        TRY(cancel_.check());
+        request[group].vote.held = locks_.held_in(group);
+        const GroupVote vote = TRY(groups_.client().ask_all(request, cancel_)).at(group);
+        awaits_large_commit_ = vote.awaits_large_commit;
+        if (vote.kind == Kind::kMoved) return false;
+        if (vote.kind == Kind::kRefused)
+            return rejected_share(group, "The group has discarded the staged writes.");
+        if (vote.kind == Kind::kLocksMissing) TRY(locks_.relock(group));
+        if (vote.kind == Kind::kAccepted &&
+            TRY(check_with_members(group, check, parts.size(), assigned, deadline)))
+            return true;
+    }
+    return GroupClient::unavailable(group);
+}
+
+Result<bool> CheckedAttempt::check_with_members(GroupId group, CheckShare& check, std::size_t parts,
+                                                const AssignedGroups& assigned,
+                                                Deadline& deadline) {
+    using State = CheckShare::Answer::State;
+    for (; check.step <= parts; ++check.step) {
+        TRY(cancel_.check());
+        const Result<CheckShare::Answer> answer =
+            groups_.quorum().ask(group, check, cancel_, assigned);
+        if (!answer.ok()) return false;
+        deadline = host_.system.next_leader_deadline();
+        if (answer->state == State::kAwaitsLargeCommit) return false;
+        if (answer->state == State::kReadChanged) return no_serial_order();
+        if (answer->state == State::kRowChanged)
+            return rejected_share(group, "Another transaction has changed a written row.");
+        if (answer->state != State::kValid ||
+            prepared_.try_emplace(group, *answer).first->second.index != answer->index)
+            return rejected_share(group, "The group's leader has logged a different transaction.");
+    }
+    return true;
+}
+
+Result<bool> CheckedAttempt::lock_decisions() {
+    for (const auto& [group, share] : prepared_)
+        TRY(lock_decision_row(groups_, owner_, decision_key(group, share.index), cancel_));
+    undecided_at_ = host_.system.visible();
+    for (const auto& [group, share] : prepared_) {
+        const GroupDecision decision = TRY(read_group_decision(host_.store, group, share.index));
+        if (decision.kind == GroupDecision::Kind::kCommitted)
+            return Error(SqlState::kTransactionResolutionUnknown,
+                         "another node has committed a part of the transaction");
+        if (decision.kind != GroupDecision::Kind::kUndecided) return false;
+    }
+    return true;
+}
+
+Status CheckedAttempt::add_decisions() {
+    HandoverClock handovers;
+    for (const auto& [group, share] : prepared_) {
+        append_write(request_.entry, {WriteEffect::kInsertNew,
+                                      Timestamp(),
+                                      decision_key(group, share.index),
+                                      kCommitDecision,
+                                      {}});
+        request_.conditions->locks.push_back(no_abort_deleted(group, undecided_at_));
+        for (GroupId each = 0; each < share.clock.counts.size(); ++each)
+            handovers.raise(each, share.clock.of(each));
+    }
+    // A lagging member of a former owner must not serve the written keys at later snapshots.
+    for (GroupId each = 0; each < handovers.counts.size(); ++each)
+        if (handovers.of(each) > 0 &&
+            handovers.of(each) > TRY(last_marked_handover(host_.store, each)))
+            append_write(request_.entry, {WriteEffect::kReplace,
+                                          std::nullopt,
+                                          handover_mark_key(each, handovers.of(each)),
+                                          {},
+                                          {}});
+    // Salvage reads the same vote in all modes.
+    append_write(request_.entry, {WriteEffect::kInsertNew,
+                                  std::nullopt,
+                                  system_vote_key(id_.name()),
+                                  encode_group_fields(asked_),
+                                  {}});
+    return {};
+}
+
+Status CheckedAttempt::commit() {
+    DEBUG_ASSERT(prepared_.size() == asked_.size());
+    TRY(add_decisions());
+    request_.sync = true;
+    Status outcome = host_.system_commits().commit(owner_, std::move(request_));
+    if (outcome.ok()) {
+        for (const GroupId group : asked_) locks_.hand_over(group);
+        finish(host_.system.visible());
+    } else if (outcome.error().state() != SqlState::kStatementCompletionUnknown) {
+        finish(std::nullopt);
+    }
+    return outcome;
+}
+
+// The leaders read the outcome from the system group. If these requests fail, recovery does that later.
+void CheckedAttempt::finish(std::optional<Timestamp> commit) {
+    ResolveCommit outcome{id_, std::nullopt};
+    if (commit)
+        outcome.commit = OracleTime{*commit, *commit};
+    else if (owner_.position() > lock_position_)
+        host_.locks.release_after(owner_, lock_position_);
+    std::map<GroupId, FinishCommit> requests;
+    for (const GroupId group : asked_) requests[group] = {outcome};
+    // The client of a large transaction should find its rows unlocked.
+    while (!requests.empty() && !cancel_.is_cancelled() && !host_.system.stopped())
+        for (const auto& [group, is_done] : groups_.client().call_all(requests, cancel_))
+            if (!commit || !is_done.ok() || *is_done || !writes_.parts().contains(group))
+                requests.erase(group);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,112 @@
+#include "txn/gateway/member_reads.h"
+
+#include "cluster/state/group_decisions.h"
+#include "storage/mvcc/change_tracker.h"
+#include "txn/gateway/canonical_rows.h"
+#include "txn/gateway/member_state.h"
+
+namespace aerolith {
+
+// A `Prepare` that is undecided at a visible snapshot commits above it, so no read waits for a gateway.
+Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_large_commit) {
+    const CommitGroupsHost& host = groups_.host();
+    if (groups_.rows().can_read_here(group, snapshot) || host.disabled == GroupGuard::kReadWait)
+        return {};
+    const std::uint64_t replacements = host.store.replacements();
+    if (host.system.visible() < snapshot) return GroupClient::unavailable(group);
+    const std::uint64_t handovers = TRY(GroupOwnership::read(host.store, group)).clock.of(group);
+    const MemberState state = TRY(MemberState::read(groups_, group));
+    if (state.applied_before < TRY(last_decided_index(host.store, group, snapshot)) ||
+        handovers < TRY(last_marked_handover(host.store, group)))
+        return GroupClient::unavailable(group);
+    for (const auto& [name, share] : state.shares) {
+        const GroupDecision decision = TRY(read_group_decision(host.store, group, share.index));
+        if (decision.kind == GroupDecision::Kind::kDeleted) return GroupClient::unavailable(group);
+        if (decision.kind != GroupDecision::Kind::kCommitted || decision.at > snapshot) continue;
+        awaits_large_commit = !share.parts.empty() && host.find(group)->leadership().leader != 0;
+        return GroupClient::unavailable(group);
+    }
+    if (host.system.visible() < snapshot || host.store.replacements() != replacements)
+        return GroupClient::unavailable(group);
+    groups_.rows().note_resolved(group, {snapshot, state.applied_after});
+    return {};
+}
+
+Status MemberReads::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel) {
+    if (snapshot > groups_.host().system.visible()) return GroupClient::unavailable(group);
+    bool awaits_large_commit = false;
+    return await_member(groups_, group, cancel,
+                        [&] { return resolve(group, snapshot, awaits_large_commit); });
+}
+
+// After a restart or a snapshot, the store has commits that the ChangeTracker has not seen.
+Status MemberReads::distrust_tracked_changes(CancelToken& cancel) {
+    const CommitGroupsHost& host = groups_.host();
+    const std::uint64_t replacements = host.store.replacements();
+    if (tracked_store_ == replacements) return {};
+    host.store.watch().note_missed(TRY(host.snapshot(cancel)));
+    tracked_store_ = replacements;
+    return {};
+}
+
+Result<ReadAtMember::Answer> MemberReads::serve(GroupId group, const ReadAtMember& request,
+                                                CancelToken& cancel) {
+    using Answer = ReadAtMember::Answer;
+    MvccStore& store = groups_.host().store;
+    const RowReadRequest& read = request.read;
+    const auto read_rows = [&]() -> Result<Answer> {
+        const GroupOwnership ownership = TRY(GroupOwnership::read(store, group));
+        if (!reads_within(read, ownership.owned)) return Answer{Answer::State::kMoved};
+        Result<RowReadResponse> rows = read_group_rows(store, read);
+        if (!rows.ok() && rows.error().state() != SqlState::kSnapshotTooOld)
+            return rows.take_error();
+        if (!rows.ok() || !check_group_horizon(store, ownership, read).ok())
+            return Answer{Answer::State::kTooOld};
+        return Answer{Answer::State::kDone, std::move(*rows)};
+    };
+    if (read.kind == RowReadKind::kChanges) TRY(distrust_tracked_changes(cancel));
+    bool awaits_large_commit = false;
+    Result<Answer> answer = await_member(groups_, group, cancel, [&]() -> Result<Answer> {
+        TRY(resolve(group, request.through, awaits_large_commit));
+        return read_member_rows(groups_, group, read_rows);
+    });
+    if (!answer.ok() && awaits_large_commit) return Answer{Answer::State::kAwaitsLargeCommit};
+    return answer;
+}
+
+Result<std::optional<RowReadResponse>> MemberReads::read(GroupId group, const RowReadRequest& read,
+                                                         CancelToken& cancel) {
+    using State = ReadAtMember::Answer::State;
+    LeaderClient& system = groups_.host().system;
+    const Timestamp visible = system.visible();
+    if (visible == Timestamp())
+        return GroupClient::unavailable(group);  // a snapshot is being installed
+    const ReadAtMember request{read, std::min(newest_version_read(read), visible)};
+    AssignedGroups assigned;
+    if (read.kind == RowReadKind::kJournal)
+        assigned.groups = {group};
+    else if (!read.has_keys())
+        assigned.add_span(groups_.host().map, read.span);
+    for (const std::string& key : read.keys)
+        assigned.add_span(groups_.host().map, KeySpan::of_key(key));
+    for (const SpanRead& scan : read.scans) assigned.add_span(groups_.host().map, scan.span);
+    const MemberQuorum::Align align = std::bind_front(make_replies_canonical, std::cref(read));
+    for (Deadline deadline = system.next_leader_deadline(); !deadline.passed() && !system.stopped();
+         system.pause()) {
+        Result<ReadAtMember::Answer> answer =
+            groups_.quorum().ask(group, request, cancel, assigned, align);
+        TRY(cancel.check());
+        // The route may be outdated.
+        if (!answer.ok() && assigned.groups != std::set{group})
+            return std::optional<RowReadResponse>();
+        if (!answer.ok()) continue;
+        if (answer->state == State::kMoved) return std::optional<RowReadResponse>();
+        if (answer->state == State::kTooOld)
+            return Error(SqlState::kSnapshotTooOld, "snapshot too old");
+        if (answer->state == State::kDone) return std::optional(std::move(answer->rows));
+        deadline = system.next_leader_deadline();
+    }
+    return GroupClient::unavailable(group).detail("Too few members have returned the same rows.");
+}
+
+}  // namespace aerolith

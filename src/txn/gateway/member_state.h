@@ -1,0 +1,47 @@
+#pragma once
+
+#include "cluster/state/checked_share.h"
+#include "txn/gateway/commit_groups.h"
+
+namespace aerolith {
+
+/// The prepared commits of this node's replica of a group. The replica keeps applying entries.
+struct MemberState {
+    RaftIndex applied_before = 0;  ///< `shares` has every unresolved `Prepare` up to this index
+    RaftIndex applied_after = 0;   ///< at or after the `Resolve` of the others
+    CheckedShares shares;
+
+    /// Fails with 57P03 unless this node has the group's rows, and checks its entries since the last change of mode.
+    static Result<MemberState> read(CommitGroups& groups, GroupId group);
+};
+
+/// Returns `read()`, which may use the group's ownership and rows. Fails with 57P03 if this node is not a member, or if a
+/// handover or a snapshot has interfered.
+auto read_member_rows(CommitGroups& groups, GroupId group, const auto& read) -> decltype(read()) {
+    const RowReadRequest no_keys{RowReadKind::kRows, {}, {}, {}};
+    const std::optional<std::uint64_t> version = groups.rows().local_version(group, no_keys);
+    if (!version || !groups.rows().is_member(group)) return GroupClient::unavailable(group);
+    auto result = read();
+    if (groups.rows().local_version(group, no_keys) != version)
+        return GroupClient::unavailable(group);
+    return result;
+}
+
+/// Repeats `attempt` while it fails with 57P03, for at most kGroupWaitSlice. Fails at once without the group's rows.
+auto await_member(CommitGroups& groups, GroupId group, CancelToken& cancel, const auto& attempt)
+    -> decltype(attempt()) {
+    if (!groups.rows().is_member(group) || !groups.host().find(group)->has_rows())
+        return GroupClient::unavailable(group);
+    const Deadline deadline = Deadline::after(kGroupWaitSlice);
+    for (std::chrono::milliseconds pause{1};; pause += pause / 2 + std::chrono::milliseconds(1)) {
+        auto result = attempt();
+        if (result.ok() || result.error().state() != SqlState::kCannotConnectNow ||
+            deadline.passed())
+            return result;
+        Event never;
+        (void)wait(never, earlier(deadline, Deadline::after(pause)), &cancel);
+        TRY(cancel.check());
+    }
+}
+
+}  // namespace aerolith

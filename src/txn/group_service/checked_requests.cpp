@@ -1,0 +1,88 @@
+// The requests of PeerService::kGroups in byzantine mode.
+#include "txn/byzantine/decisions.h"
+#include "txn/byzantine/handover_check.h"
+#include "txn/byzantine/share_check.h"
+#include "txn/gateway/commit_groups.h"
+
+namespace aerolith {
+
+static Result<GroupVote> prepare_checked_share(CommitGroups& groups, GroupId group,
+                                               const PrepareShare& request, CancelToken& cancel) {
+    const std::shared_ptr<GroupLeader> leader = groups.leader(group);
+    if (!leader) return no_leader_error();
+    const CommitId& id = request.vote.id;
+    if (const auto earlier = leader->prepared(id.transaction);
+        earlier && earlier->id.attempt < id.attempt)
+        (void)settle_checked_commit(groups, *leader, earlier->id, true,
+                                    cancel);  // otherwise the vote stays undecided
+    return leader->serve(request.vote, cancel);
+}
+
+static Result<bool> finish_checked_commit(CommitGroups& groups, GroupId group,
+                                          const FinishCommit& request, CancelToken& cancel) {
+    const std::shared_ptr<GroupLeader> leader = groups.leader(group);
+    if (!leader || !leader->is_checked()) return no_leader_error();
+    const ResolveCommit& outcome = request.outcome;
+    if (outcome.commit) TRY(groups.host().system.reach(*outcome.commit, cancel));
+    TRY(settle_checked_commit(groups, *leader, outcome.id, !outcome.commit, cancel));
+    return leader->serve(request, cancel);
+}
+
+static Result<bool> adopt_verified_keys(CommitGroups& groups, GroupId group,
+                                        const AdoptKeys& request, CancelToken& cancel) {
+    const std::shared_ptr<GroupLeader> leader = groups.leader(group);
+    if (!leader) return no_leader_error();
+    if (groups.host().disabled != GroupGuard::kHandoverCheck)
+        TRY(verify_handover(groups, group, request, cancel));
+    // The confirming members may have collected versions that the sender's horizon claims to include.
+    AdoptKeys verified = request;
+    verified.horizon =
+        std::max(request.horizon, TRY(groups.quorum().common_horizon(request.from, cancel)));
+    return leader->serve(verified, cancel);
+}
+
+template <class Request>
+static Result<std::string> serve_checked_request(const auto& serve, auto& server, GroupId group,
+                                                 std::string_view body, CancelToken& cancel) {
+    const Request request = TRY(decode_group_fields<Request>(body));
+    return encode_group_fields(TRY(std::invoke(serve, server, group, request, cancel)));
+}
+
+std::optional<Result<std::string>> CommitGroups::serve_in_byzantine_mode(GroupMessage kind,
+                                                                         GroupId group,
+                                                                         std::string_view body,
+                                                                         CancelToken& cancel) {
+    if (group == kSystemGroup || !host_.find(group)) return std::nullopt;
+    switch (kind) {
+        case PrepareShare::kKind:
+            return serve_checked_request<PrepareShare>(prepare_checked_share, *this, group, body,
+                                                       cancel);
+        case FinishCommit::kKind:
+            return serve_checked_request<FinishCommit>(finish_checked_commit, *this, group, body,
+                                                       cancel);
+        case AdoptKeys::kKind:
+            return serve_checked_request<AdoptKeys>(adopt_verified_keys, *this, group, body,
+                                                    cancel);
+        case CheckShare::kKind:
+            return serve_checked_request<CheckShare>(check_share, *this, group, body, cancel);
+        case ReadAtMember::kKind:
+            return serve_checked_request<ReadAtMember>(&MemberReads::serve, member_reads_, group,
+                                                       body, cancel);
+        case ConfirmRelease::kKind:
+            return serve_checked_request<ConfirmRelease>(confirm_release, *this, group, body,
+                                                         cancel);
+        case ConfirmAdoption::kKind:
+            return serve_checked_request<ConfirmAdoption>(confirm_adoption, *this, group, body,
+                                                          cancel);
+        case ConfirmResolved::kKind:
+            return serve_checked_request<ConfirmResolved>(confirm_resolved, *this, group, body,
+                                                          cancel);
+        case ReadHorizon::kKind:
+            return serve_checked_request<ReadHorizon>(read_member_horizon, *this, group, body,
+                                                      cancel);
+        default:
+            return std::nullopt;
+    }
+}
+
+}  // namespace aerolith

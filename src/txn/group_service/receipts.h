@@ -1,0 +1,26 @@
+#pragma once
+
+#include "cluster/signing/receipt.h"
+#include "txn/gateway/commit_groups.h"
+
+namespace aerolith {
+
+/// Asks a commit group's leader for the receipt of a commit that it has applied, or of a row if `key` is not empty.
+struct RequestReceipt {
+    static constexpr GroupMessage kKind = GroupMessage::kReceipt;
+    using Answer = std::string;  ///< see receipt_to_json()
+    Timestamp commit;
+    std::string table, key;
+    void fields(auto& archive) { archive(commit, table, key); }
+};
+
+/// Answers an encoded RequestReceipt from this node's log of `group`. Blocks, and fails like ClusterNode::row_receipt().
+Result<std::string> serve_receipt(CommitGroups& groups, GroupId group, std::string_view request,
+                                  CancelToken& cancel);
+
+/// Returns the receipt of the entry with which one participant has applied the session's last commit. Blocks.
+/// REQUIRES: that commit's log index is kLoggedInCommitGroups.
+Result<Receipt> receipt_of_last_group_commit(CommitGroups& groups, LockOwner& session,
+                                             CancelToken& cancel);
+
+}  // namespace aerolith

@@ -1,0 +1,228 @@
+#include "txn/local_rows/execute_row_read.h"
+
+#include "cluster/commands/drop_index.h"
+#include "storage/mvcc/change_tracker.h"
+#include "storage/mvcc/mvcc_format.h"
+#include "storage/mvcc/version_scan.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr std::size_t kPageBytes = 512u << 10;
+
+Result<RowReadResponse> row(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    RowBuffer row;
+    answer.found = TRY(store.get(question.span.start, question.at, row));
+    if (answer.found) answer.row = row.view();
+    return answer;
+}
+
+/// Adds the size of the page to `bytes`, and ends the page at the row with which that reaches `max_bytes`. All replicas
+/// therefore return the same page.
+Result<ScanPage> read_page(MvccStore& store, const SpanRead& scan, Timestamp at, std::size_t& bytes,
+                           std::size_t max_bytes) {
+    constexpr std::size_t kMaxStepRows = 256;
+    auto cursor =
+        store.scan(scan.span, at, scan.reverse ? Direction::kReverse : Direction::kForward);
+    ScanPage page{{}, true};
+    for (KeyValueBatch batch; page.more && page.lines.size() < scan.count;) {
+        TRY(cursor->next(batch, std::min(scan.count - page.lines.size(), kMaxStepRows)));
+        page.more = !batch.empty();
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            page.lines.push_back({std::string(batch.key(i)), std::string(batch.value(i)), {}});
+            if ((bytes += batch.key(i).size() + batch.value(i).size()) >= max_bytes) return page;
+        }
+    }
+    return page;
+}
+
+/// Answers at least the first key and the first scan, one of which the sender waits for.
+Result<RowReadResponse> rows(MvccStore& store, const RowReadRequest& question) {
+    const std::size_t max_bytes =
+        question.count == 0 ? kPageBytes : std::min<std::size_t>(question.count, kPageBytes);
+    RowReadResponse answer;
+    RowBuffer row;
+    std::size_t bytes = 0;
+    for (const std::string& key : question.keys) {
+        if (bytes >= max_bytes) break;
+        ++answer.size;
+        if (!TRY(store.get(key, question.at, row))) continue;
+        bytes += key.size() + row.view().size();
+        answer.lines.push_back({key, std::string(row.view()), {}});
+    }
+    bytes = std::min(bytes, max_bytes / 2);
+    for (const SpanRead& scan : question.scans) {
+        if (bytes >= max_bytes) break;
+        answer.pages.push_back(TRY(read_page(store, scan, question.at, bytes, max_bytes)));
+    }
+    return answer;
+}
+
+Result<RowReadResponse> newest(MvccStore& store, const RowReadRequest& question) {
+    RowBuffer row;
+    const MvccStore::Version version = TRY(question.kind == RowReadKind::kFollow
+                                               ? store.follow(question.span.start, question.at, row)
+                                               : store.latest(question.span.start, row));
+    RowReadResponse answer;
+    answer.found = version.found;
+    answer.deleted = version.deleted;
+    answer.commit = version.commit;
+    if (version.found) answer.row = row.view();
+    return answer;
+}
+
+Result<RowReadResponse> newest_rows(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    for (std::size_t bytes = 0; bytes < kPageBytes && answer.size < question.keys.size();) {
+        const std::string& key = question.keys[answer.size++];
+        const auto version = TRY(read_newest_version(store, key, question.at));
+        if (!version) answer.lines.push_back({key, {}, {}});
+        if (!version || !version->found) continue;
+        answer.lines.push_back(
+            {key, (version->deleted ? '\1' : '\0') + version->row, version->commit});
+        bytes += key.size() + version->row.size();
+    }
+    return answer;
+}
+
+Result<RowReadResponse> scan(MvccStore& store, const RowReadRequest& question) {
+    std::size_t bytes = 0;
+    ScanPage page = TRY(read_page(store, {{question.span}, question.reverse, question.count},
+                                  question.at, bytes, kPageBytes));
+    RowReadResponse answer;
+    answer.lines = std::move(page.lines);
+    answer.more = page.more;
+    return answer;
+}
+
+Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question) {
+    constexpr std::size_t kChangeBytes = 8u << 20, kBytesOfStep = 32;
+    RowReadResponse answer;
+    std::size_t bytes = 0;
+    const auto add = [&](const VersionLife& version) {
+        RowReadEntry& line = answer.lines.emplace_back(std::string(version.key), "", version.begin);
+        append_little(line.row, version.end.value);
+        if (version.begin > question.at) line.row += version.row;
+        bytes += line.key.size() + line.row.size();
+        return Status();
+    };
+    TRY(scan_changes(store, store.watch().spans(question.span, question.at, question.seen),
+                     question.at, question.seen, add, [&](std::string_view next) -> Result<bool> {
+                         answer.more = (bytes += kBytesOfStep) > kChangeBytes;
+                         if (answer.more) answer.row = next;
+                         return !answer.more;
+                     }));
+    if (TRY(read_newest_purge(store)) > question.at)
+        return Error(SqlState::kSnapshotTooOld, "snapshot too old")
+            .detail("A table that was dropped since then has been purged.");
+    return answer;
+}
+
+Result<RowReadResponse> journal_rows(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    const KeySpan& span = question.span;
+    const auto rows = store.engine().iterate(Family::kRows, span.start, span.end, Caching::kNoFill);
+    std::size_t bytes = 0;
+    for (rows->seek(span.start); rows->valid() && bytes < kPageBytes; rows->next()) {
+        const Timestamp commit = TRY(read_version_head(rows->value())).timestamp;
+        answer.lines.push_back({std::string(rows->key()),
+                                std::string(rows->value().substr(VersionHead::kBytes)), commit});
+        bytes += rows->key().size() + rows->value().size();
+    }
+    TRY(rows->status());
+    answer.more = rows->valid();
+    return answer;
+}
+
+}  // namespace
+
+Result<std::optional<PrefetchedVersions::Version>> read_newest_version(MvccStore& store,
+                                                                       std::string_view key,
+                                                                       Timestamp since) {
+    using Newest = std::optional<PrefetchedVersions::Version>;
+    RowBuffer row;
+    const MvccStore::Version version = TRY(store.latest(key, row));
+    if (!version.found) return Newest(std::in_place);
+    if (version.commit > since) {
+        const MvccStore::Version followed = TRY(store.follow(key, since, row));
+        if (followed.commit != version.commit || followed.deleted != version.deleted)
+            return Newest();
+    }
+    return Newest({true, version.deleted, version.commit, std::string(row.view())});
+}
+
+Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    switch (question.kind) {
+        case RowReadKind::kRow:
+            return row(store, question);
+        case RowReadKind::kRows:
+            return rows(store, question);
+        case RowReadKind::kNewest:
+        case RowReadKind::kFollow:
+            return newest(store, question);
+        case RowReadKind::kNewestRows:
+            return newest_rows(store, question);
+        case RowReadKind::kKeysKept:
+            answer.found = TRY(store.keys_kept_since(question.span.start, question.at));
+            return answer;
+        case RowReadKind::kUntouched: {
+            auto rows =
+                store.engine().iterate(Family::kRows, question.span.start, question.span.end);
+            rows->seek(question.span.start);
+            TRY(rows->status());
+            answer.found = !rows->valid();
+            return answer;
+        }
+        case RowReadKind::kScan:
+            return scan(store, question);
+        case RowReadKind::kDivide:
+            for (KeySpan& part : TRY(store.divide(question.span, question.count)))
+                answer.lines.push_back({std::move(part.start), {}, {}});
+            [[fallthrough]];
+        case RowReadKind::kSize:
+            answer.size = store.engine().approximate_bytes(Family::kRows, question.span.start,
+                                                           question.span.end);
+            return answer;
+        case RowReadKind::kChanges:
+            return changes(store, question);
+        case RowReadKind::kJournal:
+            return journal_rows(store, question);
+    }
+    return FieldReader::corrupt();
+}
+
+Result<bool> has_newer_version(MvccStore& store, const RowReadRequest& question,
+                               const RowReadResponse& answer) {
+    RowBuffer row;
+    const auto in_key = [&](std::string_view key) -> Result<bool> {
+        return TRY(store.latest(key, row)).commit > question.at;
+    };
+    const auto in_page = [&](KeySpan span, bool reverse, const auto& page) -> Result<bool> {
+        if (page.more && !page.lines.empty()) {
+            const KeySpan last = KeySpan::of_key(page.lines.back().key);
+            (reverse ? span.start : span.end) = reverse ? last.start : last.end;
+        }
+        return !TRY(store.scan_written(span, question.at, {UINT64_MAX},
+                                       [](std::string_view, auto) { return false; }));
+    };
+    if (question.kind == RowReadKind::kRow) return in_key(question.span.start);
+    if (question.kind == RowReadKind::kScan)
+        return in_page(question.span, question.reverse, answer);
+    for (std::size_t i = 0; i < answer.size; ++i)
+        if (TRY(in_key(question.keys[i]))) return true;
+    for (std::size_t i = 0; i < answer.pages.size(); ++i)
+        if (TRY(in_page(question.scans[i].span, question.scans[i].reverse, answer.pages[i])))
+            return true;
+    return false;
+}
+
+bool reads_at_snapshot(RowReadKind kind) {
+    return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
+           kind == RowReadKind::kScan || kind == RowReadKind::kRows ||
+           kind == RowReadKind::kChanges || kind == RowReadKind::kFollow;
+}
+
+}  // namespace aerolith
