@@ -23,7 +23,7 @@
 #include "session/notification_reader.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/read_cluster_health.h"
 #include "txn/node/removal_marker.h"
@@ -481,9 +481,9 @@ void Instance::cancel(std::int32_t process_id, std::int32_t cancel_key) {
 std::uint64_t Instance::step_down() {
     ClusterNode* cluster = parts_->storage->cluster();
     if (!cluster) return 0;
-    cluster->transactions().groups().announce_shutdown();
+    cluster->transactions().group_service().announce_shutdown();
     const RaftNode successor = cluster->administration().step_down();
-    cluster->transactions().groups().await_lock_inheritance();
+    cluster->transactions().group_service().await_lock_inheritance();
     return successor;
 }
 

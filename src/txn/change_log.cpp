@@ -12,27 +12,14 @@
 
 namespace aerolith {
 
-Result<ChangeHead> ChangeHead::decode(std::string_view row) {
-    ChangeHead head;
-    FieldReader reader(row);
-    reader(head);
-    if (reader.finish().ok()) return head;
-    return Error(SqlState::kDataCorrupted, "transaction in the change stream is corrupt");
-}
-
-std::int64_t ChangeHead::bytes() const {
-    constexpr std::size_t kKeyAndFields = 48;
-    return static_cast<std::int64_t>(kKeyAndFields + tail.size() + chunks * ChangeLog::kChunkBytes);
-}
-
 Status ChangeLog::append(std::string_view bytes) {
     constexpr std::size_t kInitialBytes = 1000;
     for (;;) {
         if (!tail_) {
             tail_ = std::make_shared<std::string>();
-            tail_->reserve(chunks_ == 0 ? kInitialBytes : kChunkBytes);
+            tail_->reserve(chunks_ == 0 ? kInitialBytes : ChangeHead::kChunkBytes);
         }
-        const std::string_view fitting = bytes.substr(0, kChunkBytes - tail_->size());
+        const std::string_view fitting = bytes.substr(0, ChangeHead::kChunkBytes - tail_->size());
         tail_->append(fitting);
         bytes.remove_prefix(fitting.size());
         if (bytes.empty()) return {};

@@ -14,17 +14,18 @@
 #include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
 #include "txn/change_log.h"
+#include "txn/commit/ssi_transaction.h"
 #include "txn/locks/lock_modes.h"
 #include "txn/protocol/prefetched_versions.h"
 #include "txn/rows/read_batcher.h"
 #include "txn/writes/sorted_run.h"
 #include "txn/writes/write_memory.h"
+#include "txn/writes/write_types.h"
 
 namespace aerolith {
 
 enum class IsolationLevel : std::uint8_t { kReadCommitted, kRepeatableRead, kSerializable };
 
-using CommandId = std::uint32_t;
 using TransactionId = std::uint32_t;
 using SavepointId = std::uint32_t;
 
@@ -53,15 +54,6 @@ struct CommitOptions {
     /// True if the calling thread is otherwise idle, so that it may write and sync the log itself.
     bool lends_thread = false;
 };
-
-/// Whether Transaction::put() inserts or replaces a row. With kInsertNew the caller guarantees that the key has no live
-/// row, because Transaction::latest() showed that under the row lock or the key is newly generated. Applying the write
-/// then needs no read.
-enum class PutKind : std::uint8_t { kInsertNew, kReplace };
-
-/// The `moved_to` of Transaction::erase() for a deleted table row, as opposed to an index entry. If the transaction then
-/// reuses the key, the new row commits with a key reuse note. No real key is this short.
-inline constexpr std::string_view kTableRowDeleted = "d";
 
 /// The newest version of a key, regardless of any snapshot: either committed or written by this transaction.
 struct LatestVersion {
@@ -97,10 +89,6 @@ struct UnpinSnapshot {
 };
 /// A pinned snapshot of a past timestamp, readable until it is destroyed. Must not outlive its transaction.
 using PastSnapshot = std::unique_ptr<const Snapshot, UnpinSnapshot>;
-
-/// The object class of a lock that every read-write serializable transaction holds, so that DEFERRABLE transactions can
-/// wait for them.
-inline constexpr std::uint32_t kSerializableWriters = 0;
 
 /// One transaction of one session. Used by one fiber at a time; parallel readers may share get()
 /// and scan() while nothing writes. Destroying it rolls back.

@@ -12,6 +12,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/gateway/catalog_lease.h"
 #include "txn/gateway/commit_groups.h"
+#include "txn/journal/journals.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/writes/write_set.h"
 
@@ -88,7 +89,7 @@ std::unique_ptr<Transaction> TransactionManager::begin(SessionSlot& session,
 }
 
 Journals& TransactionManager::journals() {
-    return rows_.groups() ? rows_.groups()->journals() : *standalone_journals_;
+    return rows_.groups() ? *options_.rows->journals : *standalone_journals_;
 }
 
 Timestamp TransactionManager::visible() const {

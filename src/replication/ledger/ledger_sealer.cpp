@@ -74,7 +74,7 @@ class SealingBatch {
         bytes_ += encoded.size() + LedgerSlot::kBytes;
 
         Block& block = blocks_[entry.table];
-        if (block.bytes.size() + encoded.size() > ChangeLog::kChunkBytes)
+        if (block.bytes.size() + encoded.size() > ChangeHead::kChunkBytes)
             TRY(write_block(entry.table, block));
         if (block.bytes.empty()) block.first = entry.position;
         append_to_ledger_block(encoded, block.bytes);

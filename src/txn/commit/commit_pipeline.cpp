@@ -7,10 +7,10 @@
 #include "cluster/commands/write_transaction.h"
 #include "common/mutex_held.h"
 #include "runtime/statement_cancel.h"
+#include "txn/commit/commit_errors.h"
 #include "txn/commit/large_commit.h"
 #include "txn/commit/read_spans.h"
 #include "txn/commit/xid_registry.h"
-#include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
 

@@ -3,7 +3,6 @@
 #include "cluster/commands/timestamp_advance.h"
 #include "runtime/timeout_scale.h"
 #include "txn/commit/commit_pipeline.h"
-#include "txn/protocol/oracle_time.h"
 
 namespace aerolith {
 

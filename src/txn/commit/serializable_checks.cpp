@@ -2,7 +2,6 @@
 #include "cluster/commands/timestamp_advance.h"
 #include "common/mutex_held.h"
 #include "txn/commit/commit_pipeline.h"
-#include "txn/transaction.h"
 
 namespace aerolith {
 

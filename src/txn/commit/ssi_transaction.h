@@ -8,6 +8,10 @@
 
 namespace aerolith {
 
+/// The object class of a lock that every read-write serializable transaction holds, so that DEFERRABLE transactions can
+/// wait for them.
+inline constexpr std::uint32_t kSerializableWriters = 0;
+
 class WrittenKeys;
 
 /// The declared access mode of a serializable transaction when it takes its snapshot.

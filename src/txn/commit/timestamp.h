@@ -1,9 +1,18 @@
 #pragma once
 
+#include <algorithm>
+#include <chrono>
+
 #include "runtime/clock.h"
 #include "storage/timestamp.h"
 
 namespace aerolith {
+
+/// Returns the timestamp that is about `duration` after `timestamp`.
+inline Timestamp timestamp_after(Timestamp timestamp, std::chrono::microseconds duration) {
+    return Timestamp::start_of_millisecond(
+        std::max<std::int64_t>(timestamp.wall_micros() + duration.count(), 0));
+}
 
 /// Generates strictly increasing commit timestamps close to the wall clock. Not thread-safe: used under the commit
 /// mutex.

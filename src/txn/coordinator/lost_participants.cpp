@@ -53,25 +53,4 @@ Status release_ended_holds(const CommitGroupsHost& host, GroupLeader& leader, Ca
     return {};
 }
 
-std::map<std::string, GlobalTransactionId> GroupLeader::prepared_holds() {
-    const Lock lock(mutex_);
-    return holds_.all();
-}
-
-void GroupLeader::release_hold(const std::string& id, GlobalTransactionId holder,
-                               OracleTime ended) {
-    const Lock lock(mutex_);
-    const auto found = holds_.all().find(id);
-    const auto changes_hold = [&](const auto& each) {
-        return each.second->share.prepared_id == id;
-    };
-    if (found == holds_.all().end() || found->second != holder ||
-        std::ranges::any_of(pending_, changes_hold))
-        return;
-    note_commit(ended);
-    GroupCommit entry;
-    entry.records.push_back({kHoldRecord + id, {}});
-    propose(entry, [this, id] { holds_.remove(id); });
-}
-
 }  // namespace aerolith

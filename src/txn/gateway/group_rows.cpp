@@ -1,56 +1,11 @@
 #include "txn/gateway/group_rows.h"
 
 #include "txn/gateway/commit_groups.h"
+#include "txn/gateway/key_owners.h"
 #include "txn/gateway/member_reads.h"
 #include "txn/local_rows/execute_row_read.h"
-#include "txn/local_rows/span_versions.h"
-#include "txn/placement/group_health.h"
 
 namespace aerolith {
-
-Timestamp newest_version_read(const RowReadRequest& read) {
-    return read.must_have_applied({UINT64_MAX});
-}
-
-bool reads_within(const RowReadRequest& read, const SpanSet& keys) {
-    if (read.kind == RowReadKind::kJournal)  // its keys never move
-        return is_journal_key(read.span.start) && is_journal_key(read.span.end);
-    if (!read.has_keys()) return keys.covers(read.span);
-    return std::ranges::all_of(read.keys,
-                               [&](const std::string& key) { return keys.contains(key); }) &&
-           std::ranges::all_of(read.scans,
-                               [&](const SpanRead& scan) { return keys.covers(scan.span); });
-}
-
-Result<RowReadResponse> read_group_rows(MvccStore& store, const RowReadRequest& read) {
-    RowReadResponse answer = TRY(execute_row_read(store, read));
-    if (read.kind != RowReadKind::kDivide) return answer;
-    // The cuts can become shard boundaries, which must not lie between a row and its history.
-    const auto rows = store.engine().iterate(Family::kRows, read.span.start, read.span.end);
-    for (RowReadEntry& cut : answer.lines) {
-        if (cut.key == read.span.start) continue;
-        rows->seek(cut.key);
-        cut.key = rows->valid() ? rows->key() : std::string_view(read.span.end);
-    }
-    return answer;
-}
-
-Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownership,
-                           const RowReadRequest& read) {
-    if (!reads_at_snapshot(read.kind)) return {};
-    const auto is_collected = [&](std::string_view key) {
-        return group_horizon(store, ownership, key) > read.at;
-    };
-    // A scan of changes covers many indexes. The empty key has the general horizon, which is the highest of theirs.
-    const std::string_view first =
-        read.kind == RowReadKind::kChanges ? std::string_view() : read.span.start;
-    const auto start_of = [](const SpanRead& scan) { return std::string_view(scan.span.start); };
-    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected) ||
-                              std::ranges::any_of(read.scans, is_collected, start_of)
-                        : is_collected(first))
-        return Error(SqlState::kSnapshotTooOld, "snapshot too old");
-    return {};
-}
 
 GroupRows::GroupRows(CommitGroups& groups, MemberReads* byzantine)
     : groups_(groups),

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "txn/gateway/group_routes.h"
-#include "txn/rows/committed_rows.h"
+#include "txn/protocol/read_time.h"
 
 namespace aerolith {
 
@@ -9,17 +9,6 @@ class MemberReads;
 
 /// Receives a key and its entry in the reply, or nullptr if it has none. Returns whether to continue.
 using RemoteKeyVisitor = std::function<bool(const std::string& key, const RowReadEntry* entry)>;
-
-/// Returns the highest commit timestamp that can affect the result of `read`.
-Timestamp newest_version_read(const RowReadRequest& read);
-
-/// Returns whether `read` concerns only the given keys.
-bool reads_within(const RowReadRequest& read, const SpanSet& keys);
-/// Executes the read on the local store. Call check_group_horizon() afterwards.
-Result<RowReadResponse> read_group_rows(MvccStore& store, const RowReadRequest& read);
-/// Fails with 72000 if the snapshot of `read` is too old.
-Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownership,
-                           const RowReadRequest& read);
 
 /// Reads the rows of commit groups: from the local store at or below a resolved timestamp that this node has applied,
 /// and otherwise from the leaders. Thread-safe.

@@ -4,6 +4,7 @@
 #include "storage/mvcc/change_tracker.h"
 #include "txn/gateway/canonical_rows.h"
 #include "txn/gateway/member_state.h"
+#include "txn/local_rows/execute_row_read.h"
 
 namespace aerolith {
 

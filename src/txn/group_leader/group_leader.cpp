@@ -2,7 +2,6 @@
 
 #include "cluster/replica/pending_proposal.h"
 #include "common/mutex_held.h"
-#include "txn/gateway/group_rows.h"
 #include "txn/local_rows/execute_row_read.h"
 #include "txn/protocol/leader_errors.h"
 

@@ -9,7 +9,7 @@
 #include "txn/group_leader/staged_handover.h"
 #include "txn/group_leader/staged_writes.h"
 #include "txn/local_rows/span_versions.h"
-#include "txn/placement/group_repair.h"
+#include "txn/protocol/repair_messages.h"
 
 namespace aerolith {
 
@@ -84,13 +84,13 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Returns whether another node leads the group, and has yet to inherit row locks from this leader.
     bool awaits_inheritance();
 
-    // --- The repair of a lost quorum (group_repair.cpp)
+    // --- The repair of a lost quorum (group_leader_repair.cpp)
     /// Logs that no transaction keeps or regains a row lock from before `now`.
     Status discard_earlier_locks(Timestamp now, CancelToken& cancel);
     Result<ReadOwnership::Answer> serve(const ReadOwnership& request, CancelToken& cancel);
     Result<bool> serve(const CorrectOwnership& request, CancelToken& cancel);
 
-    // --- Byzantine mode (group_leader/group_leader_checked.cpp)
+    // --- Byzantine mode (group_leader_checked.cpp)
     /// Returns whether the members check the group's entries. resolve() then does nothing.
     bool is_checked() const { return is_checked_; }
     /// Starts or ends the checks to match the replication mode, once no commit is pending. New commits wait for that.
@@ -117,7 +117,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Erases the oldest votes if they precede `period`; see CommitId::period_of().
     void forget_votes_before(std::string_view period);
 
-    // --- Prepared transactions that have ended without this group (lost_participants.cpp)
+    // --- Prepared transactions that have ended without this group (prepared_holds.cpp)
     /// Returns PreparedHolds::all().
     std::map<std::string, GlobalTransactionId> prepared_holds();
     /// Logs the release of the locks, unless `holder` no longer has them or a pending commit names the same ID. Later

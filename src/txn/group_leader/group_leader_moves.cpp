@@ -1,7 +1,7 @@
 #include "cluster/shards/group_directory.h"
 #include "common/mutex_held.h"
-#include "txn/gateway/group_rows.h"
 #include "txn/group_leader/group_leader.h"
+#include "txn/local_rows/execute_row_read.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {

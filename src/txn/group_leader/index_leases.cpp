@@ -3,7 +3,7 @@
 #include "cluster/shards/group_directory.h"
 #include "common/mutex_held.h"
 #include "storage/cache/index_summary.h"
-#include "txn/gateway/group_locks.h"
+#include "txn/group_leader/group_leader.h"
 
 namespace aerolith {
 
@@ -87,35 +87,6 @@ void GroupLeader::end_lease(const RecallLease& recalled, const LeasedKeyLocks& r
     const Lock lock(mutex_);
     if (locks_.leases().of(recalled.transaction).number == recalled.lease)
         locks_.end_lease(locks_.holder(recalled.transaction), returned);
-}
-
-// The locks of a gateway that does not answer are revoked, and its leases with them.
-void CommitGroups::recall_leases() {
-    std::vector<std::pair<std::shared_ptr<GroupLeader>, RecallLease>> due;
-    std::vector<PeerNetwork::Request> requests;
-    for (const auto& each : leaders()) {
-        for (const RecallLease& recall : each->due_leases()) {
-            const RaftNode gateway = recall.transaction.node;
-            if (gateway != host_.system.self() && !host_.network.is_responsive(gateway)) continue;
-            due.emplace_back(each, recall);
-            requests.push_back(
-                {gateway, encode_group_fields(RecallLease::kKind, each->group(), recall)});
-        }
-    }
-    const auto replies = client_.call_nodes(std::move(requests), stopping_);
-    for (std::size_t i = 0; i < due.size(); ++i) {
-        if (!replies[i].ok()) continue;
-        if (const auto returned = decode_group_fields<LeasedKeyLocks>(*replies[i]); returned.ok())
-            due[i].first->end_lease(due[i].second, *returned);
-    }
-}
-
-Result<std::string> CommitGroups::return_lease(GroupId group, std::string_view fields) {
-    const auto request = TRY(decode_group_fields<RecallLease>(fields));
-    const std::lock_guard lock(mutex_);
-    const auto found = running_.find(request.transaction.number);
-    return encode_group_fields(
-        found == running_.end() ? LeasedKeyLocks() : found->second->recall(group, request.lease));
 }
 
 }  // namespace aerolith

@@ -2,7 +2,8 @@
 #include "txn/group_leader/lock_inheritance.h"
 
 #include "cluster/replica/pending_proposal.h"
-#include "txn/gateway/group_locks.h"
+#include "txn/group_leader/group_leader.h"
+#include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
 
@@ -123,121 +124,6 @@ bool GroupLeader::awaits_inheritance() {
     const auto last = read_record<LeaderIdentity>(kLeaderRecord);
     const Lock lock(mutex_);
     return last.ok() && *last && (*last)->first_index == first_index_ && !locks_.holders().empty();
-}
-
-void CommitGroups::announce_shutdown() {
-    for (const RaftNode node : host_.members())
-        if (node != host_.system.self())
-            host_.network.send(node, PeerService::kGroups,
-                               encode_group_fields(GroupMessage::kShuttingDown, kSystemGroup));
-}
-
-bool CommitGroups::is_shutting_down(RaftNode node) {
-    const std::lock_guard lock(mutex_);
-    const auto found = shutting_down_.find(node);
-    return found != shutting_down_.end() && !found->second.passed();
-}
-
-// The node can still count as connected for a moment.
-void CommitGroups::disconnected(RaftNode node) {
-    const std::lock_guard lock(mutex_);
-    if (const auto found = shutting_down_.find(node); found != shutting_down_.end())
-        found->second = earlier(found->second, Deadline::after(kGroupWaitSlice));
-}
-
-void CommitGroups::await_lock_inheritance() {
-    std::vector<std::shared_ptr<GroupLeader>> all = leaders();
-    {
-        const std::lock_guard lock(mutex_);
-        for (const auto& [group, former] : former_leaders_) all.push_back(former.leader);
-    }
-    const Deadline deadline = Deadline::after(host_.system.timeouts().answer);
-    while (std::ranges::any_of(all, &GroupLeader::awaits_inheritance) && !deadline.passed())
-        host_.system.pause();
-}
-
-// A node that still answers pings is only slow, and gets longer attempts.
-std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNode> nodes,
-                                                             const std::string& request) {
-    std::map<RaftNode, std::string> answers;
-    if (const RaftNode self = host_.system.self(); std::erase(nodes, self) > 0)
-        if (Result<std::string> own = called(self, request, stopping_); own.ok())
-            answers[self] = std::move(*own);
-    const std::chrono::milliseconds release = host_.system.timeouts().release;
-    for (auto timeout = release / 2; timeout <= 2 * release && !nodes.empty(); timeout *= 2) {
-        const Deadline deadline = Deadline::after(timeout);
-        std::vector<PeerNetwork::Request> requests;
-        for (const RaftNode node : nodes) requests.push_back({node, request});
-        auto replies =
-            host_.network.call_all(PeerService::kGroups, std::move(requests), deadline, &stopping_);
-        for (std::size_t i = 0; i < nodes.size(); ++i)
-            if (replies[i].ok()) answers[nodes[i]] = std::move(*replies[i]);
-        std::erase_if(nodes, [&](RaftNode node) {
-            return answers.contains(node) || !deadline.passed() ||
-                   !host_.network.is_responsive(node);
-        });
-    }
-    return answers;
-}
-
-Result<std::set<RaftNode>> CommitGroups::inherit_locks(GroupLeader& next) {
-    const std::optional<LeaderIdentity> previous = TRY(next.predecessor());
-    if (!previous) return std::set<RaftNode>();
-    const auto answers =
-        ask_live_nodes({previous->node}, encode_group_fields(InheritLocks::kKind, next.group(),
-                                                             InheritLocks{previous->first_index}));
-    if (answers.empty()) return collect_locks(next, previous->node);
-    TRY(next.inherit(TRY(decode_group_fields<InheritLocks::Answer>(answers.begin()->second))));
-    return std::set<RaftNode>();
-}
-
-Result<std::set<RaftNode>> CommitGroups::collect_locks(GroupLeader& next, RaftNode predecessor) {
-    std::vector<RaftNode> gateways = host_.members();
-    std::set<RaftNode> revoked(gateways.begin(), gateways.end());
-    // A predecessor that hangs must not delay the failover twice.
-    if (!host_.network.is_responsive(predecessor)) std::erase(gateways, predecessor);
-    InheritLocks::Answer holders;
-    for (const auto& [gateway, reply] : ask_live_nodes(
-             std::move(gateways), encode_group_fields(ReportLocks::kKind, next.group()))) {
-        Result<ReportLocks::Answer> claims = decode_group_fields<ReportLocks::Answer>(reply);
-        if (!claims.ok()) continue;
-        revoked.erase(gateway);
-        for (ReportLocks::Claim& claim : *claims)
-            if (TRY(next.is_intact(gateway, claim))) holders.push_back(std::move(claim.holder));
-    }
-    TRY(next.inherit(holders));
-    return revoked;
-}
-
-std::string CommitGroups::report_locks(GroupId group) {
-    ReportLocks::Answer claims;
-    LockBudget budget;
-    const std::lock_guard lock(mutex_);
-    for (const auto& [number, locks] : running_)
-        if (auto claim = locks->report(group, budget)) claims.push_back(std::move(*claim));
-    return encode_group_fields(claims);
-}
-
-Result<std::string> CommitGroups::hand_over_locks(GroupId group, std::string_view fields,
-                                                  CancelToken& cancel) {
-    const auto request = TRY(decode_group_fields<InheritLocks>(fields));
-    std::vector<std::shared_ptr<GroupLeader>> candidates;
-    if (auto current = leader(group)) candidates.push_back(std::move(current));
-    {
-        const std::lock_guard lock(mutex_);
-        for (auto [each, end] = former_leaders_.equal_range(group); each != end; ++each)
-            candidates.push_back(each->second.leader);
-    }
-    for (const auto& candidate : candidates)
-        if (const auto answer = candidate->serve(request, cancel); answer.ok())
-            return encode_group_fields(*answer);
-    return no_leader_error();
-}
-
-void CommitGroups::expire_former_leaders() {
-    const std::lock_guard lock(mutex_);
-    std::erase_if(former_leaders_,
-                  [](const auto& each) { return each.second.kept_until.passed(); });
 }
 
 }  // namespace aerolith

@@ -1,6 +1,5 @@
 #include "txn/group_leader/staged_handover.h"
 
-#include "txn/gateway/group_client.h"
 #include "txn/group_leader/group_leader.h"
 
 namespace aerolith {
@@ -8,32 +7,6 @@ namespace aerolith {
 // A chunk's record is named by its hash, because each attempt of a handover can export less history.
 std::string handover_chunk_prefix(GroupId from) {
     return "G" + encode_group_fields(from);
-}
-
-Status stage_large_handover(AdoptKeys& request, GroupId recipient, GroupClient& client,
-                            CancelToken& cancel) {
-    constexpr std::size_t kChunkBytes = 1u << 20, kMaxUnstagedBytes = 4 * kChunkBytes;
-    constexpr int kMaxAttempts = 20;
-    SpanVersions& rows = request.rows;
-    std::size_t bytes = 0;
-    for (const SpanVersions::Version& each : rows.versions)
-        bytes += each.key.size() + each.stored.size();
-    if (bytes <= kMaxUnstagedBytes) return {};
-
-    const std::string encoded = encode_group_fields(std::exchange(rows.versions, {}));
-    rows.chunk_prefix = handover_chunk_prefix(request.from);
-    for (std::size_t offset = 0; offset < encoded.size(); offset += kChunkBytes) {
-        const StageHandover chunk{request.from, request.clock.of(request.from),
-                                  std::string_view(encoded).substr(offset, kChunkBytes)};
-        for (int attempt = 1;; ++attempt) {
-            const auto logged = TRY(client.ask_all<StageHandover>({{recipient, chunk}}, cancel));
-            TRY(cancel.check());
-            if (logged.at(recipient)) break;
-            if (attempt == kMaxAttempts) return GroupClient::unavailable(recipient);
-        }
-        rows.chunks.push_back(LoggedWrites::hash(chunk.bytes));
-    }
-    return {};
 }
 
 Result<bool> GroupLeader::serve(const StageHandover& request, CancelToken& cancel) {

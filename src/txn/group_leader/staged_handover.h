@@ -4,8 +4,6 @@
 
 namespace aerolith {
 
-class GroupClient;
-
 /// Logs one of the SpanVersions::chunks of a handover in the recipient, ahead of AdoptKeys.
 struct StageHandover {
     static constexpr GroupMessage kKind = GroupMessage::kStageHandover;
@@ -18,10 +16,5 @@ struct StageHandover {
 
 /// Returns the SpanVersions::chunk_prefix of the handovers from a group.
 std::string handover_chunk_prefix(GroupId from);
-
-/// If the row versions of `request` are too large for one log entry, has the recipient log them in chunks, and makes
-/// `request` refer to these. Fails with 57P03 if the recipient is unavailable.
-Status stage_large_handover(AdoptKeys& request, GroupId recipient, GroupClient& client,
-                            CancelToken& cancel);
 
 }  // namespace aerolith

@@ -2,7 +2,7 @@
 #include "txn/byzantine/decisions.h"
 #include "txn/byzantine/handover_check.h"
 #include "txn/byzantine/share_check.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 namespace aerolith {
 
@@ -48,37 +48,37 @@ static Result<std::string> serve_checked_request(const auto& serve, auto& server
     return encode_group_fields(TRY(std::invoke(serve, server, group, request, cancel)));
 }
 
-std::optional<Result<std::string>> CommitGroups::serve_in_byzantine_mode(GroupMessage kind,
+std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(GroupMessage kind,
                                                                          GroupId group,
                                                                          std::string_view body,
                                                                          CancelToken& cancel) {
     if (group == kSystemGroup || !host_.find(group)) return std::nullopt;
     switch (kind) {
         case PrepareShare::kKind:
-            return serve_checked_request<PrepareShare>(prepare_checked_share, *this, group, body,
+            return serve_checked_request<PrepareShare>(prepare_checked_share, groups_, group, body,
                                                        cancel);
         case FinishCommit::kKind:
-            return serve_checked_request<FinishCommit>(finish_checked_commit, *this, group, body,
+            return serve_checked_request<FinishCommit>(finish_checked_commit, groups_, group, body,
                                                        cancel);
         case AdoptKeys::kKind:
-            return serve_checked_request<AdoptKeys>(adopt_verified_keys, *this, group, body,
+            return serve_checked_request<AdoptKeys>(adopt_verified_keys, groups_, group, body,
                                                     cancel);
         case CheckShare::kKind:
-            return serve_checked_request<CheckShare>(check_share, *this, group, body, cancel);
+            return serve_checked_request<CheckShare>(check_share, groups_, group, body, cancel);
         case ReadAtMember::kKind:
-            return serve_checked_request<ReadAtMember>(&MemberReads::serve, member_reads_, group,
-                                                       body, cancel);
+            return serve_checked_request<ReadAtMember>(&MemberReads::serve, groups_.member_reads(),
+                                                       group, body, cancel);
         case ConfirmRelease::kKind:
-            return serve_checked_request<ConfirmRelease>(confirm_release, *this, group, body,
+            return serve_checked_request<ConfirmRelease>(confirm_release, groups_, group, body,
                                                          cancel);
         case ConfirmAdoption::kKind:
-            return serve_checked_request<ConfirmAdoption>(confirm_adoption, *this, group, body,
+            return serve_checked_request<ConfirmAdoption>(confirm_adoption, groups_, group, body,
                                                           cancel);
         case ConfirmResolved::kKind:
-            return serve_checked_request<ConfirmResolved>(confirm_resolved, *this, group, body,
+            return serve_checked_request<ConfirmResolved>(confirm_resolved, groups_, group, body,
                                                           cancel);
         case ReadHorizon::kKind:
-            return serve_checked_request<ReadHorizon>(read_member_horizon, *this, group, body,
+            return serve_checked_request<ReadHorizon>(read_member_horizon, groups_, group, body,
                                                       cancel);
         default:
             return std::nullopt;

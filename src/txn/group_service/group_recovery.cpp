@@ -1,19 +1,9 @@
 
 #include "txn/byzantine/decisions.h"
 #include "txn/coordinator/lost_participants.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 namespace aerolith {
-
-Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
-                              WriteTransactionBuilder writes, CancelToken& cancel) {
-    CommitRequest request;
-    request.entry = writes.take();
-    request.cancel = &cancel;
-    CommitConditions none;
-    if (host.byzantine) request.conditions = &none;
-    return host.system_commits().commit(owner, std::move(request));
-}
 
 // The gateway has locked the vote's key before it sent any share, and cannot commit without that lock. Another commit
 // under the lock therefore acts as a logged refusal, unless the row exists.
@@ -35,7 +25,7 @@ static Result<GroupVote> system_vote(const CommitGroupsHost& host, const CommitI
     return GroupVote{GroupVote::Kind::kAccepted, {version.commit, version.commit}};
 }
 
-Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& commit,
+Status GroupService::recover_commit(GroupLeader& leader, const PendingCommit& commit,
                                     bool has_ended) {
     std::vector<GroupVote> votes;
     if (commit.share.participants.front() == kSystemGroup) {
@@ -52,7 +42,7 @@ Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& co
             requests[group].id = commit.id;
             requests[group].withdraws = !has_ended;
         }
-        for (const auto& [group, vote] : client_.call_all(requests, stopping_))
+        for (const auto& [group, vote] : groups_.client().call_all(requests, stopping_))
             votes.push_back(vote.ok() ? *vote : GroupVote());
     }
     OracleTime time;
@@ -67,7 +57,7 @@ Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& co
 }
 
 // Suspecting a running transaction is safe: at worst it fails with 40001.
-void CommitGroups::recover_transactions() {
+void GroupService::recover_transactions() {
     std::map<RaftNode, std::vector<std::pair<std::shared_ptr<GroupLeader>, GlobalTransactionId>>>
         by_gateway;
     for (const auto& each : leaders())
@@ -91,7 +81,7 @@ void CommitGroups::recover_transactions() {
         const bool hangs = silent.contains(node) && host_.network.connected(node) &&
                            !host_.network.is_responsive(node);
         if (hangs && !given_up.passed()) continue;
-        const auto running = running_at(hangs ? 0 : node, stopping_);
+        const auto running = groups_.running_at(hangs ? 0 : node, stopping_);
         // A gateway that answers pings is probably just overloaded.
         const std::chrono::nanoseconds grace(silent.contains(node) ? std::chrono::milliseconds(0)
                                                                    : timeouts.next_leader);
@@ -105,7 +95,7 @@ void CommitGroups::recover_transactions() {
                     host_.system.visible() >
                     timestamp_after(commit->id.began, attempt_timeout(commit->id, timeouts.answer));
                 if (each->is_checked())
-                    (void)settle_checked_commit(*this, *each, commit->id, has_ended, stopping_);
+                    (void)settle_checked_commit(groups_, *each, commit->id, has_ended, stopping_);
                 else if ((!runs || is_overdue) && host_.disabled != GroupGuard::kRecovery)
                     (void)recover_commit(*each, *commit, has_ended);
             } else if (has_ended && running.ok()) {
@@ -118,14 +108,14 @@ void CommitGroups::recover_transactions() {
 }
 
 // A commit whose lifetime ended below the resolved timestamp is pending nowhere, and no group will accept it again.
-Status CommitGroups::forget_outcomes() {
+Status GroupService::forget_outcomes() {
     constexpr std::size_t kMaxRows = 65536;
-    Timestamp resolved = rows_.resolved();
+    Timestamp resolved = groups_.rows().resolved();
     // In byzantine mode, outcomes depend on the decisions and not on the votes.
     if (host_.byzantine) {
         for (const auto& each : leaders())
-            (void)delete_old_decisions(*this, each->group(), stopping_);
-        if (confirm_all_groups_checked(*this, stopping_).ok()) resolved = host_.system.visible();
+            (void)delete_old_decisions(groups_, each->group(), stopping_);
+        if (confirm_all_groups_checked(groups_, stopping_).ok()) resolved = host_.system.visible();
     }
     const std::string period = CommitId::period_of(
         resolved.wall_micros() - std::chrono::microseconds(kCommitLifetime).count());

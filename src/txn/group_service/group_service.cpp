@@ -1,11 +1,11 @@
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 #include "cluster/raft/raft_configuration.h"
-#include "runtime/random.h"
 #include "storage/mvcc/change_tracker.h"
 #include "txn/group_service/receipts.h"
 #include "txn/local_rows/execute_row_read.h"
 #include "txn/placement/group_health.h"
+#include "txn/placement/group_repair.h"
 #include "txn/placement/unavailable_keys.h"
 
 namespace aerolith {
@@ -32,19 +32,13 @@ static Result<std::string> serve_group_request(GroupLeader& leader, std::string_
     return encode_group_fields(TRY(leader.serve(request, cancel)));
 }
 
-CommitGroups::CommitGroups(CommitGroupsHost host)
-    : host_(std::move(host)),
-      client_(host_.find, host_.network, *this, host_.system),
-      rows_(*this, host_.byzantine ? &member_reads_ : nullptr),
+GroupService::GroupService(CommitGroupsHost host)
+    : groups_(std::move(host), *this, [this](GroupId group) { return leader(group); }),
       stamper_({host_.system, load_, host_.disabled, [this] { return leaders(); },
-                [this] { wake_service(kStampService); }}),
-      next_number_(host_.runtime.random.next()) {
-    host_.store.expect_unordered_commits();
-    host_.locks.set_groups(*this);
-}
+                [this] { wake_service(kStampService); }}) {}
 
 // Each task can block on another node, and must not delay the others.
-void CommitGroups::start() {
+void GroupService::start() {
     const std::lock_guard lock(mutex_);
     DEBUG_ASSERT(services_.empty());
     Scheduler& scheduler = host_.runtime.scheduler;
@@ -82,7 +76,8 @@ void CommitGroups::start() {
     });
     // A former owner that is down cannot reject requests.
     every(1000, [this] {
-        if (!routes_.matches(*host_.map.shards())) (void)routes_.refresh(stopping_);
+        if (!groups_.routes().matches(*host_.map.shards()))
+            (void)groups_.routes().refresh(stopping_);
     });
     const auto between_moves = [this] {
         const bool are_idle =
@@ -94,17 +89,17 @@ void CommitGroups::start() {
     woken_by_changes_.push_back(services_.back().get());
 }
 
-void CommitGroups::wake() {
+void GroupService::wake() {
     const std::lock_guard lock(mutex_);
     for (Service* service : woken_by_changes_) service->wake();
 }
 
-void CommitGroups::wake_service(std::size_t position) {
+void GroupService::wake_service(std::size_t position) {
     const std::lock_guard lock(mutex_);
     if (!services_.empty()) services_[position]->wake();
 }
 
-void CommitGroups::stop() {
+void GroupService::stop() {
     stopping_.cancel(CancelReason::kShutdown);
     std::unique_lock lock(mutex_);
     woken_by_changes_.clear();
@@ -119,30 +114,21 @@ void CommitGroups::stop() {
     former_leaders_.clear();
 }
 
-std::shared_ptr<GroupLeader> CommitGroups::leader(GroupId group) {
+std::shared_ptr<GroupLeader> GroupService::leader(GroupId group) {
     const std::lock_guard lock(mutex_);
     const auto found = leaders_.find(group);
     return found == leaders_.end() ? nullptr : found->second;
 }
 
-std::vector<std::shared_ptr<GroupLeader>> CommitGroups::leaders() {
+std::vector<std::shared_ptr<GroupLeader>> GroupService::leaders() {
     const std::lock_guard lock(mutex_);
     std::vector<std::shared_ptr<GroupLeader>> all;
     for (const auto& [group, each] : leaders_) all.push_back(each);
     return all;
 }
 
-Result<OracleTime> CommitGroupsHost::now(CancelToken& cancel) const {
-    if (byzantine) {
-        const Timestamp newest = TRY(snapshot(cancel));
-        return OracleTime{newest, newest};
-    }
-    const SnapshotBatcher::Answer answer = TRY(locks.renew_catalog_lease(cancel));
-    return OracleTime{answer.timestamp, answer.system};
-}
-
 // A leader also ends when one of its proposals fails, which wakes no service.
-std::chrono::milliseconds CommitGroups::follow_leaderships() {
+std::chrono::milliseconds GroupService::follow_leaderships() {
     std::set<GroupId> groups;
     for (const GroupId group : host_.layout.groups()) groups.insert(group);
     for (const auto& each : leaders()) groups.insert(each->group());
@@ -153,7 +139,7 @@ std::chrono::milliseconds CommitGroups::follow_leaderships() {
     return leaders_.empty() ? kIdleInterval : 5 * kBusyInterval;
 }
 
-Status CommitGroups::follow_leadership(GroupId group) {
+Status GroupService::follow_leadership(GroupId group) {
     if (const auto previous = leader(group)) {
         previous->follow_mode();
         previous->resolve_announced();
@@ -210,28 +196,18 @@ Status CommitGroups::follow_leadership(GroupId group) {
     return {};
 }
 
-bool CommitGroups::poll_activity() {
-    const std::uint64_t statements = point_statements_;
-    const std::lock_guard lock(mutex_);
-    return std::exchange(polled_statements_, statements) != statements || !running_.empty();
+bool GroupService::poll_activity() {
+    const std::uint64_t statements = groups_.point_statements();
+    return std::exchange(polled_statements_, statements) != statements || groups_.has_running();
 }
 
-// After a pause, the oracle's time jumps, and the groups need a moment to follow.
-std::chrono::microseconds CommitGroups::resolved_lag() {
-    const std::int64_t resolved = rows_.resolved().wall_micros();
-    const std::int64_t lag =
-        host_.system.visible().wall_micros() - std::max(resolved, all_resolved_at_.load());
-    return std::chrono::microseconds(resolved == 0 ? 0 : std::max<std::int64_t>(lag, 0));
-}
-
-Status CommitGroups::publish_resolved() {
+Status GroupService::publish_resolved() {
     if (host_.byzantine) {  // each member computes its own
         for (const GroupId group : host_.layout.groups())
-            rows_.catch_up(group, host_.system.visible(), stopping_);
+            groups_.rows().catch_up(group, host_.system.visible(), stopping_);
         return {};
     }
-    if (const Timestamp newest = host_.system.visible(); rows_.resolved() >= newest)
-        all_resolved_at_ = host_.runtime.clock.wall_micros();
+    groups_.update_resolved_lag();
     const OracleTime time = TRY(oracle_.poll(poll_activity(), stopping_));
     for (const auto& each : leaders()) {
         const Result<ResolvedTimestamp> resolved = each->advance(time);
@@ -239,7 +215,7 @@ Status CommitGroups::publish_resolved() {
         // A node that misses the message gets the next one, and until then asks the leader.
         Publication& published = published_[each->group()];
         const bool is_new = published.resolved.timestamp != resolved->timestamp;
-        if (is_new) rows_.note_resolved(each->group(), published.resolved = *resolved);
+        if (is_new) groups_.rows().note_resolved(each->group(), published.resolved = *resolved);
         const std::shared_ptr<RaftReplica> replica = host_.find(each->group());
         if (!replica) continue;
         const RaftConfiguration members = replica->status().configuration;
@@ -261,72 +237,31 @@ Status CommitGroups::publish_resolved() {
     return {};
 }
 
-bool CommitGroups::move_shards() {
+bool GroupService::move_shards() {
     std::erase_if(movers_, [](const auto& each) { return !each.second.is_current(); });
     bool continues = false;
     for (const auto& each : leaders()) {
         if (!each->is_current()) continue;
-        const Result<bool> moved =
-            movers_.try_emplace(each->group(), host_, client_, each).first->second.step(stopping_);
+        const Result<bool> moved = movers_.try_emplace(each->group(), host_, groups_.client(), each)
+                                       .first->second.step(stopping_);
         continues = continues || (moved.ok() && *moved);
     }
     return continues;
 }
 
-Status CommitGroups::await_moves(std::span<const ShardStart> starts, CancelToken& cancel) {
-    // After a later commit, this node has the new shard map.
-    SystemLockOwner owner(host_.locks);
-    (void)commit_in_system_group(host_, owner, WriteTransactionBuilder({}), cancel);
-    const auto has_arrived = [&](const ShardStart& start) {
-        return routes_.group_of(start.key) == host_.map.shard_of(start.key).group;
-    };
-    const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
-    while (!deadline.passed() && !std::ranges::all_of(starts, has_arrived))
-        if (!routes_.reroute(deadline, cancel).ok()) break;
-    return cancel.check();
-}
-
-GlobalTransactionId CommitGroups::begin_transaction(GroupLocks& locks) {
-    const std::lock_guard lock(mutex_);
-    running_.emplace(++next_number_, &locks);
-    return {host_.system.self(), next_number_};
-}
-
-void CommitGroups::end_transaction(GlobalTransactionId id) {
-    const std::lock_guard lock(mutex_);
-    DEBUG_ASSERT(running_.contains(id.number));
-    running_.erase(id.number);
-}
-
-Result<ListRunningTransactions::Answer> CommitGroups::running_at(RaftNode gateway,
-                                                                 CancelToken& cancel) {
-    auto replies = client_.call_nodes(
-        {{gateway, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, cancel);
-    return decode_group_fields<ListRunningTransactions::Answer>(TRY(std::move(replies.front())));
-}
-
-ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& cancel) {
-    std::map<GroupId, ListKeyLocks> requests;
-    for (const GroupId group : host_.layout.groups()) requests[group] = {only_waiting};
-    ListKeyLocks::Answer lines;
-    for (auto& [group, answer] : client_.call_all(requests, cancel))
-        if (answer.ok()) std::ranges::move(*answer, std::back_inserter(lines));
-    return lines;
-}
-
-void CommitGroups::announce_record(RaftNode to, const JournalGrew& message) {
+void GroupService::announce_record(RaftNode to, const JournalGrew& message) {
     if (to == host_.system.self()) return receive_announcement(message);
     host_.network.send(to, PeerService::kGroups,
                        encode_group_fields(JournalGrew::kKind, kSystemGroup, message));
 }
 
-void CommitGroups::receive_announcement(const JournalGrew& message) {
+void GroupService::receive_announcement(const JournalGrew& message) {
     if (host_.byzantine || !host_.system.try_reach(message.time)) return;
     if (message.kind == JournalKind::kChanges) journals_.note_changes(message.time.timestamp);
     if (message.kind == JournalKind::kNotifications && host_.notified) host_.notified();
 }
 
-void CommitGroups::received(RaftNode from, std::string_view message) {
+void GroupService::received(RaftNode from, std::string_view message) {
     FieldReader reader(message);
     GroupMessage kind{};
     GroupId group = 0;
@@ -334,7 +269,7 @@ void CommitGroups::received(RaftNode from, std::string_view message) {
     if (kind == GroupMessage::kResolved) {
         ResolvedTimestamp resolved;
         reader(resolved);
-        if (reader.finish().ok() && !host_.byzantine) rows_.note_resolved(group, resolved);
+        if (reader.finish().ok() && !host_.byzantine) groups_.rows().note_resolved(group, resolved);
     } else if (kind == GroupMessage::kJournalGrew) {
         JournalGrew announcement;
         reader(announcement);
@@ -349,7 +284,29 @@ void CommitGroups::received(RaftNode from, std::string_view message) {
     }
 }
 
-Result<std::string> CommitGroups::called(RaftNode from, std::string_view request,
+Result<std::string> GroupService::serve_measurement(GroupLeader& leader, std::string_view body) {
+    const MeasureKeys request = TRY(decode_group_fields<MeasureKeys>(body));
+    // A flush would block the thread of the network.
+    if (request.flushes) {
+        const std::uint64_t wanted = ++flushes_wanted_;
+        const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
+        for (; flushes_done_ < wanted; host_.system.pause())
+            if (deadline.passed() || host_.system.stopped()) return no_leader_error();
+    }
+    const SpanSet owned = leader.ownership().owned;
+    (void)load_.advance(host_.runtime.clock.monotonic_nanos());
+    MeasureKeys::Answer answer{{}, load_.busy_keys()};
+    for (const KeySpan& span : request.spans) {
+        std::optional<RangeLoad>& load = answer.loads.emplace_back();
+        if (!owned.covers(span)) continue;
+        const Shard keys{{}, leader.group(), span.start, span.end};
+        load = {host_.store.engine().approximate_bytes(Family::kRows, span.start, span.end),
+                load_.per_second(keys), load_.middle(keys)};
+    }
+    return encode_group_fields(answer);
+}
+
+Result<std::string> GroupService::called(RaftNode from, std::string_view request,
                                          CancelToken& cancel) {
     ByteReader reader(request);
     const auto kind = TRY(reader.get<GroupMessage>());
@@ -359,20 +316,15 @@ Result<std::string> CommitGroups::called(RaftNode from, std::string_view request
             return std::move(*reply);
     }
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
-    if (kind == GroupMessage::kRecallLease) return return_lease(group, reader.rest());
-    if (kind == GroupMessage::kReportLocks) return report_locks(group);
+    if (kind == GroupMessage::kRecallLease) return groups_.return_lease(group, reader.rest());
+    if (kind == GroupMessage::kReportLocks) return groups_.report_locks(group);
     if (kind >= GroupMessage::kListReplicas && kind <= GroupMessage::kCorrectOwnership)
         return serve_repair(kind, group, reader.rest(), cancel);
     if (kind == GroupMessage::kReadReplica) return serve_replica_read(host_, group, reader.rest());
     if (kind == GroupMessage::kListCopies)
         return encode_group_fields(groups_with_local_rows(host_));
+    if (kind == GroupMessage::kRunning) return encode_group_fields(groups_.running());
     const auto own = leader(group);
-    if (kind == GroupMessage::kRunning) {
-        ListRunningTransactions::Answer numbers;
-        const std::lock_guard lock(mutex_);
-        for (const auto& [number, locks] : running_) numbers.insert(numbers.end(), number);
-        return encode_group_fields(numbers);
-    }
     if (!own) return no_leader_error();
     switch (kind) {
         case GroupMessage::kLock:
@@ -399,7 +351,7 @@ Result<std::string> CommitGroups::called(RaftNode from, std::string_view request
         case GroupMessage::kListLocks:
             return serve_group_request<ListKeyLocks>(*own, reader.rest(), cancel);
         case GroupMessage::kReceipt:
-            return serve_receipt(*this, group, reader.rest(), cancel);
+            return serve_receipt(groups_, group, reader.rest(), cancel);
         case GroupMessage::kMeasure:
             return serve_measurement(*own, reader.rest());
         case GroupMessage::kListOwned:

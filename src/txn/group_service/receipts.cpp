@@ -6,7 +6,6 @@
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/group_service/group_digests.h"
-#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 
@@ -41,20 +40,6 @@ Error too_large(std::string_view what, std::size_t limit) {
     return error(SqlState::kProgramLimitExceeded,
                  "the transaction that last changed the row is too large for a receipt")
         .detail(fmt::format("There are more than {} bytes in {}.", limit, what));
-}
-
-Result<Receipt> receipt_of_entry(RaftReplica& replica, RaftIndex index, CancelToken& cancel) {
-    const Deadline deadline = Deadline::after(kReceiptLimit * failure_timeout_scale);
-    for (;;) {
-        Result<Receipt> receipt = await_answer<Receipt>(
-            [&](auto then) { replica.receipt(index, std::move(then)); }, deadline, cancel);
-        const bool may_come = !receipt.ok() &&
-                              receipt.error().state() == SqlState::kCannotConnectNow &&
-                              !deadline.passed();
-        if (!may_come) return receipt;
-        Event never;
-        (void)wait(never, Deadline::after(kAskAgain), &cancel);
-    }
 }
 
 Result<Receipt> receipt_at_timestamp(RaftReplica& replica, Timestamp commit, CancelToken& cancel) {
@@ -163,6 +148,20 @@ Result<Receipt> receipt_from_leader(CommitGroups& groups, GroupId group, Request
 
 }  // namespace
 
+Result<Receipt> receipt_of_entry(RaftReplica& replica, RaftIndex index, CancelToken& cancel) {
+    const Deadline deadline = Deadline::after(kReceiptLimit * failure_timeout_scale);
+    for (;;) {
+        Result<Receipt> receipt = await_answer<Receipt>(
+            [&](auto then) { replica.receipt(index, std::move(then)); }, deadline, cancel);
+        const bool may_come = !receipt.ok() &&
+                              receipt.error().state() == SqlState::kCannotConnectNow &&
+                              !deadline.passed();
+        if (!may_come) return receipt;
+        Event never;
+        (void)wait(never, Deadline::after(kAskAgain), &cancel);
+    }
+}
+
 Result<std::string> serve_receipt(CommitGroups& groups, GroupId group, std::string_view body,
                                   CancelToken& cancel) {
     const auto request = TRY(decode_group_fields<RequestReceipt>(body));
@@ -182,14 +181,9 @@ Result<Receipt> receipt_of_last_group_commit(CommitGroups& groups, LockOwner& se
     return receipt_from_leader(groups, group, {commit, {}, {}}, cancel);
 }
 
-Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
-    return receipt_of_entry(replica(), index, cancel);
-}
-
-Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
-                                         CancelToken& cancel) {
+Result<Receipt> receipt_of_row(CommitGroups& groups, RaftReplica& system, std::string_view key,
+                               std::string table, CancelToken& cancel) {
     if (GroupLayout::is_data(key)) {
-        CommitGroups& groups = transactions_->groups();
         // A Byzantine leader could return the receipt of an older version.
         const GroupId owner = groups.routes().group_of(key);
         if (!groups.rows().is_member(owner) && !groups.host().byzantine)
@@ -198,9 +192,9 @@ Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table
         return receipt_of_group_row(groups, {std::move(table), std::string(key), 0, {}}, cancel);
     }
     RowBuffer row;
-    const MvccStore::Version version = TRY(store_.latest(key, row));
+    const MvccStore::Version version = TRY(groups.host().store.latest(key, row));
     if (!version.found) return no_row_for_receipt();
-    Receipt receipt = TRY(receipt_of_commit(replica(), version.commit, cancel));
+    Receipt receipt = TRY(receipt_of_commit(system, version.commit, cancel));
     receipt.row = RowProof{std::move(table), std::string(key), 0, {}};
     TRY(check_proven_row(receipt, version.deleted, row.view()));
     return receipt;

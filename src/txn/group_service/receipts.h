@@ -23,4 +23,10 @@ Result<std::string> serve_receipt(CommitGroups& groups, GroupId group, std::stri
 Result<Receipt> receipt_of_last_group_commit(CommitGroups& groups, LockOwner& session,
                                              CancelToken& cancel);
 
+/// Implements ClusterNode::receipt() for the log of `replica`.
+Result<Receipt> receipt_of_entry(RaftReplica& replica, RaftIndex index, CancelToken& cancel);
+/// Implements ClusterNode::row_receipt(). `system` is this node's replica of the system group.
+Result<Receipt> receipt_of_row(CommitGroups& groups, RaftReplica& system, std::string_view key,
+                               std::string table, CancelToken& cancel);
+
 }  // namespace aerolith

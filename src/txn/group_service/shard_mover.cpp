@@ -114,6 +114,34 @@ Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelTok
     return versions <= kFewVersions && position_ == keys.end;
 }
 
+/// If the row versions of `request` are too large for one log entry, has the recipient log them in chunks, and makes
+/// `request` refer to these. Fails with 57P03 if the recipient is unavailable.
+static Status stage_large_handover(AdoptKeys& request, GroupId recipient, GroupClient& client,
+                                   CancelToken& cancel) {
+    constexpr std::size_t kChunkBytes = 1u << 20, kMaxUnstagedBytes = 4 * kChunkBytes;
+    constexpr int kMaxAttempts = 20;
+    SpanVersions& rows = request.rows;
+    std::size_t bytes = 0;
+    for (const SpanVersions::Version& each : rows.versions)
+        bytes += each.key.size() + each.stored.size();
+    if (bytes <= kMaxUnstagedBytes) return {};
+
+    const std::string encoded = encode_group_fields(std::exchange(rows.versions, {}));
+    rows.chunk_prefix = handover_chunk_prefix(request.from);
+    for (std::size_t offset = 0; offset < encoded.size(); offset += kChunkBytes) {
+        const StageHandover chunk{request.from, request.clock.of(request.from),
+                                  std::string_view(encoded).substr(offset, kChunkBytes)};
+        for (int attempt = 1;; ++attempt) {
+            const auto logged = TRY(client.ask_all<StageHandover>({{recipient, chunk}}, cancel));
+            TRY(cancel.check());
+            if (logged.at(recipient)) break;
+            if (attempt == kMaxAttempts) return GroupClient::unavailable(recipient);
+        }
+        rows.chunks.push_back(LoggedWrites::hash(chunk.bytes));
+    }
+    return {};
+}
+
 Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     const GroupOwnership state = leader_->ownership();
     if (!state.outgoing) return std::size_t{0};

@@ -1,8 +1,8 @@
 #include "txn/journal/journal_backlog.h"
 
 #include "storage/spill/spill_space.h"
-#include "txn/change_log.h"
 #include "txn/local_rows/execute_row_read.h"
+#include "txn/writes/change_head.h"
 
 namespace aerolith {
 

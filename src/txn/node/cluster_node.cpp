@@ -6,8 +6,9 @@
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
-#include "txn/gateway/commit_groups.h"
 #include "txn/group_service/group_digests.h"
+#include "txn/group_service/group_service.h"
+#include "txn/group_service/receipts.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
@@ -155,7 +156,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) {
         options_.map->replace(map);
-        if (transactions_) transactions_->groups().wake();
+        if (transactions_) transactions_->group_service().wake();
     };
     groups.configure = [this](RaftReplica& replica) {
         replica.set_catalog_hooks(options_.catalog);
@@ -163,7 +164,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         replica.set_on_shard_map([this] { follow_shard_map(); });
         if (replica.group() == kSystemGroup) return replica.set_digest_hooks(digests_->hooks());
         replica.on_change([this](Leadership) {
-            if (transactions_) transactions_->groups().wake();
+            if (transactions_) transactions_->group_service().wake();
         });
     };
     groups_ = std::make_unique<ReplicaGroups>(
@@ -279,7 +280,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     if (PeerHandler* quorum = transactions_->read_quorum())
         network_->serve(PeerService::kReadQuorum, *quorum);
     digests_->set_groups(groups_for_digests(transactions_->groups()));
-    network_->serve(PeerService::kGroups, transactions_->groups());
+    network_->serve(PeerService::kGroups, transactions_->group_service());
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
     network_->refuse(membership().refusals());
@@ -300,7 +301,7 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     host.report = options_.report;
     host.progress_of = [this](RaftNode node) { return rows_->progress_of(node); };
     host.is_shutting_down = [this](RaftNode node) {
-        return transactions_->groups().is_shutting_down(node);
+        return transactions_->group_service().is_shutting_down(node);
     };
     host.record_version = [this, &disk](std::uint32_t version) {
         return DataDirectory::raise_format(disk, options_.data_directory, version);
@@ -376,6 +377,15 @@ std::map<RaftNode, PeerTraffic> ClusterNode::traffic() const {
 
 PeerNetwork& ClusterNode::network() {
     return *network_;
+}
+
+Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
+    return receipt_of_entry(replica(), index, cancel);
+}
+
+Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
+                                         CancelToken& cancel) {
+    return receipt_of_row(transactions_->groups(), replica(), key, std::move(table), cancel);
 }
 
 }  // namespace aerolith

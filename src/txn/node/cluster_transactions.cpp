@@ -1,6 +1,6 @@
 #include "txn/node/cluster_transactions.h"
 #include "storage/log/log_store.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 #include "txn/placement/group_placement.h"
 
 namespace aerolith {
@@ -55,25 +55,26 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                                                         *options.byzantine, store, *quorum_);
     }
     if (options.commit_groups > 0) {
-        groups_ = std::make_unique<CommitGroups>(CommitGroupsHost{{1, &store},
-                                                                  options.disabled_guard,
-                                                                  options.find_replica,
-                                                                  options.members,
-                                                                  store,
-                                                                  network,
-                                                                  runtime,
-                                                                  options.spill,
-                                                                  client_,
-                                                                  snapshots_,
-                                                                  locks_,
-                                                                  commits_,
-                                                                  *options.map,
-                                                                  options.shard_writes,
-                                                                  byzantine_.get(),
-                                                                  options.catalog,
-                                                                  options.calls_before_lease,
-                                                                  options.notified});
-        options.rows->groups = groups_.get();
+        group_service_ = std::make_unique<GroupService>(CommitGroupsHost{{1, &store},
+                                                                         options.disabled_guard,
+                                                                         options.find_replica,
+                                                                         options.members,
+                                                                         store,
+                                                                         network,
+                                                                         runtime,
+                                                                         options.spill,
+                                                                         client_,
+                                                                         snapshots_,
+                                                                         locks_,
+                                                                         commits_,
+                                                                         *options.map,
+                                                                         options.shard_writes,
+                                                                         byzantine_.get(),
+                                                                         options.catalog,
+                                                                         options.calls_before_lease,
+                                                                         options.notified});
+        options.rows->groups = &groups();
+        options.rows->journals = &group_service_->journals();
     }
     replica.set_origins(&origins_);
     source.on_change([this](const Leadership& leadership) { changed(leadership); });
@@ -81,6 +82,10 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
 
 ClusterTransactions::~ClusterTransactions() {
     stop();
+}
+
+CommitGroups& ClusterTransactions::groups() {
+    return group_service_->groups();
 }
 
 void ClusterTransactions::start() {
@@ -110,14 +115,14 @@ void ClusterTransactions::start() {
         shard_maintenance_ = std::move(shards);
     }
     changed(now);
-    if (groups_) groups_->start();
+    if (group_service_) group_service_->start();
 }
 
 void ClusterTransactions::stop() {
     service_.stop();
     client_.stop();
     if (quorum_) quorum_->stop();
-    if (groups_) groups_->stop();
+    if (group_service_) group_service_->stop();
     std::unique_ptr<Service> gateway, leader, shards;
     {
         std::lock_guard lock(mutex_);
@@ -133,7 +138,7 @@ Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, Can
             PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
     }));
     TRY(client_.await_reply(reply, cancel));
-    return groups_ ? groups_->await_moves(starts, cancel) : Status();
+    return group_service_ ? groups().await_moves(starts, cancel) : Status();
 }
 
 Status ClusterTransactions::change_placement(const PlacementChange& order, CancelToken& cancel) {
@@ -143,8 +148,8 @@ Status ClusterTransactions::change_placement(const PlacementChange& order, Cance
         }));
         return client_.await_reply(reply, cancel);
     };
-    if (!groups_ || order.kind != PlacementChange::Kind::kAssign) return send();
-    return assign_and_await(*groups_, order, send, cancel);
+    if (!group_service_ || order.kind != PlacementChange::Kind::kAssign) return send();
+    return assign_and_await(groups(), order, send, cancel);
 }
 
 // Notify the service first, because this node may have to register with itself.

@@ -15,6 +15,8 @@
 
 namespace aerolith {
 
+class GroupService;
+
 struct ClusterTransactionsOptions {
     /// Returns the nodes that must register their locks with a new leader. The list may include this node.
     std::function<std::vector<RaftNode>()> members;
@@ -27,7 +29,7 @@ struct ClusterTransactionsOptions {
     std::uint64_t shard_bytes = 0;   ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
     std::function<PlacementMembers()> placement_members;
-    RowSources* rows = nullptr;  ///< the constructor sets RowSources::groups
+    RowSources* rows = nullptr;  ///< the constructor sets its fields
     /// This node's replica of the system Raft group in byzantine mode, otherwise nullptr. Must outlive the
     /// ClusterTransactions.
     RaftReplica* byzantine = nullptr;
@@ -69,7 +71,9 @@ class ClusterTransactions {
 
     PeerHandler& handler() { return service_; }
     /// Returns the handler for PeerService::kGroups. REQUIRES: ClusterTransactionsOptions::commit_groups is not 0.
-    CommitGroups& groups() { return *groups_; }
+    GroupService& group_service() { return *group_service_; }
+    /// REQUIRES: as for group_service().
+    CommitGroups& groups();
     LockManager& locks() { return locks_; }
     /// Returns the handler for PeerService::kReadQuorum in byzantine mode, otherwise nullptr.
     PeerHandler* read_quorum() { return quorum_.get(); }
@@ -104,7 +108,7 @@ class ClusterTransactions {
     GatewaySequences sequences_;
     std::unique_ptr<ReadQuorum> quorum_;
     std::unique_ptr<ByzantineCommits> byzantine_;
-    std::unique_ptr<CommitGroups> groups_;
+    std::unique_ptr<GroupService> group_service_;
     std::mutex mutex_;
     std::unique_ptr<Service> gateway_maintenance_;
     std::unique_ptr<Service> leader_maintenance_;

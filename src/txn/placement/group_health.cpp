@@ -5,7 +5,7 @@
 #include "cluster/shards/ownership_repair.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
-#include "txn/placement/group_repair.h"
+#include "txn/gateway/key_owners.h"
 
 namespace aerolith {
 
@@ -109,20 +109,6 @@ bool has_keys_in_use(const GroupPlacement& placement, GroupId group, const SpanS
     return std::ranges::any_of(assignment.slices(), [&](const ShardAssignment::Slice& slice) {
         return slice.group == group && !unused.covers(slice.keys);
     });
-}
-
-Status check_not_lost(CommitGroups& groups, std::string_view key, CancelToken& cancel) {
-    MvccStore& store = groups.host().store;
-    const GroupDirectory directory = TRY(GroupDirectory::read(store));
-    if (key.size() < sizeof(std::uint32_t) ||
-        std::ranges::count(directory.groups, GroupSpec::State::kLost, &GroupSpec::state) == 0 ||
-        !TRY(read_dropped_indexes(store)).contains(load_big<std::uint32_t>(key.data())))
-        return {};
-    const auto states = collect_ownership(groups, directory, cancel);
-    if (!states.ok() || !unowned_keys(*states).contains(key)) return {};
-    return Error(SqlState::kSnapshotTooOld, "the rows of the dropped table are lost")
-        .detail("They were stored in a commit group whose nodes have been removed.")
-        .hint("Use RESTORE TABLE to restore the table from a backup.");
 }
 
 // The timestamp exceeds the number of every earlier handover of the lost group.

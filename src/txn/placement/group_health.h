@@ -36,10 +36,6 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
 /// Returns the commit groups that observe_groups() finds to be down now, and those that have ended.
 Result<std::set<std::uint64_t>> find_down_groups(const CommitGroupsHost& host);
 
-/// Fails with 72000 if `key` belongs to a dropped index, and its rows were in a group that is lost. No group owns such
-/// a key until the index is purged, so a read would wait in vain.
-Status check_not_lost(CommitGroups& groups, std::string_view key, CancelToken& cancel);
-
 /// Asks the groups for their keys, and returns the directory with the groups that are now idle, vacant or lost. Gives
 /// the unused keys of lost groups to the first group.
 Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,

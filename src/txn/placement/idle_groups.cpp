@@ -2,6 +2,7 @@
 
 #include "txn/cleanup/slot_holds.h"
 #include "txn/gateway/commit_groups.h"
+#include "txn/gateway/key_owners.h"
 
 namespace aerolith {
 

@@ -33,28 +33,6 @@ MeasuredKeys measure_keys(CommitGroups& groups, std::span<const AssignedKeys> ra
     return measured;
 }
 
-Result<std::string> CommitGroups::serve_measurement(GroupLeader& leader, std::string_view body) {
-    const MeasureKeys request = TRY(decode_group_fields<MeasureKeys>(body));
-    // A flush would block the thread of the network.
-    if (request.flushes) {
-        const std::uint64_t wanted = ++flushes_wanted_;
-        const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
-        for (; flushes_done_ < wanted; host_.system.pause())
-            if (deadline.passed() || host_.system.stopped()) return no_leader_error();
-    }
-    const SpanSet owned = leader.ownership().owned;
-    (void)load_.advance(host_.runtime.clock.monotonic_nanos());
-    MeasureKeys::Answer answer{{}, load_.busy_keys()};
-    for (const KeySpan& span : request.spans) {
-        std::optional<RangeLoad>& load = answer.loads.emplace_back();
-        if (!owned.covers(span)) continue;
-        const Shard keys{{}, leader.group(), span.start, span.end};
-        load = {host_.store.engine().approximate_bytes(Family::kRows, span.start, span.end),
-                load_.per_second(keys), load_.middle(keys)};
-    }
-    return encode_group_fields(answer);
-}
-
 void SliceLoads::follow(const ShardAssignment& assignment) {
     std::vector<Slice> before = std::exchange(slices_, {});
     slices_.reserve(assignment.slices().size());

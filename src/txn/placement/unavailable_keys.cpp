@@ -2,6 +2,7 @@
 
 #include "cluster/snapshots/group_snapshot_source.h"
 #include "txn/gateway/commit_groups.h"
+#include "txn/local_rows/execute_row_read.h"
 #include "txn/placement/group_health.h"
 
 namespace aerolith {

@@ -42,7 +42,7 @@ enum class GroupMessage : std::uint8_t {
     kJournalGrew = 19,  ///< one-way; see JournalAnnouncer
     kMeasureJournal = 20,
     kReceipt = 40,
-    // See group_repair.h
+    // See repair_messages.h
     kListReplicas = 42,
     kTakeOver = 43,
     kReadOwnership = 44,

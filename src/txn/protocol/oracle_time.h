@@ -4,6 +4,7 @@
 
 #include "cluster/raft/raft_types.h"
 #include "storage/encoding/fields.h"
+#include "txn/commit/timestamp.h"
 
 namespace aerolith {
 
@@ -18,12 +19,6 @@ struct OracleTime {
     }
     void fields(auto& archive) { archive(timestamp, system); }
 };
-
-/// Returns the timestamp that is about `duration` after `timestamp`.
-inline Timestamp timestamp_after(Timestamp timestamp, std::chrono::microseconds duration) {
-    return Timestamp::start_of_millisecond(
-        std::max<std::int64_t>(timestamp.wall_micros() + duration.count(), 0));
-}
 
 /// States that a node's locks in the system group are intact. For a gateway they were so at log index `index`. For the
 /// leader they have been so since `index`.

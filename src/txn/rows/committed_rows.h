@@ -13,12 +13,14 @@
 namespace aerolith {
 
 class CommitGroups;
+class Journals;
 struct SegmentPiece;
 struct SegmentRequest;
 
 /// The components through which a cluster node reads rows that are stored on other nodes.
 struct RowSources {
     CommitGroups* groups = nullptr;  ///< they serve all rows of user tables
+    Journals* journals = nullptr;    ///< set together with `groups`
 };
 
 /// Reads committed rows for transactions, from the local store or from the commit group that owns them. Methods fail

@@ -4,12 +4,15 @@
 #include "cluster/placement/move_replica.h"
 #include "cluster/shards/shard_assignment.h"
 #include "cluster/shards/spare_indexes.h"
+#include "runtime/jobs.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/committed_rules.h"
 #include "txn/placement/group_health.h"
 #include "txn/placement/group_placement.h"
+#include "txn/placement/group_repair.h"
+#include "txn/placement/write_load.h"
 #include "txn/system_leader/leader_term.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 // The leader's handlers for requests about transaction IDs.
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/journal/journals.h"
 #include "txn/system_leader/leader_term.h"
 #include "txn/system_leader/leader_term_reply.h"
 
@@ -42,7 +42,7 @@ Status LeaderTerm::read_committed_xids(Timestamp at, Deadline deadline, CancelTo
     if (!uses_commit_groups() || !gate_.is_open()) return {};
     TRY(reading_xids_.lock(cancel));
     const std::lock_guard lock(reading_xids_, std::adopt_lock);
-    Journals& journals = parts_.rows->groups->journals();
+    Journals& journals = *parts_.rows->journals;
     while (xids_read_through_ < at) {
         Journals::Positions positions = TRY(journals.positions(xids_read_through_));
         positions.erase(kSystemGroup);

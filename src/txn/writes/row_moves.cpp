@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "txn/transaction.h"
+#include "txn/writes/write_types.h"
 
 namespace aerolith {
 

@@ -4,9 +4,9 @@
 
 #include "storage/mvcc/mvcc_store.h"
 #include "storage/spill/spill_set.h"
-#include "txn/transaction.h"
 #include "txn/writes/row_moves.h"
 #include "txn/writes/write_buffer.h"
+#include "txn/writes/write_types.h"
 
 namespace aerolith {
 

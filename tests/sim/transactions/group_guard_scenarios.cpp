@@ -1,7 +1,7 @@
 // Races that random faults rarely produce. Each script returns whether a client has observed its anomaly.
 #include "sim/transactions/group_scenarios.h"
 #include "sim/transactions/scripted_cluster.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 namespace aerolith::sim {
 namespace {
@@ -239,7 +239,7 @@ class GuardScripts {
         // The first group's own timestamp is lower, so a read at it misses the commit.
         const Cluster::Task reader = cluster_.spawn(kLeaderA, std::move(read));
         cluster_.run_for(5);
-        cluster_.at(kLeaderA).cluster().groups().received(kGateway, delayed_);
+        cluster_.at(kLeaderA).cluster().group_service().received(kGateway, delayed_);
         return cluster_.join(reader) && first_ != 1;
     }
 

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 namespace aerolith::sim {
 
 /// Drops a new leader's requests for row locks, so that a leadership change loses them as a partition does.
 class LockLosingHandler final : public PeerHandler {
   public:
-    explicit LockLosingHandler(CommitGroups& groups) : groups_(groups) {}
+    explicit LockLosingHandler(GroupService& groups) : groups_(groups) {}
 
     void received(RaftNode from, std::string_view message) override {
         groups_.received(from, message);
@@ -22,7 +22,7 @@ class LockLosingHandler final : public PeerHandler {
     void disconnected(RaftNode peer) override { groups_.disconnected(peer); }
 
   private:
-    CommitGroups& groups_;
+    GroupService& groups_;
 };
 
 }  // namespace aerolith::sim

@@ -65,7 +65,7 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     };
     if (id != liar_node_) return made;
     if (fault_.in_system_group != LeaderLie::kNone) node.liar = &liar_;
-    node.intercept_groups = [this](CommitGroups& honest) {
+    node.intercept_groups = [this](GroupService& honest) {
         return std::make_unique<LyingMember>(
             honest, fault_.in_groups, [this] { return liar_.is_active && random_.below(2) == 0; });
     };

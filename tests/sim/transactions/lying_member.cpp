@@ -10,18 +10,19 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
     ByteReader reader(request);
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
-    if (!honest_.host().find(group)) return honest_.called(from, request, cancel);
+    if (!honest_.groups().host().find(group)) return honest_.called(from, request, cancel);
     if (auto reply = invent_reply(kind, group)) return *reply;
     if (auto altered = alter_request(kind, group, reader.rest()))
         return honest_.called(from, *altered, cancel);
     if (kind == FinishCommit::kKind &&
         (lie_ == GroupLie::kFalseResolve || lie_ == GroupLie::kLowTimestamp)) {
         const ResolveCommit outcome = TRY(decode_group_fields<FinishCommit>(reader.rest())).outcome;
-        if (outcome.commit) TRY(honest_.host().system.reach(*outcome.commit, cancel));
+        if (outcome.commit) TRY(honest_.groups().host().system.reach(*outcome.commit, cancel));
         forge_outcome(group, outcome.id);
     }
     // The group's leader sends this request just before the true handover.
-    if (kind == ReadHorizon::kKind && from == honest_.host().find(group)->leadership().leader &&
+    if (kind == ReadHorizon::kKind &&
+        from == honest_.groups().host().find(group)->leadership().leader &&
         lie_ == GroupLie::kFalseHandover && tells_())
         TRY(forge_handover(group, cancel));
     return honest_.called(from, request, cancel);
@@ -31,8 +32,10 @@ std::optional<std::string> LyingMember::invent_reply(GroupMessage kind, GroupId 
     if (lie_ == GroupLie::kFalseVote && kind == PrepareShare::kKind && tells_())
         return encode_group_fields(GroupVote{GroupVote::Kind::kAccepted, {}});
     if (lie_ == GroupLie::kFalseVote && kind == CheckShare::kKind && tells_())
-        return encode_group_fields(CheckShare::Answer{
-            CheckShare::Answer::State::kValid, honest_.host().find(group)->applied_index(), {}});
+        return encode_group_fields(
+            CheckShare::Answer{CheckShare::Answer::State::kValid,
+                               honest_.groups().host().find(group)->applied_index(),
+                               {}});
     if (lie_ == GroupLie::kFalseRows && kind == ReadAtMember::kKind && tells_())
         return encode_group_fields(ReadAtMember::Answer());
     const bool confirms =
@@ -57,7 +60,7 @@ std::optional<std::string> LyingMember::alter_request(GroupMessage kind, GroupId
 }
 
 void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
-    const CommitGroupsHost& host = honest_.host();
+    const CommitGroupsHost& host = honest_.groups().host();
     const auto leader = honest_.leader(group);
     const PendingCommitPtr commit = leader ? leader->prepared(id.transaction) : nullptr;
     const CheckedShares shares = read_checked_shares(host.store, group).value();
@@ -76,11 +79,11 @@ void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
 }
 
 Status LyingMember::forge_handover(GroupId group, CancelToken& cancel) {
-    const GroupOwnership state = TRY(GroupOwnership::read(honest_.host().store, group));
+    const GroupOwnership state = TRY(GroupOwnership::read(honest_.groups().host().store, group));
     if (!state.outgoing) return {};
-    const Timestamp now = honest_.host().system.visible();
+    const Timestamp now = honest_.groups().host().system.visible();
     const AdoptKeys empty{group, state.clock, {now, now}, state.horizon, {*state.outgoing, {}}};
-    (void)honest_.client().call_all<AdoptKeys>({{state.recipient, empty}}, cancel);
+    (void)honest_.groups().client().call_all<AdoptKeys>({{state.recipient, empty}}, cancel);
     return {};
 }
 

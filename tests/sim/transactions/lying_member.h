@@ -1,6 +1,6 @@
 #pragma once
 
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 namespace aerolith::sim {
 
@@ -19,7 +19,7 @@ enum class GroupLie : std::uint8_t {
 class LyingMember final : public PeerHandler {
   public:
     /// `tells` returns whether to lie now.
-    LyingMember(CommitGroups& honest, GroupLie lie, std::function<bool()> tells)
+    LyingMember(GroupService& honest, GroupLie lie, std::function<bool()> tells)
         : honest_(honest), lie_(lie), tells_(std::move(tells)) {}
 
     void received(RaftNode from, std::string_view message) override {
@@ -36,7 +36,7 @@ class LyingMember final : public PeerHandler {
     void forge_outcome(GroupId group, const CommitId& id);
     Status forge_handover(GroupId group, CancelToken& cancel);
 
-    CommitGroups& honest_;
+    GroupService& honest_;
     const GroupLie lie_;
     const std::function<bool()> tells_;
 };

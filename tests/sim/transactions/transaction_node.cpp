@@ -6,7 +6,7 @@
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
 #include "storage/mvcc/change_tracker.h"
-#include "txn/gateway/commit_groups.h"
+#include "txn/group_service/group_service.h"
 
 namespace aerolith::sim {
 
@@ -58,7 +58,7 @@ void TransactionNode::wire(Runtime& runtime) {
 }
 
 void TransactionNode::wake_groups() {
-    if (cluster_ && commit_groups > 0) cluster_->groups().wake();
+    if (cluster_ && commit_groups > 0) cluster_->group_service().wake();
 }
 
 void TransactionNode::create_cluster_manager() {
@@ -105,9 +105,10 @@ void TransactionNode::started() {
     SimPeers::Handlers handlers{{PeerService::kLeader, &cluster_->handler()},
                                 {PeerService::kRows, &rows_->board()}};
     if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
-    if (commit_groups > 0) handlers[PeerService::kGroups] = &cluster_->groups();
-    if (loses_group_locks) group_handler_ = std::make_unique<LockLosingHandler>(cluster_->groups());
-    if (intercept_groups) group_handler_ = intercept_groups(cluster_->groups());
+    if (commit_groups > 0) handlers[PeerService::kGroups] = &cluster_->group_service();
+    if (loses_group_locks)
+        group_handler_ = std::make_unique<LockLosingHandler>(cluster_->group_service());
+    if (intercept_groups) group_handler_ = intercept_groups(cluster_->group_service());
     if (group_handler_) handlers[PeerService::kGroups] = group_handler_.get();
     if (manages_cluster) handlers[PeerService::kMembers] = &cluster_manager_->membership();
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);

@@ -48,7 +48,7 @@ class TransactionNode final : public ReplicaNode {
     GroupGuard disabled_guard = GroupGuard::kNone;
     bool loses_group_locks = false;  ///< see LockLosingHandler
     /// If set, returns the handler that replaces the honest one for PeerService::kGroups.
-    std::function<std::unique_ptr<PeerHandler>(CommitGroups&)> intercept_groups;
+    std::function<std::unique_ptr<PeerHandler>(GroupService&)> intercept_groups;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 
     /// If true, the node joins, plans members and balances leaders as the server does, instead of in advance_members().
