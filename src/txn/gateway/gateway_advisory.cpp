@@ -62,9 +62,7 @@ void GatewayLocks::release_all_advisory(LockOwner& owner) {
 }
 
 std::vector<LockManager::Listed> GatewayLocks::list() {
-    Result<Reply> reply = client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
-        return encode_request(ListLocksRequest{client_.head(leader)});
-    });
+    Result<Reply> reply = client_.ask(ListLocksRequest{}, statement_cancel_token());
     std::vector<Listed> result;
     if (groups_) {
         for (const ListKeyLocks::Line& line : groups()->list_locks(false, statement_cancel_token()))
@@ -91,9 +89,7 @@ std::vector<std::int32_t> GatewayLocks::blockers(std::int32_t process_id) {
             return {distinct.begin(), distinct.end()};
         }
     }
-    Result<Reply> reply = client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
-        return encode_request(BlockersRequest{client_.head(leader), process_id});
-    });
+    Result<Reply> reply = client_.ask(BlockersRequest{{}, process_id}, statement_cancel_token());
     if (!reply.ok()) return {};
     Result<BlockersAnswer> answer = reply->as<BlockersAnswer>();
     return answer.ok() ? std::move(answer->process_ids) : std::vector<std::int32_t>();

@@ -188,18 +188,13 @@ Status GatewayCommits::close(Timestamp timestamp, CancelToken& cancel) {
 
 Status GatewayCommits::advance_past(Timestamp timestamp, CancelToken& cancel) {
     if (timestamp <= visible()) return {};
-    const auto request = [&](const Leadership& leader) {
-        return encode_request(CloseRequest{client_.head(leader), timestamp, true});
-    };
-    const Reply reply = TRY(client_.ask(cancel, request));
+    const Reply reply = TRY(client_.ask(CloseRequest{{}, timestamp, true}, cancel));
     TRY(client_.await_reply(reply, cancel));
     return close(timestamp, cancel);
 }
 
 Result<Reply> GatewayCommits::ask_to_close(Timestamp timestamp, CancelToken& cancel) {
-    return client_.ask(cancel, [&](const Leadership& leader) {
-        return encode_request(CloseRequest{client_.head(leader), timestamp});
-    });
+    return client_.ask(CloseRequest{{}, timestamp}, cancel);
 }
 
 Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelToken& cancel) {

@@ -81,10 +81,7 @@ class RemoteSsiTransaction final : public SsiTransaction {
 
     /// Waits for a leader's answer. Returns 40001 if that leader does not track the transaction.
     Result<SsiStepAnswer> ask(SsiStepRequest& request) {
-        const Reply reply = TRY(client_.ask(cancel_, [&](const Leadership& leader) {
-            request.head = client_.head(leader);
-            return encode_request(request);
-        }));
+        const Reply reply = TRY(client_.ask(request, cancel_));
         const auto answer = TRY(reply.as<SsiStepAnswer>());
         if (answer.is_tracked) return answer;
         return locks_lost_error().detail("The leader has no record of the transaction's reads.");

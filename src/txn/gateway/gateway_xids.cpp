@@ -58,9 +58,7 @@ Result<XidSource::IdSnapshot> GatewayXids::snapshot(const LockOwner& owner, Time
 }
 
 Result<XidSource::State> GatewayXids::state(Xid id) {
-    const Reply reply = TRY(client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
-        return encode_request(XidStateRequest{client_.head(leader), id});
-    }));
+    const Reply reply = TRY(client_.ask(XidStateRequest{{}, id}, statement_cancel_token()));
     // The next query of a function may take a local snapshot, which must include a commit that is reported here.
     const auto answer = TRY(reply.as<XidStateAnswer>());
     TRY(client_.reach({answer.at, reply.visible}, statement_cancel_token()));

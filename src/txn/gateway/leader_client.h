@@ -95,6 +95,13 @@ class LeaderClient {
     /// replies in time.
     Result<Reply> ask(CancelToken& cancel,
                       const std::function<std::string(const Leadership&)>& make);
+    /// Like the above, for a request of which only the `head` depends on the leader. Sets that field.
+    Result<Reply> ask(auto&& request, CancelToken& cancel) {
+        return ask(cancel, [&](const Leadership& leader) {
+            request.head = head(leader);
+            return encode_request(request);
+        });
+    }
 
     /// Waits until this node has applied all commits up to `timestamp`. Fails on cancellation or stop(). With
     /// `needs_leader`, it also fails with 57P03 if there has been no leader for LeaderTimeouts::next_leader.

@@ -62,10 +62,7 @@ bool CommitStamper::prepare_batch() {
 }
 
 Result<IssueTimestampsAnswer> CommitStamper::ask_oracle(CancelToken& cancel) {
-    const Reply reply = TRY(host_.system.ask(cancel, [&](const Leadership& oracle) {
-        request_.head = host_.system.head(oracle);
-        return encode_request(request_);
-    }));
+    const Reply reply = TRY(host_.system.ask(request_, cancel));
     auto answer = TRY(reply.as<IssueTimestampsAnswer>());
     if (answer.certified.size() != request_.certifications.size()) return FieldReader::corrupt();
     return answer;

@@ -25,9 +25,7 @@ Result<OracleTime> OraclePoller::poll(bool is_busy, CancelToken& cancel) {
 }
 
 Result<OracleTime> OraclePoller::read_newest(RaftIndex applied, CancelToken& cancel) {
-    const Reply reply = TRY(host_.system.ask(cancel, [&](const Leadership& oracle) {
-        return encode_request(NewestTimestampRequest{host_.system.head(oracle)});
-    }));
+    const Reply reply = TRY(host_.system.ask(NewestTimestampRequest{}, cancel));
     const auto answer = TRY(reply.as<NewestTimestampAnswer>());
     TRY(host_.system.reach(answer.newest, cancel));
     if (answer.is_final) final_at_ = applied;

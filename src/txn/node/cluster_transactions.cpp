@@ -133,19 +133,14 @@ void ClusterTransactions::stop() {
 }
 
 Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, CancelToken& cancel) {
-    Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
-        return encode_request(
-            PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
-    }));
+    Reply reply = TRY(client_.ask(PlaceShardsRequest{{}, {starts.begin(), starts.end()}}, cancel));
     TRY(client_.await_reply(reply, cancel));
     return group_service_ ? groups().await_moves(starts, cancel) : Status();
 }
 
 Status ClusterTransactions::change_placement(const PlacementChange& order, CancelToken& cancel) {
     const auto send = [&]() -> Status {
-        Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
-            return encode_request(ChangePlacementRequest{client_.head(leader), order});
-        }));
+        Reply reply = TRY(client_.ask(ChangePlacementRequest{{}, order}, cancel));
         return client_.await_reply(reply, cancel);
     };
     if (!group_service_ || order.kind != PlacementChange::Kind::kAssign) return send();

@@ -285,11 +285,6 @@ struct BlockersAnswer {
     void fields(auto& archive) { archive(process_ids); }
 };
 
-/// A reply without a body.
-struct EmptyAnswer {
-    void fields(auto&) {}
-};
-
 struct SnapshotRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kSnapshot;
     RequestHead head;
@@ -404,37 +399,19 @@ struct BeginSerializableRequest {
 };
 
 struct SequenceMessage {
-    Oid oid = kInvalidOid;
-    std::uint64_t generation = 0;
-    std::int64_t start = 1, increment = 1, min = 1, max = INT64_MAX, cache = 1;
-    bool cycle = false;
-
-    SequenceMessage() = default;
-    SequenceMessage(SequenceId id, const SequenceOptions& options)
-        : oid(id.oid),
-          generation(id.generation),
-          start(options.start),
-          increment(options.increment),
-          min(options.min),
-          max(options.max),
-          cache(options.cache),
-          cycle(options.cycle) {}
-    SequenceId id() const { return {oid, generation}; }
-    SequenceOptions options() const { return {start, increment, min, max, cycle, cache}; }
+    SequenceId id;
+    SequenceOptions options{};
     void fields(auto& archive) {
-        archive(oid, generation, start, increment, min, max, cache, cycle);
+        archive(id.oid, id.generation, options.start, options.increment, options.min, options.max,
+                options.cache, options.cycle);
     }
 };
+/// The reply is a SequenceValues, whose count is 0 if the sequence is exhausted.
 struct TakeValuesRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kTakeValues;
     RequestHead head;
     SequenceMessage sequence;
     void fields(auto& archive) { archive(head, sequence); }
-};
-struct TakeValuesAnswer {
-    std::int64_t first = 0;
-    std::int64_t count = 0;  ///< 0 if the sequence is exhausted
-    void fields(auto& archive) { archive(first, count); }
 };
 struct SetSequenceRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kSetSequence;
@@ -444,17 +421,12 @@ struct SetSequenceRequest {
     bool is_called = false;
     void fields(auto& archive) { archive(head, sequence, value, is_called); }
 };
+/// The reply is a SequenceState.
 struct SequenceStateRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kSequenceState;
     RequestHead head;
     SequenceMessage sequence;
     void fields(auto& archive) { archive(head, sequence); }
-};
-struct SequenceStateAnswer {
-    std::int64_t last_value = 0;
-    bool is_called = false;
-    std::int64_t log_count = 0;
-    void fields(auto& archive) { archive(last_value, is_called, log_count); }
 };
 struct DropSequenceRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kDropSequence;

@@ -31,12 +31,14 @@ struct SequenceState {
     std::int64_t last_value = 1;
     bool is_called = false;
     std::int64_t log_count = 0;
+    void fields(auto& archive) { archive(last_value, is_called, log_count); }
 };
 
 /// A range of values allocated to one session: `count` values that start at `first` and step by the increment.
 struct SequenceValues {
     std::int64_t first = 0;
     std::int64_t count = 0;
+    void fields(auto& archive) { archive(first, count); }
 };
 
 /// The interface that allocates sequence values, locally in single-node mode or at the leader in a cluster. Changes are

@@ -207,28 +207,24 @@ std::string LeaderTerm::take(RaftNode from, const BeginSerializableRequest& requ
 }
 
 std::string LeaderTerm::take(RaftNode, const TakeValuesRequest& request, CancelToken&) {
-    const SequenceOptions options = request.sequence.options();
+    const SequenceOptions options = request.sequence.options;
     if (options.increment == 0) return failure(FieldReader::corrupt());
-    Result<std::optional<SequenceValues>> values = sequences_.take(request.sequence.id(), options);
-    if (!values.ok()) return failure(values.error());
-    if (!values->has_value()) return done(TakeValuesAnswer{});
-    return done(TakeValuesAnswer{(*values)->first, (*values)->count});
+    Result<std::optional<SequenceValues>> values = sequences_.take(request.sequence.id, options);
+    return values.ok() ? done(values->value_or(SequenceValues())) : failure(values.error());
 }
 
 std::string LeaderTerm::take(RaftNode, const SetSequenceRequest& request, CancelToken&) {
-    Status set = sequences_.set(request.sequence.id(), request.value, request.is_called);
+    Status set = sequences_.set(request.sequence.id, request.value, request.is_called);
     return set.ok() ? done() : failure(set.error());
 }
 
 std::string LeaderTerm::take(RaftNode, const SequenceStateRequest& request, CancelToken&) {
-    Result<SequenceState> state =
-        sequences_.state(request.sequence.id(), request.sequence.options());
-    if (!state.ok()) return failure(state.error());
-    return done(SequenceStateAnswer{state->last_value, state->is_called, state->log_count});
+    Result<SequenceState> state = sequences_.state(request.sequence.id, request.sequence.options);
+    return state.ok() ? done(*state) : failure(state.error());
 }
 
 std::string LeaderTerm::take(RaftNode, const DropSequenceRequest& request, CancelToken&) {
-    Status forgotten = sequences_.discard(request.sequence.id());
+    Status forgotten = sequences_.discard(request.sequence.id);
     return forgotten.ok() ? done() : failure(forgotten.error());
 }
 
