@@ -1,21 +1,9 @@
 #include "txn/node/standalone_node.h"
 
 #include "cluster/shards/shard_map.h"
-#include "cluster/state/state_names.h"
+#include "cluster/state/commit_checker.h"
 
 namespace aerolith {
-
-namespace {
-
-Result<Timestamp> recovered_timestamp(MvccStore& store, const Replica& replica) {
-    std::string value;
-    Timestamp mark;
-    if (TRY(store.get_state(state_names::kTimestampHighWater, value)))
-        mark = {TRY(ByteReader(value).get<std::uint64_t>())};
-    return std::max(mark, replica.visible());
-}
-
-}  // namespace
 
 StandaloneNode::StandaloneNode(MvccStore& store, LogStore& log, Runtime& runtime, SpillSpace& spill,
                                DigestOptions digests)
@@ -39,7 +27,8 @@ Result<std::unique_ptr<StandaloneNode>> StandaloneNode::open(
     TRY(node->replica_.recover());
     store.engine().discard_all_stagings();
     node->replica_.start(log_poll);
-    const Timestamp recovered = TRY(recovered_timestamp(store, node->replica_));
+    const Timestamp mark = TRY(closed_timestamp(store));
+    const Timestamp recovered = std::max(mark, node->replica_.visible());
     node->commits_ = std::make_unique<CommitPipeline>(node->replica_, runtime.clock, recovered,
                                                       node->locks_, node->prepared_);
     node->commits_->enable_ssi();

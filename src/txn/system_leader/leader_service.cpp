@@ -36,7 +36,6 @@ void LeaderService::replace(std::shared_ptr<LeaderTerm> next) {
         std::lock_guard lock(mutex_);
         term_.swap(next);
         began_ = parts_.clock.monotonic_nanos();
-        if (next) earlier_commits_ += next->commits();
     }
     if (next) next->end();
 }
@@ -164,11 +163,6 @@ Result<std::string> LeaderService::called(RaftNode from, std::string_view reques
     std::string answer = term->answer(from, kind, reader, cancel);
     if (kind == LeaderRequest::kRegister && !term->is_open() && all_registered(*term)) term->open();
     return answer;
-}
-
-std::uint64_t LeaderService::commits() {
-    std::lock_guard lock(mutex_);
-    return earlier_commits_ + (term_ ? term_->commits() : 0);
 }
 
 }  // namespace aerolith

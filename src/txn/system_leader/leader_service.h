@@ -53,9 +53,6 @@ class LeaderService final : public PeerHandler {
     void heard(RaftNode from) override;
     void disconnected(RaftNode peer) override;
 
-    /// Returns the number of commits that this node has made as the leader, over all terms.
-    std::uint64_t commits();
-
   private:
     std::shared_ptr<LeaderTerm> current();
     void replace(std::shared_ptr<LeaderTerm> next);
@@ -77,8 +74,7 @@ class LeaderService final : public PeerHandler {
     std::int64_t began_ = 0;
     std::set<RaftNode> silent_;  ///< nodes silent since their connection closed
     std::map<RaftNode, std::chrono::nanoseconds> silent_for_;
-    std::int64_t silence_checked_at_ = 0;  ///< used only by maintain()
-    std::uint64_t earlier_commits_ = 0;
+    std::int64_t silence_checked_at_ = 0;            ///< used only by maintain()
     std::map<RaftNode, std::int64_t> absent_since_;  ///< used only by maintain()
 };
 

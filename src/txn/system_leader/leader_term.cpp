@@ -1,12 +1,11 @@
 #include "txn/system_leader/leader_term.h"
 
 #include "cluster/commands/list.h"
-#include "cluster/state/state_names.h"
+#include "cluster/state/commit_checker.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/gateway/catalog_lease.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
-#include "txn/system_leader/leader_term_reply.h"
 
 namespace aerolith {
 
@@ -20,14 +19,10 @@ constexpr std::int64_t kPauseFactor = 20, kMinPauseNanos = 1'000'000'000,
 
 Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
                                                       const LeaderComponents& parts) {
-    std::string value;
     Timestamp recovered = parts.replica.visible();
     const CommitGroups* groups = parts.rows ? parts.rows->groups : nullptr;
     const bool ignores_mark = groups && groups->host().disabled == GroupGuard::kHighWaterMark;
-    if (!ignores_mark && TRY(parts.store.get_state(state_names::kTimestampHighWater, value))) {
-        const auto mark = TRY(ByteReader(value).get<std::uint64_t>());
-        recovered = std::max(recovered, Timestamp{mark});
-    }
+    if (!ignores_mark) recovered = std::max(recovered, TRY(closed_timestamp(parts.store)));
     std::shared_ptr<LeaderTerm> begun(new LeaderTerm(term, parts, recovered));
     const bool uses_groups = begun->uses_commit_groups();
     if (uses_groups) {
@@ -113,68 +108,41 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
 
 std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& reader,
                                CancelToken& cancel) {
+    using Handler = std::string (LeaderTerm::*)(RaftNode, FieldReader&, CancelToken&);
+    // kRelease and kRecall are one-way messages; see LeaderService::received().
+    static constexpr std::pair<LeaderRequest, Handler> kHandlers[] = {
+        {LeaderRequest::kRegister, &LeaderTerm::run<RegisterRequest>},
+        {LeaderRequest::kAcquire, &LeaderTerm::run<AcquireRequest>},
+        {LeaderRequest::kAcquireRows, &LeaderTerm::run<AcquireRowsRequest>},
+        {LeaderRequest::kAcquireAll, &LeaderTerm::run<AcquireAllRequest>},
+        {LeaderRequest::kReleaseAdvisory, &LeaderTerm::run<ReleaseAdvisoryRequest>},
+        {LeaderRequest::kSettle, &LeaderTerm::run<SettleRequest>},
+        {LeaderRequest::kListLocks, &LeaderTerm::run<ListLocksRequest>},
+        {LeaderRequest::kCheckDeadlock, &LeaderTerm::run<CheckDeadlockRequest>},
+        {LeaderRequest::kBlockers, &LeaderTerm::run<BlockersRequest>},
+        {LeaderRequest::kSnapshot, &LeaderTerm::run<SnapshotRequest>},
+        {LeaderRequest::kStage, &LeaderTerm::run<StageRequest>},
+        {LeaderRequest::kCommit, &LeaderTerm::run<CommitMessage>},
+        {LeaderRequest::kAbandon, &LeaderTerm::run<AbandonRequest>},
+        {LeaderRequest::kClose, &LeaderTerm::run<CloseRequest>},
+        {LeaderRequest::kBeginSerializable, &LeaderTerm::run<BeginSerializableRequest>},
+        {LeaderRequest::kBeginSsi, &LeaderTerm::run<BeginSsiRequest>},
+        {LeaderRequest::kSsiStep, &LeaderTerm::run<SsiStepRequest>},
+        {LeaderRequest::kTakeValues, &LeaderTerm::run<TakeValuesRequest>},
+        {LeaderRequest::kSetSequence, &LeaderTerm::run<SetSequenceRequest>},
+        {LeaderRequest::kSequenceState, &LeaderTerm::run<SequenceStateRequest>},
+        {LeaderRequest::kDropSequence, &LeaderTerm::run<DropSequenceRequest>},
+        {LeaderRequest::kPlaceShards, &LeaderTerm::run<PlaceShardsRequest>},
+        {LeaderRequest::kChangePlacement, &LeaderTerm::run<ChangePlacementRequest>},
+        {LeaderRequest::kNewestTimestamp, &LeaderTerm::run<NewestTimestampRequest>},
+        {LeaderRequest::kIssueTimestamps, &LeaderTerm::run<IssueTimestampsRequest>},
+        {LeaderRequest::kAllocateXid, &LeaderTerm::run<AllocateXidRequest>},
+        {LeaderRequest::kXidSnapshot, &LeaderTerm::run<XidSnapshotRequest>},
+        {LeaderRequest::kXidState, &LeaderTerm::run<XidStateRequest>},
+    };
     if (ended_.load()) return stale();
-    switch (kind) {
-        case LeaderRequest::kRegister:
-            return run<RegisterRequest>(from, reader, cancel);
-        case LeaderRequest::kAcquire:
-            return run<AcquireRequest>(from, reader, cancel);
-        case LeaderRequest::kAcquireRows:
-            return run<AcquireRowsRequest>(from, reader, cancel);
-        case LeaderRequest::kAcquireAll:
-            return run<AcquireAllRequest>(from, reader, cancel);
-        case LeaderRequest::kReleaseAdvisory:
-            return run<ReleaseAdvisoryRequest>(from, reader, cancel);
-        case LeaderRequest::kSettle:
-            return run<SettleRequest>(from, reader, cancel);
-        case LeaderRequest::kListLocks:
-            return run<ListLocksRequest>(from, reader, cancel);
-        case LeaderRequest::kCheckDeadlock:
-            return run<CheckDeadlockRequest>(from, reader, cancel);
-        case LeaderRequest::kBlockers:
-            return run<BlockersRequest>(from, reader, cancel);
-        case LeaderRequest::kSnapshot:
-            return run<SnapshotRequest>(from, reader, cancel);
-        case LeaderRequest::kStage:
-            return run<StageRequest>(from, reader, cancel);
-        case LeaderRequest::kCommit:
-            return run<CommitMessage>(from, reader, cancel);
-        case LeaderRequest::kAbandon:
-            return run<AbandonRequest>(from, reader, cancel);
-        case LeaderRequest::kClose:
-            return run<CloseRequest>(from, reader, cancel);
-        case LeaderRequest::kBeginSerializable:
-            return run<BeginSerializableRequest>(from, reader, cancel);
-        case LeaderRequest::kBeginSsi:
-            return run<BeginSsiRequest>(from, reader, cancel);
-        case LeaderRequest::kSsiStep:
-            return run<SsiStepRequest>(from, reader, cancel);
-        case LeaderRequest::kTakeValues:
-            return run<TakeValuesRequest>(from, reader, cancel);
-        case LeaderRequest::kSetSequence:
-            return run<SetSequenceRequest>(from, reader, cancel);
-        case LeaderRequest::kSequenceState:
-            return run<SequenceStateRequest>(from, reader, cancel);
-        case LeaderRequest::kDropSequence:
-            return run<DropSequenceRequest>(from, reader, cancel);
-        case LeaderRequest::kPlaceShards:
-            return run<PlaceShardsRequest>(from, reader, cancel);
-        case LeaderRequest::kChangePlacement:
-            return run<ChangePlacementRequest>(from, reader, cancel);
-        case LeaderRequest::kNewestTimestamp:
-            return run<NewestTimestampRequest>(from, reader, cancel);
-        case LeaderRequest::kIssueTimestamps:
-            return run<IssueTimestampsRequest>(from, reader, cancel);
-        case LeaderRequest::kAllocateXid:
-            return run<AllocateXidRequest>(from, reader, cancel);
-        case LeaderRequest::kXidSnapshot:
-            return run<XidSnapshotRequest>(from, reader, cancel);
-        case LeaderRequest::kXidState:
-            return run<XidStateRequest>(from, reader, cancel);
-        case LeaderRequest::kRelease:
-        case LeaderRequest::kRecall:
-            break;  // one-way messages; see LeaderService::received()
-    }
+    for (const auto& [served, handler] : kHandlers)
+        if (served == kind) return (this->*handler)(from, reader, cancel);
     return failure(FieldReader::corrupt());
 }
 

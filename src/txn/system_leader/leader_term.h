@@ -10,6 +10,7 @@
 #include "txn/placement/idle_groups.h"
 #include "txn/placement/merge_candidate_finder.h"
 #include "txn/placement/slice_loads.h"
+#include "txn/protocol/group_messages.h"
 #include "txn/protocol/reply.h"
 #include "txn/protocol/ssi_messages.h"
 #include "txn/protocol/xid_messages.h"
@@ -83,8 +84,6 @@ class LeaderTerm {
     /// Ends the term because another node may be the leader. Waiting requests fail.
     void end();
 
-    std::uint64_t commits() const { return commits_.commits(); }
-
   private:
     LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp recovered);
 
@@ -92,9 +91,10 @@ class LeaderTerm {
     std::string run(RaftNode from, FieldReader& reader, CancelToken& cancel);
     bool is_registered(RaftNode node, std::uint64_t incarnation);
 
-    template <class Answer>
-    std::string done(const Answer& answer);
-    std::string done() { return encode_reply(Verdict::kDone, parts_.replica.visible()); }
+    std::string done(const auto&... answer) {
+        const std::string body = encode_group_fields(answer...);
+        return encode_reply(Verdict::kDone, parts_.replica.visible(), body);
+    }
     std::string failure(const Error& error);
     std::string stale();
     /// Runs `work` with the session's `busy` mutex held, and returns the encoded reply.

@@ -7,7 +7,6 @@
 #include "txn/commit/read_spans.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term.h"
-#include "txn/system_leader/leader_term_reply.h"
 
 namespace aerolith {
 

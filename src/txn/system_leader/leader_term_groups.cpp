@@ -90,6 +90,19 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
     return propose_change(encode_entry(entry));
 }
 
+std::string LeaderTerm::take(RaftNode, const ChangePlacementRequest& request, CancelToken& cancel) {
+    const PlacementChange& order = request.order;
+    Status changed = FieldReader::corrupt();
+    if (order.kind == PlacementChange::Kind::kAssign) changed = assign_indexes(order);
+    if (order.kind == PlacementChange::Kind::kAssignHistory) changed = assign_history(order);
+    if (order.kind == PlacementChange::Kind::kMove && uses_commit_groups())
+        changed = move_group_replica(order);
+    if (order.kind == PlacementChange::Kind::kRepair && uses_commit_groups())
+        changed = begin_repairs(order.lost, cancel);
+    if (ended_.load()) return stale();
+    return changed.ok() ? done() : failure(changed.error());
+}
+
 Status LeaderTerm::assign_indexes(const PlacementChange& order) {
     const ReplicaPolicy policy{order.replicas, std::string(order.labels)};
     return change_groups([&](GroupPlacement& placement) -> Status {

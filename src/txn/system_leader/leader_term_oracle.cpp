@@ -2,7 +2,7 @@
 #include "cluster/commands/group_commit.h"
 #include "txn/protocol/group_layout.h"
 #include "txn/protocol/leader_errors.h"
-#include "txn/system_leader/leader_term_reply.h"
+#include "txn/system_leader/leader_term.h"
 
 namespace aerolith {
 

@@ -11,7 +11,6 @@
 #include "txn/placement/group_health.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term.h"
-#include "txn/system_leader/leader_term_reply.h"
 
 namespace aerolith {
 

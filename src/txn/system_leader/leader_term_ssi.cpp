@@ -1,7 +1,6 @@
 // The leader's handlers for serializable snapshot isolation. gateway_ssi.cpp sends the requests.
 #include "txn/protocol/group_messages.h"
 #include "txn/system_leader/leader_term.h"
-#include "txn/system_leader/leader_term_reply.h"
 
 namespace aerolith {
 

@@ -3,7 +3,6 @@
 #include "cluster/commands/write_transaction.h"
 #include "txn/journal/journals.h"
 #include "txn/system_leader/leader_term.h"
-#include "txn/system_leader/leader_term_reply.h"
 
 namespace aerolith {
 
