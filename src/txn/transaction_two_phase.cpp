@@ -70,9 +70,9 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
         return error(SqlState::kDuplicateObject, "transaction identifier \"{}\" is already in use",
                      hold.id);
     }
-    FieldWriter table_locks;
-    table_locks(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
-    entry.insert(0, ByteWriter().put(std::string_view(table_locks.take())).take());
+    const std::string table_locks =
+        encode_group_fields(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
+    entry.insert(0, ByteWriter().put(std::string_view(table_locks)).take());
     dropped_indexes_.clear();  // they are dropped by COMMIT PREPARED
     change_log_.reset();
     change_head_.clear();
@@ -128,10 +128,8 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     ends_prepared_ = prepared.hold.key();
     if (!commits) return {};
     ByteReader stored(entry);
-    FieldReader fields(TRY(stored.get_string()));
-    std::vector<TableLockCondition> table_locks;
-    fields(table_locks);
-    TRY(fields.finish());
+    const std::string_view encoded = TRY(stored.get_string());
+    const auto table_locks = TRY(decode_group_fields<std::vector<TableLockCondition>>(encoded));
     if (basis_) basis_->note_prepared(table_locks, prepared_at);
     return replay_writes(stored.rest());
 }

@@ -1,7 +1,8 @@
 // The functions that report transaction IDs, their states and snapshots of them.
 #include "common/bytes.h"
 #include "session/session_function.h"
-#include "txn/node/find_xid_source.h"
+#include "txn/commit/xid_source.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 namespace {
@@ -16,7 +17,7 @@ Result<Value> assigned_xid(SessionTransaction& transaction, const std::vector<Va
 }
 
 Result<Value> current_xid_snapshot(SessionContext& session) {
-    XidSource* xids = find_xid_source(session.storage());
+    XidSource* xids = session.storage().xids();
     if (!xids) return not_supported("a snapshot of transaction IDs in byzantine mode");
     const Transaction& transaction = session.transaction();
     const bool is_fixed = transaction.isolation() != IsolationLevel::kReadCommitted;
@@ -32,7 +33,7 @@ Result<Value> current_xid_snapshot(SessionContext& session) {
 }
 
 Result<Value> xid_status(CatalogView& session, const std::vector<Value>& arguments) {
-    XidSource* xids = find_xid_source(session.storage());
+    XidSource* xids = session.storage().xids();
     if (!xids) return not_supported("the status of a transaction ID in byzantine mode");
     switch (TRY(xids->state(static_cast<Xid>(arguments[0].as<std::int64_t>())))) {
         case XidSource::State::kRunning:

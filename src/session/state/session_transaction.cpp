@@ -14,7 +14,7 @@
 #include "session/state/temporary_tables.h"
 #include "txn/commit/xid_registry.h"
 #include "txn/gateway/commit_groups.h"
-#include "txn/node/find_xid_source.h"
+#include "txn/node/node_storage.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -56,7 +56,7 @@ Status SessionTransaction::ensure() {
 
 Result<std::int64_t> SessionTransaction::durable_id() {
     if (durable_id_ != 0) return durable_id_;
-    if (XidSource* xids = find_xid_source(session_.storage())) {
+    if (XidSource* xids = session_.storage().xids()) {
         durable_id_ =
             static_cast<std::int64_t>(TRY(xids->allocate(session_.process().slot->locks())));
     } else {
@@ -102,7 +102,7 @@ Status SessionTransaction::set_options(const TransactionOptions& options,
 }
 
 void SessionTransaction::release_durable_id(bool committed) {
-    if (XidSource* xids = durable_id_ != 0 ? find_xid_source(session_.storage()) : nullptr)
+    if (XidSource* xids = durable_id_ != 0 ? session_.storage().xids() : nullptr)
         xids->release(session_.process().slot->locks(), committed);
 }
 

@@ -4,7 +4,7 @@
 #include "session/state/session_transaction.h"
 #include "session/statements/transaction_statements.h"
 #include "txn/commit/xid_registry.h"
-#include "txn/node/find_xid_source.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 
@@ -39,7 +39,7 @@ Result<std::string> end_prepared_transaction(std::string_view id, bool commits,
             transaction.discard_on_commit({oid, generation});
     }
     const std::optional<Xid> xid = xid_of_prepared(prepared->hold);
-    XidSource* xids = xid ? find_xid_source(session.storage()) : nullptr;
+    XidSource* xids = xid ? session.storage().xids() : nullptr;
     const LockOwner& owner = session.process().slot->locks();
     if (xids) xids->adopt(owner, *xid, commits);
     Status ended = transaction.commit();

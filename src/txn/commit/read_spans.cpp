@@ -9,6 +9,19 @@ constexpr std::size_t kIndexPrefix = 4;
 bool same_index(const KeySpan& a, const KeySpan& b) {
     return a.start.compare(0, kIndexPrefix, b.start, 0, kIndexPrefix) == 0;
 }
+
+/// Merges each of the sorted `spans` into its predecessor if `joins` holds for the two.
+void join_spans(std::vector<KeySpan>& spans, const auto& joins) {
+    std::size_t kept = 0;
+    for (std::size_t i = 1; i < spans.size(); ++i) {
+        if (joins(spans[kept], spans[i])) {
+            spans[kept].end = std::max(spans[kept].end, spans[i].end);
+        } else {
+            if (++kept != i) spans[kept] = std::move(spans[i]);
+        }
+    }
+    if (!spans.empty()) spans.resize(kept + 1);
+}
 }  // namespace
 
 void ReadSpans::add_key(std::string_view key) {
@@ -35,15 +48,7 @@ void ReadSpans::add_all(const ReadSpans& other) {
 void ReadSpans::coarsen() {
     std::sort(spans_.begin(), spans_.end(),
               [](const KeySpan& a, const KeySpan& b) { return a.start < b.start; });
-    std::size_t kept = 0;
-    for (std::size_t i = 1; i < spans_.size(); ++i) {
-        if (same_index(spans_[kept], spans_[i])) {
-            spans_[kept].end = std::max(spans_[kept].end, spans_[i].end);
-        } else {
-            if (++kept != i) spans_[kept] = std::move(spans_[i]);
-        }
-    }
-    spans_.resize(kept + 1);
+    join_spans(spans_, same_index);
 }
 
 void ReadSpans::settle() {
@@ -52,15 +57,7 @@ void ReadSpans::settle() {
     const auto added = std::ranges::is_sorted_until(spans_, {}, &KeySpan::start);
     std::ranges::sort(added, spans_.end(), {}, &KeySpan::start);
     std::ranges::inplace_merge(spans_, added, {}, &KeySpan::start);
-    std::size_t kept = 0;
-    for (std::size_t i = 1; i < spans_.size(); ++i) {
-        if (spans_[i].start <= spans_[kept].end) {
-            spans_[kept].end = std::max(spans_[kept].end, spans_[i].end);
-        } else {
-            if (++kept != i) spans_[kept] = std::move(spans_[i]);
-        }
-    }
-    if (!spans_.empty()) spans_.resize(kept + 1);
+    join_spans(spans_, [](const KeySpan& a, const KeySpan& b) { return b.start <= a.end; });
 }
 
 std::unique_ptr<ReadSpans> ReadSpans::settled_copy() const {

@@ -6,9 +6,6 @@
 #include <algorithm>
 
 namespace aerolith {
-namespace {
-constexpr auto kForUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);
-}
 
 SessionHead GatewaySession::head() {
     SessionHead head = counts();

@@ -31,8 +31,7 @@ Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std
         if (closed_.load()) return closed_error();
         partition.outwaiters.push_back(&waiter);
     }
-    const Deadline give_up =
-        owner.lock_timeout.count() > 0 ? Deadline::after(owner.lock_timeout) : Deadline::never();
+    const Deadline give_up = owner.lock_deadline();
     const Waiting waiting(wait_event_of(tag.lock_class));
     LockWaitTimer::Scope timed(owner, {tag, mode});
     const WaitResult result = wait(waiter.event, give_up, &cancel);
@@ -43,7 +42,7 @@ Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std
             wait_uninterrupted(waiter.event);
         }
         if (result == WaitResult::kCancelled) return cancel.error();
-        return Error(SqlState::kLockNotAvailable, "canceling statement due to lock timeout");
+        return lock_timeout_error();
     }
     if (waiter.refused) return closed_error();
     timed.set_acquired();

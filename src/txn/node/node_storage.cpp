@@ -324,8 +324,8 @@ Status NodeStorage::vacuum(bool keep_history, std::span<const std::string> prefi
 Status NodeStorage::checkpoint() {
     return parts_->maintenance->checkpoint();
 }
-XidRegistry* NodeStorage::xids() {
-    return parts_->alone ? &parts_->alone->xids() : nullptr;
+XidSource* NodeStorage::xids() {
+    return parts_->alone ? &parts_->alone->xids() : parts_->cluster->transactions().xids();
 }
 
 ClusterNode* NodeStorage::cluster() {

@@ -27,7 +27,7 @@ class KeyManager;
 class Scrub;
 class PeerHandler;
 class ShardMap;
-class XidRegistry;
+class XidSource;
 
 struct NodeStorageOptions {
     std::size_t log_segment_bytes = 16u << 20;
@@ -120,8 +120,8 @@ class NodeStorage {
     ClusterNode* cluster();
     /// Returns the snapshot for `read_from = local`. With commit groups, it can be older than the catalog.
     Timestamp local_snapshot(CancelToken& cancel);
-    /// Returns the states of transaction IDs, or nullptr in a cluster.
-    XidRegistry* xids();
+    /// Returns the node's source of transaction IDs, or nullptr if its cluster does not track their states.
+    XidSource* xids();
     /// Blocks the calling thread until this node knows the leader and has caught up with it. Returns 57P03 if
     /// `keep_waiting` returns false before a leader is known. Returns immediately in single-node mode.
     Status await_leader(const std::function<bool()>& keep_waiting);

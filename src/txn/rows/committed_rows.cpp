@@ -80,7 +80,7 @@ Result<bool> CommittedRows::get_placed(const ReadBatcher::Source& source, std::s
 PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_view> keys,
                                                   Timestamp since, CancelToken& cancel) {
     PrefetchedVersions versions;
-    if (all_here()) return versions;
+    if (has_all()) return versions;
     std::vector<std::string> remote;
     for (const std::string_view key : keys)
         if (is_in_group(key)) remote.emplace_back(key);
@@ -164,7 +164,7 @@ Result<bool> CommittedRows::untouched(const KeySpan& span, CancelToken& cancel) 
 
 Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::size_t parts,
                                                    CancelToken& cancel, Timestamp at) {
-    if (all_here()) return store_.divide(span, parts);
+    if (has_all()) return store_.divide(span, parts);
     std::vector<DividedRange> ranges;
     for (KeySpan rest = span; rest.start < rest.end; rest.start = ranges.back().span.end) {
         RowReadRequest question{RowReadKind::kDivide, at, {}, first_piece(rest)};
@@ -240,19 +240,15 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
     return {};
 }
 
-bool CommittedRows::has_all() const {
-    return all_here();
-}
-
 bool CommittedRows::is_always_here(const KeySpan& span) const {
-    return all_here() || span.end <= GroupLayout::kFirstKey || is_local(span.start);
+    return has_all() || span.end <= GroupLayout::kFirstKey || is_local(span.start);
 }
 
 std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span, Timestamp at) {
     auto here = [this](const KeySpan& span) {
         return store_.engine().approximate_bytes(Family::kRows, span.start, span.end);
     };
-    if (all_here()) return here(span);
+    if (has_all()) return here(span);
     std::uint64_t bytes = 0;
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
@@ -415,7 +411,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
 
 std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, ReadTime time, Direction direction,
                                                 CancelToken& cancel, const ScanHints& hints) {
-    if (all_here()) return store_.scan(std::move(span), time.at, direction);
+    if (has_all()) return store_.scan(std::move(span), time.at, direction);
     if (span.end.empty()) span.end = kEndOfKeys;
     return std::make_unique<PlacedCursor>(*this, std::move(span), time, direction, cancel, hints);
 }

@@ -52,7 +52,7 @@ class CommittedRows {
                                       CancelToken& cancel);
     /// Returns false only if no commit after `snapshot` has written the key. Performs no I/O.
     bool may_have_changed(std::string_view key, Timestamp snapshot) const {
-        return !all_here() || store_.may_have_changed(key, snapshot);
+        return !has_all() || store_.may_have_changed(key, snapshot);
     }
     Result<bool> keys_kept_since(std::string_view key, Timestamp at, CancelToken& cancel);
     /// Returns true if no key in `span` has any version.
@@ -69,7 +69,7 @@ class CommittedRows {
     Status scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
                         CancelToken& cancel, const SpanSet& omitted = {});
     /// Returns whether this node can serve all rows.
-    bool has_all() const;
+    bool has_all() const { return !groups(); }
     /// Returns whether this node always has all rows of the span, because they belong to no commit group.
     bool is_always_here(const KeySpan& span) const;
     /// Returns the leading subrange of `span` for a columnar scan; see SegmentStore::first_piece(). Only rows stored on
@@ -94,9 +94,6 @@ class CommittedRows {
   private:
     class PlacedCursor;
 
-    /// Returns whether every node stores all rows. That can change during a read, so check it both before and after
-    /// reading the store.
-    bool all_here() const { return !groups(); }
     Result<bool> get_placed(const ReadBatcher::Source& source, std::string_view key, RowBuffer& out,
                             ReadBatcher* batcher, std::span<const std::string_view> next_keys);
     /// Answers from the commit group that owns the keys, or else from the local store.
