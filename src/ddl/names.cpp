@@ -195,8 +195,7 @@ Status check_same_access(const RelationDescriptor& checked, const RelationDescri
 Result<RelationPtr> lock_found(RelationPtr found, const ast::RelationName& name,
                                RelationLockMode mode, StatementContext& context, bool missing_ok) {
     for (;;) {
-        TRY(context.transaction().lock_relation(found->oid, mode));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(found->oid, mode));
         RelationPtr present = TRY(find_relation(name, context, missing_ok));
         if (present) TRY(check_same_access(*found, *present, context));
         if (!present || present->oid == found->oid) return present;

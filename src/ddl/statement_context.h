@@ -43,6 +43,17 @@ class StatementContext : public CatalogView {
     /// Reloads the catalog. Call it after a lock wait, during which other transactions may have changed it.
     virtual Status refresh_catalog() = 0;
 
+    /// Stores a descriptor and calls catalog_changed().
+    Status save(const auto& descriptor) {
+        TRY(store().put(descriptor));
+        return catalog_changed();
+    }
+    /// Locks a relation and reloads the catalog. Returns the relation's latest descriptor, or null if it was dropped.
+    Result<RelationPtr> lock_latest(Oid relation, RelationLockMode mode) {
+        TRY(transaction().lock_relation(relation, mode));
+        TRY(refresh_catalog());
+        return catalog().relation(relation);
+    }
     virtual const std::string& data_directory() = 0;
     virtual Oid session_role() = 0;
     virtual Result<Oid> new_oid() = 0;

@@ -71,8 +71,7 @@ Status change_default_acls(const std::function<Status(std::vector<DefaultAcl>&)>
     if (entries == default_acls(context)) return {};
     DatabaseDescriptor database = *context.catalog().databases().at(context.database());
     database.default_acls = std::move(entries);
-    TRY(context.store().put(database));
-    return context.catalog_changed();
+    return context.save(database);
 }
 
 Status change_default_acl(const AclChange& change, AclKind kind, Oid schema,

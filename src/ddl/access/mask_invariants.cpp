@@ -58,9 +58,7 @@ Status check_mask_invariants(std::span<const Oid> changed, const Catalog& before
 }
 
 Status reset_mask_to_null(Oid table, Oid policy, StatementContext& context) {
-    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
-    const RelationPtr present = context.catalog().relation(table);
+    const RelationPtr present = TRY(context.lock_latest(table, RelationLockMode::kAccessExclusive));
     if (!present) return {};
     RelationDescriptor changed = *present;
     const auto mask = std::ranges::find(changed.policies, policy, &PolicyDescriptor::oid);
@@ -72,8 +70,7 @@ Status reset_mask_to_null(Oid table, Oid policy, StatementContext& context) {
     mask->visible =
         TRY(define_expression(*parsed[0].statement->as<ast::PolicyStatement>().visible,
                               BoundTree::Kind::kPolicy, present.get(), context.bind_environment()));
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 }  // namespace aerolith

@@ -94,8 +94,7 @@ Status drop_identity(const ast::AlterTableCommand& command, RelationDescriptor& 
     column.default_value.reset();
     column.default_oid = kInvalidOid;
     if (!sequence) return {};
-    TRY(context.store().put(table));
-    TRY(context.catalog_changed());
+    TRY(context.save(table));
     DropPlan plan(context);
     plan.add_relation(sequence);
     TRY(plan.check_dependents(true, ""));

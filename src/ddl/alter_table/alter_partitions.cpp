@@ -3,6 +3,7 @@
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/tables/parents.h"
@@ -66,13 +67,9 @@ Status check_partitions_not_null(const ast::AlterTableCommand& command,
 /// A partitioned index is invalid while the index of one of its partitions is.
 Status invalidate_upwards(Oid index, StatementContext& context) {
     while (index != kInvalidOid && context.catalog().index(index).index->valid) {
-        RelationDescriptor table = *context.catalog().index(index).table;
-        IndexDescriptor& incomplete =
-            *std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
-        incomplete.valid = false;
-        index = incomplete.parent;
-        TRY(context.store().put(table));
-        TRY(context.catalog_changed());
+        const Catalog::IndexLocation place = context.catalog().index(index);
+        index = place.index->parent;
+        TRY(set_valid(place, false, context));
     }
     return {};
 }
@@ -108,17 +105,14 @@ Status check_index_attachable(const Catalog::IndexLocation& own,
 /// An index created ON ONLY a partitioned table becomes valid once every partition has a valid index.
 Status validate_upwards(Oid index, StatementContext& context) {
     while (index != kInvalidOid) {
-        RelationDescriptor table = *context.catalog().index(index).table;
-        for (Oid child : context.catalog().children(table.oid)) {
+        const Catalog::IndexLocation place = context.catalog().index(index);
+        for (Oid child : context.catalog().children(place.table->oid)) {
             const IndexDescriptor* own =
                 partition_of_index(*context.catalog().relation(child), index);
             if (!own || !own->valid) return {};
         }
-        IndexDescriptor& complete = *std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
-        complete.valid = true;
-        index = complete.parent;
-        TRY(context.store().put(table));
-        TRY(context.catalog_changed());
+        index = place.index->parent;
+        TRY(set_valid(place, true, context));
     }
     return {};
 }
@@ -312,8 +306,7 @@ Status attach_index_partition(const ast::AlterTableStatement& statement,
     RelationDescriptor changed = *table;
     attach_index(*std::ranges::find(changed.indexes, own->oid, &IndexDescriptor::oid), changed,
                  *index);
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return validate_upwards(index->oid, context);
 }
 

@@ -326,8 +326,7 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
 
 Status TableAlteration::save(const RelationDescriptor& changed) {
     TRY(check_partitioned(changed, context_.catalog()));
-    TRY(context_.store().put(changed));
-    TRY(context_.catalog_changed());
+    TRY(context_.save(changed));
     table_ = context_.catalog().relation(changed.oid);
     return {};
 }
@@ -426,10 +425,9 @@ Status alter_relation(const ast::AlterTableStatement& statement, RelationPtr rel
         return {};
     for (Oid locked = kInvalidOid; locked != relation->oid;) {
         locked = relation->oid;
-        TRY(context.transaction().lock_relation(locked, relation->kind == RelationKind::kView
-                                                            ? RelationLockMode::kAccessExclusive
-                                                            : lock_of(statement)));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(locked, relation->kind == RelationKind::kView
+                                            ? RelationLockMode::kAccessExclusive
+                                            : lock_of(statement)));
         relation = TRY(find_relation(statement.relation, context));
         TRY(check());
     }

@@ -124,9 +124,7 @@ Status OnlineAlterTable::begin_copy() {
 
 Status OnlineAlterTable::continue_copy(const std::string& shape) {
     const StoredJob& job = job_->stored();
-    TRY(context_.transaction().lock_relation(job.table, RelationLockMode::kShareUpdateExclusive));
-    TRY(context_.refresh_catalog());
-    table_ = context_.catalog().relation(job.table);
+    table_ = TRY(context_.lock_latest(job.table, RelationLockMode::kShareUpdateExclusive));
     if (table_ && table_->storage == progress_.storage) return {};
     if (table_) TRY(require_unused(*table_, "ALTER TABLE", context_));
     if (!table_ || !shape.starts_with(shape_of(*table_)) ||
@@ -210,9 +208,8 @@ bool OnlineAlterTable::is_ours(const RelationPtr& table) const {
 Status OnlineAlterTable::relock_after_failure() {
     TRY(context_.eval().check_interrupts());
     TRY(context_.restart_transaction());
-    TRY(context_.transaction().lock_relation(table_->oid, RelationLockMode::kShareUpdateExclusive));
-    TRY(context_.refresh_catalog());
-    const RelationPtr now = context_.catalog().relation(table_->oid);
+    const RelationPtr now =
+        TRY(context_.lock_latest(table_->oid, RelationLockMode::kShareUpdateExclusive));
     if (is_ours(now) && shape_of(*now) == shape_of(*table_)) return {};
     return altered_meanwhile(table_->name);
 }

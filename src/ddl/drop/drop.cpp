@@ -66,8 +66,7 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
     if (relation->partition_bound)
         TRY(context.transaction().lock_relation(relation->parents[0],
                                                 RelationLockMode::kAccessExclusive));
-    TRY(context.transaction().lock_relation(relation->oid, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
+    TRY(context.lock_latest(relation->oid, RelationLockMode::kAccessExclusive));
     // The relation may have been renamed or dropped while we waited for the lock.
     const RelationPtr locked = TRY(find_relation(name, context, true));
     if (locked && locked->oid == relation->oid) return locked;
@@ -153,8 +152,7 @@ FoundObject find_dropped_object(const ObjectLookup& lookup) {
         if (!object || !object->table || object->table->oid == locked) return object;
         TRY(require_owner(*object, context));
         locked = object->table->oid;
-        TRY(context.transaction().lock_relation(locked, RelationLockMode::kAccessExclusive));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(locked, RelationLockMode::kAccessExclusive));
     }
 }
 

@@ -497,9 +497,7 @@ Status DropPlan::execute_parts() {
                               : prepare_drop(item.oid, context_));
         if (item.removal.empty()) continue;
         if (item.relation) {
-            TRY(context_.transaction().lock_relation(item.relation->oid,
-                                                     RelationLockMode::kAccessExclusive));
-            TRY(context_.refresh_catalog());
+            TRY(context_.lock_latest(item.relation->oid, RelationLockMode::kAccessExclusive));
         }
         // Another transaction, or the CASCADE of an earlier removal, may have taken it.
         if (!remains(item)) continue;

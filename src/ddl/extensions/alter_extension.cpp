@@ -107,8 +107,7 @@ Status move_member(Oid member, const ExtensionDescriptor& extension, Oid schema,
     OperatorDescriptor op = moved->descriptor;
     for (OperatorName* partner : {&op.commutator, &op.negator})
         if (partner->schema == extension.schema) partner->schema = schema;
-    TRY(context.store().put(op));
-    return context.catalog_changed();
+    return context.save(op);
 }
 
 }  // namespace

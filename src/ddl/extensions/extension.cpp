@@ -17,8 +17,7 @@ Status put_plpgsql(std::optional<std::string> comment, StatementContext& context
     DatabaseDescriptor changed = *context.catalog().find_database(context.database_name());
     if (changed.plpgsql == comment) return {};
     changed.plpgsql = std::move(comment);
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 const std::vector<ExtensionDescriptor>& extensions_of(CatalogView& context) {
@@ -51,8 +50,7 @@ Result<ExtensionDescriptor> owned_extension(std::string_view name, StatementCont
 Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context) {
     DatabaseDescriptor database = *context.catalog().databases().at(context.database());
     database.extensions = std::move(extensions);
-    TRY(context.store().put(database));
-    return context.catalog_changed();
+    return context.save(database);
 }
 
 Status put_extension(const ExtensionDescriptor& extension, StatementContext& context) {

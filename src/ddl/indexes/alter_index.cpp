@@ -45,8 +45,7 @@ Result<Catalog::IndexLocation> lock_altered_index(const ast::RelationName& name,
         Catalog::IndexLocation place = TRY(find_index(name, context));
         TRY(require_owner(place, context));
         if (std::exchange(locked, place.table->oid) == place.table->oid) return place;
-        TRY(context.transaction().lock_relation(locked, RelationLockMode::kShareUpdateExclusive));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(locked, RelationLockMode::kShareUpdateExclusive));
     }
 }
 
@@ -75,8 +74,7 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
             std::ranges::move(TRY(index_storage({command.options, {}, index.method}, context)),
                               std::back_inserter(index.options));
     }
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 }  // namespace aerolith

@@ -214,8 +214,7 @@ class ConcurrentBuild {
         std::swap(built.columns, replaced.columns);  // columns carry their collation versions
         replaced.valid = true;
         built.valid = false;
-        TRY(context_.store().put(changed));
-        return context_.catalog_changed();
+        return context_.save(changed);
     }
 
     const BuildTask task_;

@@ -80,8 +80,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
     TRY(claim_relation_name(changed.schema, index.name, index.oid, context));
     changed.indexes.push_back(index);
     TRY(check_partitioned(changed, context.catalog()));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     const RelationPtr indexed = context.catalog().relation(table->oid);
     if (!index.valid && !table->partition_key) {
         TRY(place_table_replicas(*indexed, context));

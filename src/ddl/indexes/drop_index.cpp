@@ -30,15 +30,6 @@ Result<Catalog::IndexLocation> find_dropped(const ast::RelationName& name, bool 
     return place;
 }
 
-/// Locks the index's table and looks the index up again. The result is empty if it was dropped meanwhile.
-Result<Catalog::IndexLocation> lock_table_of(const Catalog::IndexLocation& found,
-                                             RelationLockMode mode, StatementContext& context) {
-    const Oid index = found.index->oid;
-    TRY(context.transaction().lock_relation(found.table->oid, mode));
-    TRY(context.refresh_catalog());
-    return context.catalog().index(index);
-}
-
 Status check_free(const Catalog::IndexLocation& place, const Catalog& catalog) {
     if (const IndexDescriptor* parent = catalog.index(place.index->parent).index)
         return error(SqlState::kDependentObjectsStillExist,
@@ -59,7 +50,8 @@ Result<Catalog::IndexLocation> lock_dropped(const ast::RelationName& name, bool 
     Catalog::IndexLocation place = TRY(find_dropped(name, if_exists, context));
     if (!place.index) return place;
     TRY(require_owner(place, context));
-    place = TRY(lock_table_of(place, mode, context));
+    TRY(context.lock_latest(place.table->oid, mode));
+    place = context.catalog().index(place.index->oid);  // it may have been dropped meanwhile
     if (!place.index)
         return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", display_name(name));
     TRY(check_free(place, context.catalog()));
@@ -72,8 +64,7 @@ Status remove(const Catalog::IndexLocation& place, StatementContext& context) {
     context.transaction().drop_index_on_commit(place.index->storage);
     TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, place.index->name));
     std::erase_if(changed.indexes, [&](const IndexDescriptor& index) { return index.oid == oid; });
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status drop(const ast::RelationName& name, bool if_exists, bool cascade,
@@ -112,8 +103,7 @@ Status drop_concurrently(const ast::RelationName& name, bool if_exists, Statemen
 Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, StatementContext& context) {
     TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive,
                                             WaitPolicy::kOutwait));
-    TRY(context.transaction().lock_relation(table, RelationLockMode::kShareUpdateExclusive));
-    TRY(context.refresh_catalog());
+    TRY(context.lock_latest(table, RelationLockMode::kShareUpdateExclusive));
     std::vector<IndexId> storages;
     for (Oid oid : indexes) {
         const Catalog::IndexLocation place = context.catalog().index(oid);

@@ -163,8 +163,7 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
 Status set_valid(const Catalog::IndexLocation& place, bool valid, StatementContext& context) {
     RelationDescriptor changed = *place.table;
     std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid)->valid = valid;
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Error as_index_build_error(Error failure, const RelationDescriptor& table,

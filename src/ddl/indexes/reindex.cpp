@@ -192,22 +192,10 @@ class Reindexing {
         return {};
     }
 
-    /// Locks a table and returns its latest descriptor, or nullptr if it was dropped.
-    Result<RelationPtr> lock(Oid table, RelationLockMode mode) {
-        TRY(context_.transaction().lock_relation(table, mode));
-        TRY(context_.refresh_catalog());
-        return context_.catalog().relation(table);
-    }
-
-    Status save(const RelationDescriptor& table) {
-        TRY(context_.store().put(table));
-        return context_.catalog_changed();
-    }
-
     Status reindex(Oid oid, Oid only) {
         const RelationPtr table =
-            TRY(lock(oid, concurrently_ ? RelationLockMode::kShareUpdateExclusive
-                                        : RelationLockMode::kShare));
+            TRY(context_.lock_latest(oid, concurrently_ ? RelationLockMode::kShareUpdateExclusive
+                                                        : RelationLockMode::kShare));
         if (!table) return {};
         if (is_of_another_session(*table, context_))
             return Error(SqlState::kFeatureNotSupported,
@@ -234,12 +222,13 @@ class Reindexing {
     }
 
     Status move_indexes(Oid oid, const std::vector<Oid>& indexes) {
-        const RelationPtr table = TRY(lock(oid, RelationLockMode::kShareUpdateExclusive));
+        const RelationPtr table =
+            TRY(context_.lock_latest(oid, RelationLockMode::kShareUpdateExclusive));
         if (!table) return {};
         RelationDescriptor changed = *table;
         for (IndexDescriptor& index : changed.indexes)
             if (std::ranges::count(indexes, index.oid) > 0) index.tablespace = *tablespace_;
-        return save(changed);
+        return context_.save(changed);
     }
 
     void warn_of(const RelationDescriptor& table, const IndexDescriptor& index) {
@@ -257,7 +246,8 @@ class Reindexing {
     Status replace_concurrently(const RelationDescriptor& table, const std::vector<Oid>& indexes) {
         std::vector<Oid> twins;
         for (Oid index : indexes) {
-            const RelationPtr now = TRY(lock(table.oid, RelationLockMode::kShareUpdateExclusive));
+            const RelationPtr now =
+                TRY(context_.lock_latest(table.oid, RelationLockMode::kShareUpdateExclusive));
             if (!now || !now->find_index(index)) continue;
             TRY(require_unused(*now, "REINDEX INDEX", context_));
             const IndexDescriptor twin = TRY(add_duplicate_index(*now, *now->find_index(index)));
@@ -279,7 +269,7 @@ class Reindexing {
         twin.valid = twin.primary = twin.clustered = false;
         TRY(claim_relation_name(table.schema, twin.name, twin.oid, context_));
         table.indexes.push_back(twin);
-        TRY(save(table));
+        TRY(context_.save(table));
         TRY(place_table_replicas(table, context_));
         return twin;
     }
@@ -294,9 +284,7 @@ class Reindexing {
 
 Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     // Lock exclusively: a statement planned with the old index storage would miss later writes.
-    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
-    const RelationPtr locked = context.catalog().relation(table);
+    const RelationPtr locked = TRY(context.lock_latest(table, RelationLockMode::kAccessExclusive));
     if (!locked || !locked->find_index(index)) return {};
     RelationDescriptor changed = *locked;
     TRY(require_unused(changed, "REINDEX INDEX", context));
@@ -305,8 +293,7 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     built.storage = TRY(new_storage_id(changed, context));
     built.valid = true;
     refresh_collation_versions(built);
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     CommandProgress progress(ProgressView::kCreateIndex, "REINDEX", table, "building index",
                              context);
     progress.set("index_relid", index);

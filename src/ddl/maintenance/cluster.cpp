@@ -76,8 +76,7 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index, bool
             Severity::kInfo,
             fmt::format("clustering \"{}.{}\" using index scan on \"{}\"",
                         context.catalog().schema(table->schema)->name, table->name, index.name));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
                              context);
     progress.set("cluster_index_relid", index.oid);
@@ -93,8 +92,7 @@ Status cluster_each(const std::vector<Oid>& indexes, bool verbose, StatementCont
         TRY(context.next_transaction());
         const RelationPtr table = context.catalog().index(oid).table;
         if (!table || !may_maintain(*table, context)) continue;
-        TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(table->oid, RelationLockMode::kAccessExclusive));
         const Catalog::IndexLocation place = context.catalog().index(oid);
         if (!place.index) continue;
         TRY(check_clusterable(*place.index));
@@ -121,8 +119,7 @@ Result<RelationPtr> lock_clustered(const ast::RelationName& name, StatementConte
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                          table->name);
         if (std::exchange(locked, table->oid) == table->oid) return table;
-        TRY(context.transaction().lock_relation(locked, RelationLockMode::kAccessExclusive));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(locked, RelationLockMode::kAccessExclusive));
     }
 }
 

@@ -75,8 +75,7 @@ Status rename_toast(const ToastRelation& toast, std::string_view new_name,
     if (is_default_toast_name(new_name) && new_name != locked.default_name())
         return error(SqlState::kReservedName, "unacceptable TOAST relation name \"{}\"", new_name)
             .detail("The prefix \"pg_toast_\" followed by a number is reserved.");
-    TRY(context.store().put(locked.renamed(new_name)));
-    return context.catalog_changed();
+    return context.save(locked.renamed(new_name));
 }
 
 }  // namespace aerolith

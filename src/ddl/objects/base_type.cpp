@@ -132,8 +132,7 @@ Result<std::string> define_base_type(const ast::CreateTypeStatement& statement,
     if (!shell->is_shell())
         return error(SqlState::kDuplicateObject, "type \"{}\" already exists", shell->name);
     const TypeDescriptor type = TRY(BaseTypeMaker(*shell, context).make(statement.options));
-    TRY(context.store().put(type));
-    TRY(context.catalog_changed());
+    TRY(context.save(type));
     return std::string("CREATE TYPE");
 }
 

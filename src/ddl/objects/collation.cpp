@@ -155,8 +155,7 @@ Result<std::string> execute_alter_collation(const ast::Statement& syntax,
     CollationDescriptor changed =
         *context.catalog().objects<CollationDescriptor>().find(object.head.oid);
     refresh_version(changed.version, find_collation(changed.key()), context);
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return alter_tag(ast::ObjectType::kCollation);
 }
 

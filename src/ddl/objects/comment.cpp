@@ -30,8 +30,7 @@ Status on_relation(const ast::CommentStatement& statement, std::string text,
     TRY(require_owner(*relation, context));
     RelationDescriptor changed = *relation;
     changed.comment = std::move(text);
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status set_column_comment(std::vector<ColumnDescriptor>& columns, std::string_view relation,
@@ -72,15 +71,13 @@ Status on_column(const ast::CommentStatement& statement, std::string text,
         TRY(require_owner_of(*type, "relation", context));
         TypeDescriptor changed = *type;
         TRY(set_column_comment(changed.attributes, changed.name, column_name, std::move(text)));
-        TRY(context.store().put(changed));
-        return context.catalog_changed();
+        return context.save(changed);
     }
     RelationPtr relation = TRY(find_relation(relation_name(owner), context));
     TRY(require_owner(*relation, context));
     RelationDescriptor changed = *relation;
     TRY(set_column_comment(changed.columns, changed.name, column_name, std::move(text)));
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status on_index(const ast::CommentStatement& statement, const std::string& text,
@@ -91,8 +88,7 @@ Status on_index(const ast::CommentStatement& statement, const std::string& text,
     for (IndexDescriptor& index : changed.indexes) {
         if (index.oid == place.index->oid) index.comment = text;
     }
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status on_large_object(const ast::CommentStatement& statement, std::string text,
@@ -127,8 +123,7 @@ Status on_constraint(const ast::CommentStatement& statement, const std::string& 
         return error(SqlState::kUndefinedObject,
                      "constraint \"{}\" for table \"{}\" does not exist",
                      statement.object.name.base(), table->name);
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status on_domain_constraint(const ast::CommentStatement& statement, std::string text,
@@ -147,8 +142,7 @@ Status on_domain_constraint(const ast::CommentStatement& statement, std::string 
         return error(SqlState::kUndefinedObject, "constraint \"{}\" for domain {} does not exist",
                      name, domain.name);
     check->comment = std::move(text);
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status on_named(const ast::CommentStatement& statement, std::string text,

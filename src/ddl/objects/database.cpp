@@ -182,14 +182,8 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
             return not_supported(fmt::format("changing the database option {}", option.name),
                                  option.location);
     }
-    if (!statement.set) {
-        TRY(context.store().put(changed));
-        TRY(context.catalog_changed());
-        return std::string("ALTER DATABASE");
-    }
-    TRY(change_settings(changed.settings, *statement.set, context));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    if (statement.set) TRY(change_settings(changed.settings, *statement.set, context));
+    TRY(context.save(changed));
     return std::string("ALTER DATABASE");
 }
 
@@ -263,8 +257,7 @@ Status rename_database(std::string_view name, std::string_view new_name,
     TRY(await_no_sessions(changed, context));
     TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, name));
     changed.name = new_name;
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 }  // namespace aerolith

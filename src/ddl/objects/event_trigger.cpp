@@ -86,8 +86,7 @@ Result<std::string> execute_alter_event_trigger(const ast::Statement& syntax,
     EventTriggerDescriptor changed =
         *context.catalog().objects<EventTriggerDescriptor>().find(object.head.oid);
     changed.enabled = statement.enabled;
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return alter_tag(ast::ObjectType::kEventTrigger);
 }
 

@@ -143,8 +143,7 @@ Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
     if (!statement.options.empty())
         TRY(validate_foreign_options(changed.validator, changed.options, changed.kCatalog,
                                      context));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return alter_tag(kType);
 }
 
@@ -160,8 +159,7 @@ Result<std::string> execute_alter_server(const ast::Statement& syntax, Statement
     if (!statement.options.empty())
         TRY(validate_foreign_options(wrapper_of_server(oid, context.catalog()).validator,
                                      changed.options, changed.kCatalog, context));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return alter_tag(kType);
 }
 

@@ -34,8 +34,7 @@ Status put_language(LanguageDescriptor& language, bool replace, StatementContext
         context.catalog().objects<LanguageDescriptor>().find(kInvalidOid, language.name);
     if (!before || !replace) return put_handler_object(language, context);
     static_cast<ObjectHead&>(language) = static_cast<const ObjectHead&>(*before);
-    TRY(context.store().put(language));
-    return context.catalog_changed();
+    return context.save(language);
 }
 
 }  // namespace

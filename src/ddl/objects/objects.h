@@ -82,8 +82,7 @@ Result<bool> put_new_object(Descriptor& object, StatementContext& context) {
     if (!TRY(context.store().claim_name(class_of(object), object.schema,
                                         object_of(object, context).key, object.oid)))
         return false;
-    TRY(context.store().put(object));
-    TRY(context.catalog_changed());
+    TRY(context.save(object));
     return true;
 }
 

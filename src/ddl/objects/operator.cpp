@@ -258,8 +258,7 @@ Result<std::string> execute_alter_operator(const ast::Statement& syntax,
     }
     TRY(require_owner_of(op, object.kind, context));
     TRY(check_hints(op));
-    TRY(context.store().put(op));
-    TRY(context.catalog_changed());
+    TRY(context.save(op));
     return std::string("ALTER OPERATOR");
 }
 

@@ -343,8 +343,7 @@ Result<std::string> execute_alter_operator_family(const ast::Statement& syntax,
         else
             family.members.push_back(TRY(make_family_member(item, family, kInvalidOid, context)));
     }
-    TRY(context.store().put(family));
-    TRY(context.catalog_changed());
+    TRY(context.save(family));
     return std::string("ALTER OPERATOR FAMILY");
 }
 

@@ -233,12 +233,10 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
     definition.multirange = multirange.oid;
     range.range = multirange.range = definition;
     TRY(context.store().put(range));
-    TRY(context.store().put(multirange));
-    TRY(context.catalog_changed());
+    TRY(context.save(multirange));
     range.range->parts = TRY(put_range_functions(range, multirange, context));
     range.range->parts.push_back(multirange.oid);
-    TRY(context.store().put(range));
-    return context.catalog_changed();
+    return context.save(range);
 }
 
 }  // namespace aerolith

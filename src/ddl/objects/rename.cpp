@@ -15,11 +15,6 @@
 namespace aerolith {
 namespace {
 
-Status put_renamed(const auto& changed, StatementContext& context) {
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
-}
-
 /// Returns the names of the relation and of its indexes.
 std::vector<std::string> names_of(const RelationDescriptor& relation) {
     std::vector<std::string> names{relation.name};
@@ -33,7 +28,7 @@ Status rename_relation(const RelationPtr& relation, std::string_view new_name,
     TRY(context.store().release_name(ObjectClass::kRelation, relation->schema, relation->name));
     RelationDescriptor changed = *relation;
     changed.name = new_name;
-    return put_renamed(changed, context);
+    return context.save(changed);
 }
 
 Status rename_index(const Catalog::IndexLocation& place, std::string_view new_name,
@@ -54,8 +49,7 @@ Status rename_index(const Catalog::IndexLocation& place, std::string_view new_na
                          changed.name);
         constraint.name = new_name;
     }
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status rename_column(const RelationPtr& relation, const ast::RenameStatement& statement,
@@ -76,7 +70,7 @@ Status rename_column(const RelationPtr& relation, const ast::RenameStatement& st
     for (ColumnDescriptor& column : changed.columns) {
         if (!column.dropped && column.name == statement.old_name) column.name = statement.new_name;
     }
-    return put_renamed(changed, context);
+    return context.save(changed);
 }
 
 Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement& statement,
@@ -102,8 +96,7 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
     for (ConstraintDescriptor& candidate : changed.constraints) {
         if (candidate.name == statement.old_name) candidate.name = statement.new_name;
     }
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 /// Renames a column or constraint in a table and in all descendants that inherit it.
@@ -153,8 +146,7 @@ Result<RelationPtr> lock_owned(const ast::RelationName& name, bool if_exists,
         }
         TRY(require_owner(*relation, context));
         if (std::exchange(locked, relation->oid) == relation->oid) return relation;
-        TRY(context.transaction().lock_relation(locked, RelationLockMode::kAccessExclusive));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(locked, RelationLockMode::kAccessExclusive));
     }
 }
 
@@ -180,7 +172,7 @@ Status rename_schema(const ast::RenameStatement& statement, StatementContext& co
                      statement.new_name);
     }
     changed.name = statement.new_name;
-    return put_renamed(changed, context);
+    return context.save(changed);
 }
 
 }  // namespace
@@ -266,7 +258,7 @@ Status move_relation(Oid relation, Oid target, StatementContext& context) {
                              context.catalog().schema(target)->name);
         }
         changed.schema = target;
-        TRY(put_renamed(changed, context));
+        TRY(context.save(changed));
     }
     return {};
 }

@@ -458,8 +458,7 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
             return error(SqlState::kDuplicateFunction,
                          "function \"{}\" already exists with same argument types", function.name);
     }
-    TRY(context.store().put(function));
-    return context.catalog_changed();
+    return context.save(function);
 }
 
 Result<std::string> execute_create_routine(const ast::Statement& syntax,
@@ -504,8 +503,7 @@ Result<std::string> execute_alter_routine(const ast::Statement& syntax, Statemen
     if (routine->native && (changed.strict != routine->descriptor.strict ||
                             changed.security_definer || !changed.settings.empty()))
         return not_supported("changing STRICT, SECURITY or SET of an extension's native function");
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     if (changed.strict != routine->descriptor.strict ||
         changed.settings != routine->descriptor.settings)
         TRY(rebuild_indexes_that_call(changed.oid, context));

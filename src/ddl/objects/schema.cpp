@@ -96,8 +96,7 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
                                         schema.oid))) {
         return error(SqlState::kDuplicateSchema, "schema \"{}\" already exists", schema.name);
     }
-    TRY(context.store().put(schema));
-    TRY(context.catalog_changed());
+    TRY(context.save(schema));
     if (!statement.elements.empty()) TRY(make_elements(statement.elements, schema, context));
     return std::string("CREATE SCHEMA");
 }

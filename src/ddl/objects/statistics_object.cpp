@@ -179,8 +179,7 @@ Result<std::string> execute_alter_statistics(const ast::Statement& syntax,
         StatisticsDescriptor changed =
             *context.catalog().objects<StatisticsDescriptor>().find(object->head.oid);
         changed.target = target;
-        TRY(context.store().put(changed));
-        TRY(context.catalog_changed());
+        TRY(context.save(changed));
     } else {
         TRY(drop_missing_object({*find_object_kind(kType), statement.object, context},
                                 statement.if_exists));

@@ -30,8 +30,7 @@ Status store_role_setting(RoleDescriptor role, Oid database, const ast::SetState
         entry = role.settings.insert(entry, {database, {}});
     TRY(change_settings(entry->settings, set, context));
     if (entry->settings.empty()) role.settings.erase(entry);
-    TRY(context.store().put(role));
-    return context.catalog_changed();
+    return context.save(role);
 }
 
 /// ALTER ROLE ALL

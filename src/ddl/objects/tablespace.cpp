@@ -152,8 +152,7 @@ Result<std::string> execute_alter_tablespace(const ast::Statement& syntax,
     else
         std::ranges::move(TRY(tablespace_options(statement.options, context)),
                           std::back_inserter(changed.options));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return std::string("ALTER TABLESPACE");
 }
 

@@ -176,15 +176,13 @@ Status alter_text_search(const ast::TextSearchStatement& statement, StatementCon
     if (statement.change != TextSearchChange::kSetOptions) {
         auto changed = *context.catalog().objects<ConfigurationDescriptor>().find(oid);
         TRY(change_mappings(changed, statement, context));
-        TRY(context.store().put(changed));
-        return context.catalog_changed();
+        return context.save(changed);
     }
     DictionaryDescriptor changed =
         context.catalog().objects<UserDictionary>().find(oid)->descriptor;
     TRY(set_dictionary_options(changed.source, {statement.options.begin(), statement.options.end()},
                                true, context));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     // Load the dictionary to detect whether it now refers to itself.
     if (changed.source.inner) TRY(load_dictionary(oid, context.catalog(), context.eval()));
     return {};

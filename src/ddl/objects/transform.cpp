@@ -127,8 +127,7 @@ Result<std::string> execute_create_transform(const ast::Statement& syntax,
     if (const auto before = find_transform(transform.type, language, context.catalog());
         before && statement.replace) {
         static_cast<ObjectHead&>(transform) = static_cast<const ObjectHead&>(*before);
-        TRY(context.store().put(transform));
-        TRY(context.catalog_changed());
+        TRY(context.save(transform));
     } else if (!TRY(put_new_object(transform, context))) {
         return error(SqlState::kDuplicateObject,
                      "transform for type {} language \"{}\" already exists", type_name, language);

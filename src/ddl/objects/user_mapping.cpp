@@ -91,8 +91,7 @@ Result<std::string> execute_alter_user_mapping(const ast::Statement& syntax,
     if (mapping.oid == kInvalidOid)
         return missing_user_mapping(mapping.owner, statement.server, context.catalog());
     TRY(change_mapping_options(mapping, statement.options, context));
-    TRY(context.store().put(mapping));
-    TRY(context.catalog_changed());
+    TRY(context.save(mapping));
     return std::string("ALTER USER MAPPING");
 }
 

@@ -48,8 +48,7 @@ Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& nam
     if (context.catalog().find_relation(type.schema, type.name) ||
         !TRY(context.store().claim_name(ObjectClass::kType, type.schema, type.name, type.oid)))
         return error(SqlState::kDuplicateObject, "type \"{}\" already exists", type.name);
-    TRY(context.store().put(type));
-    TRY(context.catalog_changed());
+    TRY(context.save(type));
     return std::string(tag);
 }
 
@@ -464,8 +463,7 @@ Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementCo
     };
     if (after.not_null && !before.not_null) TRY(check_stored_values(after, true, context));
     if (validated(after) > validated(before)) TRY(check_stored_values(after, false, context));
-    TRY(context.store().put(after));
-    TRY(context.catalog_changed());
+    TRY(context.save(after));
     TRY(reshape_stored_values(after.oid, before.attributes, after.attributes, context));
     return alter_tag(kind);
 }

@@ -140,8 +140,7 @@ Result<std::string> execute_alter_publication(const ast::Statement& syntax,
     TRY(set_publication_options(publication, statement.options));
     TRY(check_via_root(publication, context.catalog()));
     // Also a change of the members writes the publication, so that concurrent changes conflict.
-    TRY(context.store().put(publication));
-    TRY(context.catalog_changed());
+    TRY(context.save(publication));
     if (statement.action != ast::AlterPublicationStatement::Action::kOptions)
         TRY(change_publication_members(publication, statement.action, statement.objects, context));
     return std::string("ALTER PUBLICATION");

@@ -27,8 +27,7 @@ Status change_built_in_owner(const BuiltInObject& object, const ast::RoleSpec& r
     set_built_in_acl(holder, object.kind, object.oid, 0, acl);
     set_built_in_acl(holder, object.kind, object.oid, kBuiltInOwnerEntry,
                      Acl{{owner, kBootstrapRole, 0, 0}});
-    TRY(context.store().put(holder));
-    return context.catalog_changed();
+    return context.save(holder);
 }
 
 }  // namespace
@@ -45,8 +44,7 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         changed.owner = TRY(new_owner(*statement.owner, context));
         TRY(require_creator(context));
         change_owner(changed.acl, object.owner, changed.owner);
-        TRY(context.store().put(changed));
-        return context.catalog_changed();
+        return context.save(changed);
     };
     if (statement.object_type == ast::ObjectType::kSchema) {
         const SchemaDescriptor* schema = context.catalog().find_schema(name);

@@ -282,8 +282,7 @@ class Grant {
         TRY(change_acl(changed.acl, kind, changed.owner,
                        effective_acl(object.acl, kind, object.owner), wanted, changed.name,
                        std::move(denied)));
-        TRY(context_.store().put(changed));
-        return context_.catalog_changed();
+        return context_.save(changed);
     }
 
     Status on_object(const SchemaObject& object) {
@@ -335,8 +334,7 @@ class Grant {
                                  word, name)));
             set_built_in_acl(holder, kind, oid, 0, acl);
         }
-        TRY(context_.store().put(holder));
-        return context_.catalog_changed();
+        return context_.save(holder);
     }
 
     /// Appends the system columns to `table.columns`, so that they are changed like the others.
@@ -513,8 +511,7 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
                 else
                     member.member_of.erase(found);
             }
-            TRY(context.store().put(member));
-            TRY(context.catalog_changed());
+            TRY(context.save(member));
         }
     }
     return std::string(statement.is_grant ? "GRANT ROLE" : "REVOKE ROLE");

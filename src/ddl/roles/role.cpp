@@ -202,8 +202,7 @@ Result<std::string> execute_create_role(const ast::Statement& syntax, StatementC
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid))) {
         return error(SqlState::kDuplicateObject, "role \"{}\" already exists", role.name);
     }
-    TRY(context.store().put(role));
-    TRY(context.catalog_changed());
+    TRY(context.save(role));
     TRY(grant_to_creator(role.name, context));
     TRY(change_members(role.name, statement.options, true, context));
     return std::string("CREATE ROLE");
@@ -215,8 +214,7 @@ Result<std::string> execute_alter_role(const ast::Statement& syntax, StatementCo
     TRY(check_may_alter(changed, statement.options, context));
     for (const ast::RoleOption& option : statement.options)
         TRY(apply_option(option, changed, context));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     TRY(change_members(changed.name, statement.options, statement.action > 0, context));
     return std::string("ALTER ROLE");
 }
@@ -244,8 +242,7 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
         role.password.clear();
         context.notice(Severity::kNotice, "MD5 password cleared because of role rename");
     }
-    TRY(context.store().put(role));
-    return context.catalog_changed();
+    return context.save(role);
 }
 
 Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementContext& context) {

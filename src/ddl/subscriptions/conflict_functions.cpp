@@ -8,18 +8,16 @@ namespace {
 
 Status store_conflict_function(Oid table, Oid function, std::string_view old_name,
                                StatementContext& context) {
-    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
+    const RelationPtr locked = TRY(context.lock_latest(table, RelationLockMode::kAccessExclusive));
     const Catalog& catalog = context.catalog();
     const RoutinePtr routine = catalog.routines().find(function);
-    if (!routine || !catalog.relation(table)) return {};
-    RelationDescriptor changed = *catalog.relation(table);
+    if (!routine || !locked) return {};
+    RelationDescriptor changed = *locked;
     std::ranges::replace(changed.options, fmt::format("conflict_function={}", old_name),
                          fmt::format("conflict_function={}.{}",
                                      quoted_name(catalog.schema(routine->descriptor.schema)->name),
                                      quoted_name(routine->descriptor.name)));
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 }  // namespace

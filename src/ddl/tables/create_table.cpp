@@ -153,8 +153,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(change_expiry(statement.options, false, table, context));
     TRY(change_incremental_options(statement.options, table, context));
     TRY(ensure_overflow_storage(table, context));
-    TRY(context.store().put(table));
-    TRY(context.catalog_changed());
+    TRY(context.save(table));
     for (TableLike& model : models) TRY(model.add_statistics());
     if (!is_foreign) TRY(create_table_shards(table, context.catalog(), context));
     return tag;
@@ -211,8 +210,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(change_expiry(into.options, false, table, context));
     TRY(change_incremental_options(into.options, table, context));
     TRY(ensure_overflow_storage(table, context));
-    TRY(context.store().put(table));
-    TRY(context.catalog_changed());
+    TRY(context.save(table));
     TRY(create_table_shards(table, context.catalog(), context));
     if (!into.with_data) return tag;
     const RelationPtr made = context.catalog().relation(table.oid);

@@ -309,8 +309,7 @@ Status TableBuilder::add_foreign_key(ConstraintDescriptor key) {
     const RelationPtr known = context_.catalog().relation(key.referenced_table);
     // Check before a lock request can block others.
     TRY(check_may_reference(*known, key.referenced_columns, context_));
-    TRY(context_.transaction().lock_relation(known->oid, kMode));
-    TRY(context_.refresh_catalog());
+    TRY(context_.lock_latest(known->oid, kMode));
     if (known->partition_key) TRY(lock_with_descendants(known->oid, kMode, context_));
     const RelationPtr referenced = context_.catalog().relation(known->oid);
     if (!referenced)

@@ -165,8 +165,7 @@ class LedgerDefinitions {
         const auto random =
             load_little<LedgerTableId>(secure_random_bytes(sizeof(LedgerTableId)).data());
         changed->options.push_back(fmt::format("ledger_id={}", random % INT64_MAX + 1));
-        TRY(context_.store().put(*changed));
-        TRY(context_.catalog_changed());
+        TRY(context_.save(*changed));
         TRY(save_ledger_placement(*changed, "", context_));
         TRY(save_ledger_retention(*changed, nullptr, context_));
         TRY(record(LedgerKind::kDefine, *changed));

@@ -46,8 +46,7 @@ Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mo
     TRY(require_maintain(*view, context));
     for (Oid locked = kInvalidOid; locked != view->oid;) {
         locked = view->oid;
-        TRY(context.transaction().lock_relation(locked, mode));
-        TRY(context.refresh_catalog());
+        TRY(context.lock_latest(locked, mode));
         view = TRY(find_relation(name, context));
         TRY(require_maintain(*view, context));
     }
@@ -159,8 +158,7 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
         return error(SqlState::kObjectInUse,
                      "materialized view \"{}\" was changed by its own query", view->name);
     drop_storage(*view, context);
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return std::string("REFRESH MATERIALIZED VIEW");
 }
 

@@ -95,8 +95,7 @@ Result<std::vector<RelationPtr>> lock_descendants(
 }
 
 Status lock_with_descendants(Oid table, RelationLockMode mode, StatementContext& context) {
-    TRY(context.transaction().lock_relation(table, mode));
-    TRY(context.refresh_catalog());
+    TRY(context.lock_latest(table, mode));
     TRY(lock_descendants(table, mode, context));
     return {};
 }

@@ -107,8 +107,7 @@ Result<std::string> execute_policy(const ast::Statement& syntax, StatementContex
     TRY(set_conditions(statement, *table, *policy, context));
     TRY(recognize_mask(statement, *table, *policy, context));
     std::ranges::sort(changed.policies, {}, &PolicyDescriptor::name);
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return std::string(statement.is_new ? "CREATE POLICY" : "ALTER POLICY");
 }
 

@@ -47,8 +47,7 @@ Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context) {
     std::erase_if(changed.constraints, [&](const ConstraintDescriptor& constraint) {
         return constraint.oid == use.constraint().oid;
     });
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 std::string describe_foreign_key(const ForeignKeyUse& use) {

@@ -68,8 +68,7 @@ Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementC
         place = changed.rules.erase(place);
     }
     changed.rules.insert(place, std::move(rule));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return std::string("CREATE RULE");
 }
 

@@ -96,8 +96,7 @@ Status convert_to_view(const ast::CreateRuleStatement& statement, StatementConte
     view.query = TRY(define_query(*query, context.bind_environment()));
     drop_storage(*table, context);
     TRY(context.store().erase(ObjectClass::kStatistics, view.oid));
-    TRY(context.store().put(view));
-    return context.catalog_changed();
+    return context.save(view);
 }
 
 Status check_rule_name(const RelationDescriptor& table, std::string_view name) {

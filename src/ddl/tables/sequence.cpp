@@ -81,8 +81,7 @@ Result<std::string> execute_create_sequence(const ast::Statement& syntax,
     sequence.sequence = TRY(sequence_options(statement.options, nullptr, {}, context));
     TRY(set_owner(statement.options, sequence, context));
     TRY(claim_relation_name(sequence.schema, sequence.name, sequence.oid, context));
-    TRY(context.store().put(sequence));
-    TRY(context.catalog_changed());
+    TRY(context.save(sequence));
     return std::string("CREATE SEQUENCE");
 }
 
@@ -125,8 +124,7 @@ Status change_sequence(ast::List<ast::Option> options, const RelationPtr& sequen
         changed.sequence->generation = TRY(context.new_oid());
         changed.sequence->restart = at;
     }
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 }  // namespace aerolith

@@ -149,8 +149,7 @@ Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
         TRY(drop_column_statistics(table->oid, column.number, context));
         TRY(context.catalog_changed());
     }
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     const std::vector<ScanColumn> columns = table_columns(*table);
     Status rewritten =
         rewrite_table(table, context.catalog().relation(table->oid), context,

@@ -344,8 +344,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     sequence.sequence->owner_column = column.number;
     TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, sequence.name, sequence.oid, context_));
-    TRY(context_.store().put(sequence));
-    TRY(context_.catalog_changed());
+    TRY(context_.save(sequence));
     column.default_value = define_next_value(sequence, context_.catalog());
     column.default_oid = TRY(context_.new_oid());
     sequences_.push_back(sequence);
@@ -393,8 +392,7 @@ Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constrain
     TRY(add_owned_sequence(column, options, name));
     if (unlogged != table_.unlogged) {
         sequences_.back().unlogged = unlogged;
-        TRY(context_.store().put(sequences_.back()));
-        TRY(context_.catalog_changed());
+        TRY(context_.save(sequences_.back()));
     }
     column.identity = syntax.generated_always ? 'a' : 'd';
     column.not_null = true;

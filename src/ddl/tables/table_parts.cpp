@@ -102,8 +102,7 @@ Status change_table_object(const SchemaObject& object,
         found->comment = head.comment;
         std::ranges::sort(list, {}, &Descriptor::name);
     });
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 Status rename_table_object(const SchemaObject& object, std::string_view name,
@@ -127,9 +126,7 @@ Status rename_table_object(const SchemaObject& object, std::string_view name,
 
 Status erase_table_object(const SchemaObject& object, StatementContext& context) {
     constexpr auto kMode = RelationLockMode::kAccessExclusive;
-    TRY(context.transaction().lock_relation(object.table->oid, kMode));
-    TRY(context.refresh_catalog());
-    const RelationPtr table = context.catalog().relation(object.table->oid);
+    const RelationPtr table = TRY(context.lock_latest(object.table->oid, kMode));
     if (!table) return {};
     if (const RelationPtr parent = trigger_parent_of(*table, object.head.oid, context.catalog()))
         return error(SqlState::kDependentObjectsStillExist,
@@ -142,8 +139,7 @@ Status erase_table_object(const SchemaObject& object, StatementContext& context)
     for_each_object_list(changed, [&](auto& list) {
         std::erase_if(list, [&](const auto& each) { return each.oid == object.head.oid; });
     });
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     return TableAlteration::propagate_to_partitions(changed, kMode, context);
 }
 

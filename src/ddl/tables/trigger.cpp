@@ -224,8 +224,7 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
         changed.triggers.push_back(std::move(trigger));
     }
     std::ranges::sort(changed.triggers, {}, &TriggerDescriptor::name);
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    TRY(context.save(changed));
     if (statement.replace && statement.each_row && changed.partition_key)
         TRY(drop_replaced_triggers(changed.oid, statement.name, context));
     TRY(TableAlteration::propagate_to_partitions(changed, RelationLockMode::kShareRowExclusive,

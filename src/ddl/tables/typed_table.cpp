@@ -24,8 +24,7 @@ Result<TypePtr> composite_table_type(const ast::TypeName& name, StatementContext
 Status set_table_type(Oid table, Oid type, StatementContext& context) {
     RelationDescriptor changed = *context.catalog().relation(table);
     changed.of_type = type;
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+    return context.save(changed);
 }
 
 /// REQUIRES: the table is locked, and is not typed for the time being.

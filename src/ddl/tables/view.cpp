@@ -165,8 +165,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         TRY(allocate_relation_oids(view, context));
         TRY(claim_relation_name(view.schema, view.name, view.oid, context));
     }
-    TRY(context.store().put(view));
-    TRY(context.catalog_changed());
+    TRY(context.save(view));
     if (existing && column_blocking_reshape(view.row_type, context.catalog()).empty())
         TRY(reshape_stored_values(view.row_type, existing->columns, view.columns, context));
     return std::string("CREATE VIEW");
