@@ -54,9 +54,8 @@ Status check_readable(const std::vector<TableUse>& tables) {
     }
     if (std::ranges::none_of(tables, [](const TableUse& use) { return use.table->too_new; }))
         return {};
-    return Error(SqlState::kSerializationFailure,
-                 "could not serialize access due to concurrent update")
-        .detail("A table was rewritten after this transaction took its snapshot.");
+    return concurrent_update().detail(
+        "A table was rewritten after this transaction took its snapshot.");
 }
 
 }  // namespace aerolith

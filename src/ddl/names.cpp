@@ -48,9 +48,7 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
         return context.temporary_schema();
     if (!name.schema.empty()) {
         const SchemaDescriptor* schema = context.catalog().find_schema(name.schema);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema)
-                .at(name.location);
+        if (!schema) return undefined_schema(name.schema).at(name.location);
         if (schema->oid == kPgCatalogSchema || schema->oid == kInformationSchema ||
             schema->oid == kAerolithSchema || schema->oid == kToastSchema) {
             return system_schema_denied(name.schema, name.name);
@@ -75,6 +73,26 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
     }
     return Error(SqlState::kInvalidSchemaName, "no schema has been selected to create in")
         .at(name.location);
+}
+
+Result<const SchemaDescriptor*> get_schema(std::string_view name, CatalogView& context) {
+    if (const SchemaDescriptor* schema = context.catalog().find_schema(name)) return schema;
+    return undefined_schema(name);
+}
+
+Result<const DatabaseDescriptor*> get_database(std::string_view name, CatalogView& context) {
+    if (const DatabaseDescriptor* database = context.catalog().find_database(name)) return database;
+    return undefined_database(name);
+}
+
+Result<const RoleDescriptor*> get_role(std::string_view name, CatalogView& context) {
+    if (const RoleDescriptor* role = context.catalog().find_role(name)) return role;
+    return undefined_object("role", name);
+}
+
+Result<const ColumnDescriptor*> get_column(const RelationDescriptor& table, std::string_view name) {
+    if (const ColumnDescriptor* column = table.find_column(name)) return column;
+    return undefined_column(name, table.name);
 }
 
 Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
@@ -130,7 +148,7 @@ Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, Stateme
         }
     }
     if (!place.index && !missing_ok) {
-        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", name.name);
+        return undefined_object("index", name.name);
     }
     return place;
 }
@@ -180,8 +198,7 @@ namespace {
 Status check_same_access(const RelationDescriptor& checked, const RelationDescriptor& present,
                          StatementContext& context) {
     if (present.kind != checked.kind)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", present.name,
-                     relation_kind_name(checked.kind));
+        return wrong_object_type(present.name, relation_kind_name(checked.kind));
     if (present.oid == checked.oid && present.owner == checked.owner) return {};
     const AccessChecker authority = authority_of(context);
     const Oid role = context.current_role();
@@ -209,8 +226,7 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
                                StatementContext& context, bool missing_ok) {
     const RelationPtr table = TRY(find_relation(name, context, missing_ok));
     if (!table) return table;
-    if (table->kind != RelationKind::kTable)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a table", table->name);
+    if (table->kind != RelationKind::kTable) return wrong_object_type(table->name, "table");
     return lock_found(table, name, mode, context, missing_ok);
 }
 
@@ -322,8 +338,7 @@ std::string display_name(const ast::RelationName& name) {
 }
 
 void skip_notice(std::string_view word, std::string_view name, StatementContext& context) {
-    context.notice(Severity::kNotice,
-                   fmt::format("{} \"{}\" does not exist, skipping", word, name));
+    context.notice(Severity::kNotice, "{} \"{}\" does not exist, skipping", word, name);
 }
 
 Result<RelationPtr> lock_table_or_view(const ast::RelationName& name, RelationLockMode mode,

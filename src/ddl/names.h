@@ -18,6 +18,11 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
 /// otherwise the result of the overload without `persistence`.
 Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence persistence,
                             StatementContext& context);
+/// Look up an object by its name. Fail with 3F000, 3D000, 42704 and 42703, respectively, if it does not exist.
+Result<const SchemaDescriptor*> get_schema(std::string_view name, CatalogView& context);
+Result<const DatabaseDescriptor*> get_database(std::string_view name, CatalogView& context);
+Result<const RoleDescriptor*> get_role(std::string_view name, CatalogView& context);
+Result<const ColumnDescriptor*> get_column(const RelationDescriptor& table, std::string_view name);
 /// Looks up a relation of any kind except an index. Returns nullptr only if it does not exist and `missing_ok` is true.
 Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
                                   bool missing_ok = false);

@@ -6,6 +6,7 @@
 
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/catalog_view.h"
+#include "ddl/errors.h"
 #include "parser/ast/object.h"
 #include "parser/ast/setting.h"
 #include "parser/parser.h"
@@ -129,13 +130,22 @@ class StatementContext : public CatalogView {
     /// Records in this database's ledger that the transaction deletes the ledger of `database`.
     virtual Status before_drop_database(const DatabaseDescriptor& database) = 0;
 
+    /// Sends a notice or warning with the default SQLSTATE of its severity.
     void notice(Severity severity, std::string message) {
-        Diagnostic diagnostic;
-        diagnostic.severity = severity;
-        diagnostic.state =
+        const SqlState state =
             severity == Severity::kWarning ? SqlState::kWarning : SqlState::kSuccessfulCompletion;
-        diagnostic.message = std::move(message);
-        notice(std::move(diagnostic));
+        notice({.severity = severity, .state = state, .message = std::move(message)});
+    }
+    template <class... Args>
+    requires(sizeof...(Args) > 0) void notice(Severity severity, fmt::format_string<Args...> text,
+                                              Args&&... args) {
+        notice(severity, fmt::format(text, std::forward<Args>(args)...));
+    }
+    /// Implements IF EXISTS and IF NOT EXISTS: returns `failure` or, if `skips` is true, sends its message as a notice.
+    Status skip_or_fail(bool skips, Error failure) {
+        if (!skips) return failure;
+        notice(Severity::kNotice, failure.message() + ", skipping");
+        return {};
     }
 
   private:

@@ -21,7 +21,7 @@ Status require_create_as(Oid role, const SchemaDescriptor& schema, CatalogView& 
     if (authority_of(context).on(role, schema, context.temporary_schema_name()) &
         privilege::kCreate)
         return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}", schema.name);
+    return permission_denied("schema", schema.name);
 }
 
 Result<const RoleDescriptor*> role_with_oid(Oid oid, CatalogView& context) {
@@ -32,8 +32,7 @@ Result<const RoleDescriptor*> role_with_oid(Oid oid, CatalogView& context) {
 }  // namespace
 
 Error permission_denied(const RelationDescriptor& relation) {
-    return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                 relation_kind_name(relation.kind), relation.name);
+    return permission_denied(relation_kind_name(relation.kind), relation.name);
 }
 
 Status require_owner(const RelationDescriptor& relation, StatementContext& context) {
@@ -69,8 +68,7 @@ Status require_create_in_database(StatementContext& context) {
     TRY(require_existing_role(context));
     const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
     if (authority_of(context).on(context.current_role(), database) & privilege::kCreate) return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
-                 database.name);
+    return permission_denied("database", database.name);
 }
 
 Status require_schema_usage(std::string_view schema, CatalogView& context) {
@@ -109,11 +107,8 @@ Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContex
     if (spec.type == Type::kCurrentRole || spec.type == Type::kCurrentUser)
         return role_with_oid(context.current_role(), context);
     if (spec.type == Type::kSessionUser) return role_with_oid(context.session_role(), context);
-    const RoleDescriptor* role =
-        spec.type == Type::kName ? context.catalog().find_role(spec.name) : nullptr;
-    if (role) return role;
-    std::string_view name = spec.type == Type::kPublic ? "public" : spec.name;
-    return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+    if (spec.type == Type::kPublic) return undefined_object("role", "public");
+    return get_role(spec.name, context);
 }
 
 Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context) {

@@ -33,8 +33,7 @@ Status check_logged_references(const RelationDescriptor& changed, const Catalog&
 }  // namespace
 
 Status TableAlteration::set_table_type(const ast::AlterTableCommand& command) {
-    if (!command.type && !table_->of_type)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a typed table", table_->name);
+    if (!command.type && !table_->of_type) return wrong_object_type(table_->name, "typed table");
     RelationDescriptor changed = *table_;
     changed.of_type =
         command.type ? TRY(matching_table_type(changed, *command.type, context_)) : kInvalidOid;

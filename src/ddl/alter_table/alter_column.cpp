@@ -28,16 +28,9 @@ Error is_generated(const ColumnDescriptor& column, const RelationDescriptor& tab
 
 Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
     const ast::ColumnDefinition& definition = *command.definition;
-    if (table_->find_column(definition.name)) {
-        if (command.missing_ok) {
-            context_.notice(Severity::kNotice,
-                            fmt::format("column \"{}\" of relation \"{}\" already exists, skipping",
-                                        definition.name, table_->name));
-            return {};
-        }
-        return error(SqlState::kDuplicateColumn, "column \"{}\" of relation \"{}\" already exists",
-                     definition.name, table_->name);
-    }
+    if (table_->find_column(definition.name))
+        return context_.skip_or_fail(command.missing_ok,
+                                     duplicate_column(definition.name, table_->name));
     RelationDescriptor changed = *table_;
     TableBuilder builder(changed, context_);
     TRY(builder.add_column(definition));
@@ -80,12 +73,9 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
         return error(SqlState::kFeatureNotSupported, "cannot drop system column \"{}\"",
                      command.name);
     RelationDescriptor changed = *table_;
-    if (!changed.find_column(command.name) && command.missing_ok) {
-        context_.notice(Severity::kNotice,
-                        fmt::format("column \"{}\" of relation \"{}\" does not exist, skipping",
-                                    command.name, changed.name));
-        return {};
-    }
+    if (!changed.find_column(command.name))
+        return context_.skip_or_fail(command.missing_ok,
+                                     undefined_column(command.name, changed.name));
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
     std::int16_t number = column->number;
     TRY(drop_generated_from(command, *column));
@@ -144,8 +134,8 @@ Status TableAlteration::drop_generated_from(const ast::AlterTableCommand& comman
             .hint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
     for (const std::string& name : dependents) {
-        context_.notice(Severity::kNotice,
-                        fmt::format("drop cascades to column {} of {}", quoted_name(name), table));
+        context_.notice(Severity::kNotice, "drop cascades to column {} of {}", quoted_name(name),
+                        table);
         ast::AlterTableCommand inner = command;
         inner.name = name;
         TRY(drop_column(inner));
@@ -187,9 +177,7 @@ Status TableAlteration::set_expression(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
     if (!column->generated)
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "column \"{}\" of relation \"{}\" is not a generated column", column->name,
-                     changed.name);
+        return wrong_column_state(changed, *column, "is not a generated column");
     ast::Constraint generation;
     generation.expr = command.expr;
     TRY(TableBuilder(changed, context_).set_generation(*column, generation));
@@ -212,12 +200,9 @@ Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
         TRY(save(changed));
         return drop_default(command);
     }
-    const std::string problem =
-        fmt::format("column \"{}\" of relation \"{}\" is not a stored generated column",
-                    column->name, changed.name);
-    if (!command.missing_ok) return Error(SqlState::kObjectNotInPrerequisiteState, problem);
-    context_.notice(Severity::kNotice, problem + ", skipping");
-    return {};
+    return context_.skip_or_fail(
+        command.missing_ok,
+        wrong_column_state(changed, *column, "is not a stored generated column"));
 }
 
 Status TableAlteration::set_not_null(const ast::AlterTableCommand& command) {

@@ -15,6 +15,11 @@
 namespace aerolith {
 namespace {
 
+Error undefined_constraint(std::string_view name, const RelationDescriptor& table) {
+    return error(SqlState::kUndefinedObject, "constraint \"{}\" of relation \"{}\" does not exist",
+                 name, table.name);
+}
+
 /// Drops the views that group by the key and the rules and routines that name it in ON CONFLICT.
 Status drop_readers_of_key(const RelationDescriptor& table, Oid key,
                            const ast::AlterTableCommand& command, StatementContext& context) {
@@ -92,8 +97,7 @@ Status TableAlteration::validate_constraint(const ast::AlterTableCommand& comman
         return save(changed);
     }
     if (not_null_column(changed, command.name)) return {};
-    return error(SqlState::kUndefinedObject, "constraint \"{}\" of relation \"{}\" does not exist",
-                 command.name, changed.name);
+    return undefined_constraint(command.name, changed);
 }
 
 Status TableAlteration::remove_index(RelationDescriptor& table, Oid oid) {
@@ -114,10 +118,7 @@ Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) 
     RelationDescriptor changed = *table_;
     const auto constraint =
         std::ranges::find(changed.constraints, command.name, &ConstraintDescriptor::name);
-    if (constraint == changed.constraints.end())
-        return error(SqlState::kUndefinedObject,
-                     "constraint \"{}\" of relation \"{}\" does not exist", command.name,
-                     changed.name);
+    if (constraint == changed.constraints.end()) return undefined_constraint(command.name, changed);
     const std::optional<bool> enforced = command.constraint->enforced;
     if (constraint->kind != 'f' && enforced)
         return error(SqlState::kWrongObjectType,
@@ -151,21 +152,17 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
     const auto index =
         std::ranges::find(changed.indexes, syntax.index_name, &IndexDescriptor::name);
     if (index == changed.indexes.end())
-        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", syntax.index_name)
-            .at(syntax.location);
+        return undefined_object("index", syntax.index_name).at(syntax.location);
     TRY(check_may_be_key(*index, *table_, context_.catalog(), syntax.location));
     const std::string name(syntax.name.empty() ? syntax.index_name : syntax.name);
     if (name != index->name)
         context_.notice(
             Severity::kNotice,
-            fmt::format(
-                "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"{}\" to \"{}\"",
-                index->name, name));
+
+            "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"{}\" to \"{}\"",
+            index->name, name);
     if (syntax.kind == ast::ConstraintKind::kUnique && !syntax.deferrable) {
-        if (changed.find_constraint(name))
-            return error(SqlState::kDuplicateObject,
-                         "constraint \"{}\" for relation \"{}\" already exists", name,
-                         changed.name);
+        if (changed.find_constraint(name)) return duplicate_constraint(name, changed.name);
         TRY(context_.store().release_name(ObjectClass::kRelation, changed.schema, index->name));
         TRY(claim_relation_name(changed.schema, name, index->oid, context_));
         ConstraintDescriptor& constraint = changed.constraints.emplace_back();
@@ -219,16 +216,9 @@ Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
 Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     const ConstraintDescriptor* constraint = changed.find_constraint(command.name);
-    if (!constraint) {
-        if (!command.missing_ok)
-            return error(SqlState::kUndefinedObject,
-                         "constraint \"{}\" of relation \"{}\" does not exist", command.name,
-                         changed.name);
-        context_.notice(Severity::kNotice,
-                        fmt::format("constraint \"{}\" of relation \"{}\" does not exist, skipping",
-                                    command.name, changed.name));
-        return {};
-    }
+    if (!constraint)
+        return context_.skip_or_fail(command.missing_ok,
+                                     undefined_constraint(command.name, changed));
     if (constraint->kind == 'f' && context_.role_restriction() != kCascadedDrop &&
         context_.internal_queries().has_deferred_events(constraint->referenced_table))
         TRY(require_unused(*context_.catalog().relation(constraint->referenced_table),

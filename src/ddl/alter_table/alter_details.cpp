@@ -58,9 +58,7 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
                          "unrecognized parameter namespace \"{}\"", option.name_space);
         if (option.name == "not_null_name") {
             if (!resets && !column->not_null)
-                return error(SqlState::kObjectNotInPrerequisiteState,
-                             "column \"{}\" of relation \"{}\" is not marked NOT NULL",
-                             column->name, changed.name);
+                return wrong_column_state(changed, *column, "is not marked NOT NULL");
             name_not_null(*column, resets ? "" : option_text(option));
             continue;
         }

@@ -7,12 +7,6 @@
 namespace aerolith {
 namespace {
 
-Error wrong_state(const RelationDescriptor& table, const ColumnDescriptor& column,
-                  std::string_view problem) {
-    return error(SqlState::kObjectNotInPrerequisiteState, "column \"{}\" of relation \"{}\" {}",
-                 column.name, table.name, problem);
-}
-
 RelationPtr find_identity_sequence(const RelationDescriptor& table, const ColumnDescriptor& column,
                                    StatementContext& context) {
     if (!column.default_value) return nullptr;
@@ -30,7 +24,7 @@ RelationPtr find_identity_sequence(const RelationDescriptor& table, const Column
 Result<RelationPtr> identity_sequence(const RelationDescriptor& table,
                                       const ColumnDescriptor& column, StatementContext& context) {
     if (RelationPtr sequence = find_identity_sequence(table, column, context)) return sequence;
-    return wrong_state(table, column, "does not own an identity sequence");
+    return wrong_column_state(table, column, "does not own an identity sequence");
 }
 
 Status check_identity_type(const ColumnDescriptor& column) {
@@ -53,16 +47,18 @@ Status add_identity(const ast::AlterTableCommand& command, RelationDescriptor& t
                     ColumnDescriptor& column, StatementContext& context) {
     TRY(check_identity_type(column));
     if (!column.not_null) {
-        return wrong_state(table, column, "must be declared NOT NULL before identity can be added");
+        return wrong_column_state(table, column,
+                                  "must be declared NOT NULL before identity can be added");
     }
-    if (column.identity) return wrong_state(table, column, "is already an identity column");
-    if (column.default_value) return wrong_state(table, column, "already has a default value");
+    if (column.identity) return wrong_column_state(table, column, "is already an identity column");
+    if (column.default_value)
+        return wrong_column_state(table, column, "already has a default value");
     return TableBuilder(table, context).add_identity(column, *command.constraint);
 }
 
 Status set_identity(const ast::AlterTableCommand& command, const RelationDescriptor& table,
                     ColumnDescriptor& column, StatementContext& context) {
-    if (!column.identity) return wrong_state(table, column, "is not an identity column");
+    if (!column.identity) return wrong_column_state(table, column, "is not an identity column");
     std::vector<ast::Option> options;
     for (const ast::Option& option : command.options) {
         if (option.name == "owned_by" || option.name == "as")
@@ -81,14 +77,9 @@ Status set_identity(const ast::AlterTableCommand& command, const RelationDescrip
 
 Status drop_identity(const ast::AlterTableCommand& command, RelationDescriptor& table,
                      ColumnDescriptor& column, StatementContext& context) {
-    if (!column.identity) {
-        if (!command.missing_ok) return wrong_state(table, column, "is not an identity column");
-        context.notice(Severity::kNotice,
-                       fmt::format("column \"{}\" of relation \"{}\" is not an identity column, "
-                                   "skipping",
-                                   column.name, table.name));
-        return {};
-    }
+    if (!column.identity)
+        return context.skip_or_fail(command.missing_ok,
+                                    wrong_column_state(table, column, "is not an identity column"));
     RelationPtr sequence = find_identity_sequence(table, column, context);
     column.identity = 0;
     column.default_value.reset();

@@ -212,8 +212,8 @@ Status TableAlteration::adopt_check(const ast::Constraint& syntax) {
     ConstraintDescriptor& own = written.constraints.front();
     own.validated |= inherited->validated;
     TRY(check_constraint_mergeable(own, changed, *inherited, changed, context_));
-    context_.notice(Severity::kNotice,
-                    fmt::format("merging constraint \"{}\" with inherited definition", own.name));
+    context_.notice(Severity::kNotice, "merging constraint \"{}\" with inherited definition",
+                    own.name);
     inherited->is_local = true;
     inherited->validated = own.validated;
     inherited->not_enforced = own.not_enforced;

@@ -338,8 +338,7 @@ Result<ColumnDescriptor*> TableAlteration::column_of(RelationDescriptor& table,
     }
     if (find_system_column(name))
         return error(SqlState::kFeatureNotSupported, "cannot alter system column \"{}\"", name);
-    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                 name, table.name);
+    return undefined_column(name, table.name);
 }
 
 void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t number) {

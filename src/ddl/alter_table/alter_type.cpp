@@ -33,8 +33,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     Type type = TRY(binder.bind_type_name(*command.definition->type));
     TRY(require_usage(type.oid, context_));
     TRY(check_column_type(column->name, type));
-    if (command.expr && table_->server)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a table", table_->name);
+    if (command.expr && table_->server) return wrong_object_type(table_->name, "table");
     ExprPtr value;
     if (command.expr && column->generated)
         return error(SqlState::kInvalidColumnDefinition,

@@ -104,9 +104,7 @@ Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) 
 /// First hides the partition from new statements, then waits for transactions that have used the table.
 Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
-    if (context_.in_transaction_block())
-        return Error(SqlState::kActiveSqlTransaction,
-                     "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block");
+    TRY(outside_block("ALTER TABLE ... DETACH CONCURRENTLY", context_));
     const RelationPtr table = TRY(lock_partition(name, *table_, kMode, context_));
     TRY(check_may_begin_detach(*table_, context_.catalog()));
     TRY(hide_partition_rows(*table, *table_, context_, [&] {

@@ -44,7 +44,7 @@ Status move_all_in_tablespace(const ast::AlterTableStatement& statement,
         owners.insert(TRY(role_of(owner, context))->oid);
     const std::string_view name = statement.all_in_tablespace;
     Oid source = find_tablespace(name, context.catalog());
-    if (!source) return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", name);
+    if (!source) return undefined_object("tablespace", name);
     if (source == kGlobalTablespace || statement.commands[0].name == "pg_global")
         return Error(SqlState::kInvalidParameterValue,
                      "cannot move relations in to or out of pg_global tablespace");
@@ -60,9 +60,8 @@ Status move_all_in_tablespace(const ast::AlterTableStatement& statement,
             tables.push_back(table);
     }
     if (tables.empty())
-        context.notice(Severity::kNotice,
-                       fmt::format("no matching relations in tablespace \"{}\" found",
-                                   source ? name : "(database default)"));
+        context.notice(Severity::kNotice, "no matching relations in tablespace \"{}\" found",
+                       source ? name : "(database default)");
     for (const RelationPtr& table : tables)
         TRY(lock_moved_table(*table, statement.nowait, context));
     TRY(context.refresh_catalog());

@@ -10,6 +10,7 @@
 #include "common/bytes.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/catalog/statistics_codec.h"
+#include "ddl/errors.h"
 #include "executor/rows/change_capture.h"
 #include "functions/text/text_functions.h"
 #include "txn/cleanup/retention.h"
@@ -298,9 +299,8 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
     const bool by_another = latest.source == LatestVersion::Source::kCommitted;
     if (!by_another || latest.commit.value <= read_at_) return {};
     conflict_ = latest.commit;
-    return Error(SqlState::kSerializationFailure,
-                 "could not serialize access due to concurrent update")
-        .detail("Another transaction changed the object's definition concurrently.");
+    return concurrent_update().detail(
+        "Another transaction changed the object's definition concurrently.");
 }
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {

@@ -37,25 +37,20 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
     RelationPtr relation = TRY(find_relation(name, context, true));
     if (!relation) {
         if (!name.schema.empty() && !context.catalog().find_schema(name.schema)) {
-            if (!statement.if_exists) {
-                return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                             name.schema);
-            }
-            skip_notice("schema", name.schema, context);
+            TRY(context.skip_or_fail(statement.if_exists, undefined_schema(name.schema)));
             return RelationPtr{};
         }
         if (find_index(name, context, true).value().index) {
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", name.name, kind.word)
+            return wrong_object_type(name.name, kind.word)
                 .hint("Use DROP INDEX to remove an index.");
         }
-        if (!statement.if_exists)
-            return error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", kind.word,
-                         name.name);
-        skip_notice(kind.word, name.name, context);
+        TRY(context.skip_or_fail(
+            statement.if_exists,
+            error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", kind.word, name.name)));
         return RelationPtr{};
     }
     if (relation->kind != kind.kind) {
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", relation->name, kind.word)
+        return wrong_object_type(relation->name, kind.word)
             .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(relation->kind),
                               relation_kind_name(relation->kind)));
     }
@@ -82,9 +77,7 @@ Status check_not_identity(const RelationDescriptor& sequence, StatementContext& 
     std::string column = fmt::format(
         "column {} of {}", quoted_name(table->column(sequence.sequence->owner_column).name),
         plan.describe(*table));
-    return error(SqlState::kDependentObjectsStillExist, "cannot drop {} because {} requires it",
-                 plan.describe(sequence), column)
-        .hint(fmt::format("You can drop {} instead.", column));
+    return required_by(plan.describe(sequence), column);
 }
 
 Status drop_relations(const DropKind& kind, const ast::DropStatement& statement,
@@ -112,16 +105,12 @@ Result<const SchemaDescriptor*> find_dropped_schema(const ast::ObjectReference& 
     std::string_view name = object.name.base();
     const SchemaDescriptor* schema = context.catalog().find_schema(name);
     if (!schema) {
-        if (!statement.if_exists)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
-        skip_notice("schema", name, context);
+        TRY(context.skip_or_fail(statement.if_exists, undefined_schema(name)));
         return schema;
     }
     TRY(require_owner(*schema, context));
-    if (schema->oid < kFirstUserOid && schema->oid != kPublicSchema) {
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop schema {} because it is required by the database system", name);
-    }
+    if (schema->oid < kFirstUserOid && schema->oid != kPublicSchema)
+        return required_by_system(fmt::format("schema {}", name));
     TRY(check_not_of_extension(schema->oid, "schema " + quoted_name(name), context));
     return schema;
 }
@@ -196,12 +185,8 @@ Status drop_objects(const ObjectKind& kind, const ast::DropStatement& statement,
         if (!schema || !authority_of(context).owns(context.current_role(), schema->owner))
             TRY(require_owner(**object, context));
         TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
-        if (const TypePtr type = creating_type((*object)->head.oid, context.catalog())) {
-            const std::string whole = object_of(*type, context).text();
-            return error(SqlState::kDependentObjectsStillExist,
-                         "cannot drop {} because {} requires it", (*object)->text(), whole)
-                .hint(fmt::format("You can drop {} instead.", whole));
-        }
+        if (const TypePtr type = creating_type((*object)->head.oid, context.catalog()))
+            return required_by((*object)->text(), object_of(*type, context).text());
         found.push_back(std::move(**object));
     }
     if (found.empty()) return {};

@@ -452,12 +452,10 @@ Status DropPlan::check_dependents(bool cascade, std::string_view what) {
         context_.notice(Severity::kNotice, lines.front());
         return {};
     }
-    Diagnostic notice;
-    notice.severity = Severity::kNotice;
-    notice.state = SqlState::kSuccessfulCompletion;
-    notice.message = fmt::format("drop cascades to {} other objects", lines.size());
-    notice.detail = dependency_lines(lines);
-    context_.notice(std::move(notice));
+    context_.notice({.severity = Severity::kNotice,
+                     .state = SqlState::kSuccessfulCompletion,
+                     .message = fmt::format("drop cascades to {} other objects", lines.size()),
+                     .detail = dependency_lines(lines)});
     return {};
 }
 
@@ -509,9 +507,8 @@ Status DropPlan::execute_parts() {
         TRY(find_utility(statement.kind)(statement, context_));
         // The statement has the names from before the lock wait, which may now denote something else.
         if (remains(item))
-            return Error(SqlState::kSerializationFailure,
-                         "could not serialize access due to concurrent update")
-                .detail(fmt::format("Another transaction concurrently renamed {}.", item.text));
+            return concurrent_update().detail(
+                fmt::format("Another transaction concurrently renamed {}.", item.text));
     }
     for (const Item& item : items_)
         if (item.is_standalone()) TRY(erase_object(*item.object, context_.store()));
@@ -526,11 +523,9 @@ Status DropPlan::check_no_new_children() {
     for (const auto& [oid, column] : seen_) {
         for (Oid child : context_.catalog().children(oid)) {
             if (column != 0 || seen_.contains({child, 0})) continue;
-            return Error(SqlState::kSerializationFailure,
-                         "could not serialize access due to concurrent update")
-                .detail(
-                    "Another transaction concurrently added a child to a table that is being "
-                    "dropped.");
+            return concurrent_update().detail(
+                "Another transaction concurrently added a child to a table that is being "
+                "dropped.");
         }
     }
     return {};

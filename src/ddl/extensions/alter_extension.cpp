@@ -23,11 +23,7 @@ Result<Oid> named_member(const ast::AlterExtensionStatement& statement, Statemen
         return object.head.oid;
     }
     if (type == kSchema) {
-        const SchemaDescriptor* schema =
-            context.catalog().find_schema(statement.object.name.base());
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                         statement.object.name.base());
+        const SchemaDescriptor* schema = TRY(get_schema(statement.object.name.base(), context));
         TRY(require_owner(*schema, context));
         return schema->oid;
     }
@@ -42,8 +38,7 @@ Result<Oid> named_member(const ast::AlterExtensionStatement& statement, Statemen
         const RelationPtr relation =
             TRY(find_relation(relation_name(statement.object.name), context));
         if (relation->kind != kind)
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", relation->name,
-                         relation_kind_name(kind));
+            return wrong_object_type(relation->name, relation_kind_name(kind));
         TRY(require_owner(*relation, context));
         return relation->oid;
     }

@@ -19,8 +19,7 @@ Result<Oid> owned_dependent(const ast::AlterDependsStatement& statement,
     if (statement.object_type == ast::ObjectType::kMaterializedView) {
         const RelationPtr view = TRY(find_relation(statement.relation, context));
         if (view->kind != RelationKind::kMaterializedView)
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a materialized view",
-                         view->name);
+            return wrong_object_type(view->name, "materialized view");
         TRY(require_owner(*view, context));
         return view->oid;
     }
@@ -36,9 +35,7 @@ Result<std::string> execute_alter_depends(const ast::Statement& syntax, Statemen
     const Oid object = TRY(owned_dependent(statement, context));
     if (statement.extension == kPlpgsqlName) return not_supported("DEPENDS ON EXTENSION plpgsql");
     const ExtensionDescriptor* found = find_extension(statement.extension, context);
-    if (!found)
-        return error(SqlState::kUndefinedObject, "extension \"{}\" does not exist",
-                     statement.extension);
+    if (!found) return undefined_object("extension", statement.extension);
     ExtensionDescriptor extension = *found;
     std::erase(extension.dependents, object);
     if (!statement.removes) extension.dependents.push_back(object);

@@ -42,7 +42,7 @@ bool has_extension(std::string_view name, CatalogView& context) {
 
 Result<ExtensionDescriptor> owned_extension(std::string_view name, StatementContext& context) {
     const ExtensionDescriptor* found = find_extension(name, context);
-    if (!found) return error(SqlState::kUndefinedObject, "extension \"{}\" does not exist", name);
+    if (!found) return undefined_object("extension", name);
     if (authority_of(context).owns(context.current_role(), found->owner)) return *found;
     return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}", name);
 }

@@ -60,10 +60,9 @@ Result<std::string> chosen_version(const ExtensionPackage& package, std::string_
                                    StatementContext& context) {
     const std::string& current = package.control.default_version;
     if (package.built_in && is_earlier_release(std::string(version), current)) {
-        context.notice(
-            Severity::kWarning,
-            fmt::format("using version \"{}\" of extension \"{}\" instead of version \"{}\"",
-                        current, package.name, version));
+        context.notice(Severity::kWarning,
+                       "using version \"{}\" of extension \"{}\" instead of version \"{}\"",
+                       current, package.name, version);
         return current;
     }
     if (!version.empty()) return std::string(version);
@@ -138,8 +137,7 @@ class ExtensionInstaller {
             return error(SqlState::kInvalidRecursion,
                          "cyclic dependency detected between extensions \"{}\" and \"{}\"", name,
                          by);
-        context_.notice(Severity::kNotice,
-                        fmt::format("installing required extension \"{}\"", name));
+        context_.notice(Severity::kNotice, "installing required extension \"{}\"", name);
         return create(name, {});
     }
 
@@ -177,10 +175,7 @@ class ExtensionInstaller {
             return not_supported("an extension in a system schema");
         if (!control.schema.empty() && !context_.catalog().find_schema(name))
             TRY(context_.run_script("CREATE SCHEMA " + quoted_name(name)));
-        const SchemaDescriptor* schema = context_.catalog().find_schema(name);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
-        const Oid oid = schema->oid;
+        const Oid oid = TRY(get_schema(name, context_))->oid;
         TRY(lock_for_dependency(oid, false, context_));
         return oid;
     }
@@ -260,11 +255,8 @@ Result<std::string> execute_create_extension(const ast::Statement& syntax,
                                              StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateExtensionStatement>();
     if (has_extension(statement.name, context)) {
-        if (!statement.if_not_exists)
-            return error(SqlState::kDuplicateObject, "extension \"{}\" already exists",
-                         statement.name);
-        context.notice(Severity::kNotice,
-                       fmt::format("extension \"{}\" already exists, skipping", statement.name));
+        TRY(context.skip_or_fail(statement.if_not_exists,
+                                 duplicate_object("extension", statement.name)));
     } else if (context.extension_script()) {
         return Error(SqlState::kFeatureNotSupported, "nested CREATE EXTENSION is not supported");
     } else {
@@ -284,9 +276,8 @@ Status update_extension(std::string_view name, std::string_view version,
     const ExtensionPackage package = TRY(find_session_package(name, context));
     const std::string target = TRY(chosen_version(package, version, context));
     if (target == extension.version) {
-        context.notice(
-            Severity::kNotice,
-            fmt::format("version \"{}\" of extension \"{}\" is already installed", target, name));
+        context.notice(Severity::kNotice, "version \"{}\" of extension \"{}\" is already installed",
+                       target, name);
         return {};
     }
     const std::vector<std::string> path = package.path(extension.version, target);

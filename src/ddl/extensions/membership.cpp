@@ -57,9 +57,7 @@ Status check_not_of_extension(Oid object, std::string_view described, StatementC
     const ExtensionDescriptor* extension = extension_of_member(object, context);
     const ExtensionScript* script = context.extension_script();
     if (!extension || (script && script->extension == extension->name)) return {};
-    return error(SqlState::kDependentObjectsStillExist,
-                 "cannot drop {} because extension {} requires it", described, extension->name)
-        .hint(fmt::format("You can drop extension {} instead.", extension->name));
+    return required_by(described, "extension " + extension->name);
 }
 
 Status check_script_may_reuse(Oid object, StatementContext& context) {

@@ -80,7 +80,7 @@ Status create_native_types(const BuiltInExtension& source, Oid schema, Statement
         type.array = TRY(context.new_oid());
         if (context.catalog().find_relation(schema, type.name) ||
             !TRY(put_new_object(type, context)))
-            return error(SqlState::kDuplicateObject, "type \"{}\" already exists", type.name);
+            return duplicate_object("type", type.name);
     }
     return {};
 }

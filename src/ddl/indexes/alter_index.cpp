@@ -10,12 +10,10 @@ namespace {
 
 /// An index always has the owner of its table. Old dumps try to change it, so that is not an error.
 void warn_of_index_owner(const IndexDescriptor& index, StatementContext& context) {
-    Diagnostic warning;
-    warning.severity = Severity::kWarning;
-    warning.state = SqlState::kWrongObjectType;
-    warning.message = fmt::format("cannot change owner of index \"{}\"", index.name);
-    warning.hint = "Change the ownership of the index's table, instead.";
-    context.notice(std::move(warning));
+    context.notice({.severity = Severity::kWarning,
+                    .state = SqlState::kWrongObjectType,
+                    .message = fmt::format("cannot change owner of index \"{}\"", index.name),
+                    .hint = "Change the ownership of the index's table, instead."});
 }
 
 Status set_index_target(const ast::AlterTableCommand& command, IndexDescriptor& index,

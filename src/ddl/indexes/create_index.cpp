@@ -46,10 +46,7 @@ Status try_constant_conditions(const RelationDescriptor& table, const IndexDescr
 
 Result<std::string> execute_create_index(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateIndexStatement>();
-    if (statement.concurrently && context.in_transaction_block()) {
-        return Error(SqlState::kActiveSqlTransaction,
-                     "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
-    }
+    if (statement.concurrently) TRY(outside_block("CREATE INDEX CONCURRENTLY", context));
     const RelationPtr table = TRY(lock_indexed(
         statement.relation,
         statement.concurrently ? RelationLockMode::kShareUpdateExclusive : RelationLockMode::kShare,
@@ -61,8 +58,8 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
         bool taken = context.catalog().find_index(table->schema, statement.name).index ||
                      context.catalog().find_relation(table->schema, statement.name);
         if (taken && statement.if_not_exists) {
-            context.notice(Severity::kNotice,
-                           fmt::format("relation \"{}\" already exists, skipping", statement.name));
+            context.notice(Severity::kNotice, "relation \"{}\" already exists, skipping",
+                           statement.name);
             return std::string("CREATE INDEX");
         }
     }

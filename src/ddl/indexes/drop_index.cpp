@@ -18,30 +18,22 @@ Result<Catalog::IndexLocation> find_dropped(const ast::RelationName& name, bool 
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index", name.name)
             .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(other->kind),
                               relation_kind_name(other->kind)));
-    const bool no_schema = !name.schema.empty() && !context.catalog().find_schema(name.schema);
-    if (!if_exists && no_schema)
-        return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema);
-    if (!if_exists)
-        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", display_name(name));
-    if (no_schema)
-        skip_notice("schema", name.schema, context);
-    else
+    if (!name.schema.empty() && !context.catalog().find_schema(name.schema))
+        TRY(context.skip_or_fail(if_exists, undefined_schema(name.schema)));
+    else if (if_exists)
         skip_notice("index", name.name, context);
+    else
+        return undefined_object("index", display_name(name));
     return place;
 }
 
 Status check_free(const Catalog::IndexLocation& place, const Catalog& catalog) {
+    const std::string& name = place.index->name;
     if (const IndexDescriptor* parent = catalog.index(place.index->parent).index)
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop index {} because index {} requires it", place.index->name,
-                     parent->name)
-            .hint(fmt::format("You can drop index {} instead.", parent->name));
+        return required_by("index " + name, "index " + parent->name);
     if (place.index->constraint == kInvalidOid) return {};
-    return error(SqlState::kDependentObjectsStillExist,
-                 "cannot drop index {} because constraint {} on table {} requires it",
-                 place.index->name, place.index->name, place.table->name)
-        .hint(fmt::format("You can drop constraint {} on table {} instead.", place.index->name,
-                          place.table->name));
+    return required_by("index " + name,
+                       fmt::format("constraint {} on table {}", name, place.table->name));
 }
 
 /// Finds and locks the index to drop. The result is empty if it is missing and IF EXISTS was specified.
@@ -52,8 +44,7 @@ Result<Catalog::IndexLocation> lock_dropped(const ast::RelationName& name, bool 
     TRY(require_owner(place, context));
     TRY(context.lock_latest(place.table->oid, mode));
     place = context.catalog().index(place.index->oid);  // it may have been dropped meanwhile
-    if (!place.index)
-        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", display_name(name));
+    if (!place.index) return undefined_object("index", display_name(name));
     TRY(check_free(place, context.catalog()));
     return place;
 }
@@ -125,9 +116,7 @@ Status drop_indexes(const ast::DropStatement& statement, StatementContext& conte
                      statement.behavior == ast::DropBehavior::kCascade, context));
         return {};
     }
-    if (context.in_transaction_block())
-        return Error(SqlState::kActiveSqlTransaction,
-                     "DROP INDEX CONCURRENTLY cannot run inside a transaction block");
+    TRY(outside_block("DROP INDEX CONCURRENTLY", context));
     if (statement.objects.size() != 1)
         return Error(SqlState::kFeatureNotSupported,
                      "DROP INDEX CONCURRENTLY does not support dropping multiple objects");

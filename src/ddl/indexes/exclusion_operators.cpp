@@ -102,7 +102,7 @@ Result<std::string> stored_exclusion_operator(const ast::ObjectName& written,
                                               StatementContext& context) {
     const std::string schema = QualifiedName(written).schema;
     if (written.qualified() && !context.catalog().find_schema(schema))
-        return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", schema);
+        return undefined_schema(schema);
     TRY(require_schema_usage(schema, context));
     const IndexColumn& column = index.columns.back();
     if (column.user_class) return class_entry(written, column, context);

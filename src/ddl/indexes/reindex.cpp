@@ -31,9 +31,7 @@ class Reindexing {
 
     Status run() {
         TRY(read_options());
-        if (concurrently_ && context_.in_transaction_block())
-            return Error(SqlState::kActiveSqlTransaction,
-                         "REINDEX CONCURRENTLY cannot run inside a transaction block");
+        if (concurrently_) TRY(outside_block("REINDEX CONCURRENTLY", context_));
         if (const ToastRelation toast = TRY(find_named_toast(statement_.relation, context_)))
             return reindex_toast_relation(toast);
         using Kind = ast::ReindexKind;
@@ -82,8 +80,7 @@ class Reindexing {
     }
 
     void report_reindexed(std::string_view index) {
-        if (verbose_)
-            context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed", index));
+        if (verbose_) context_.notice(Severity::kInfo, "index \"{}\" was reindexed", index);
     }
 
     Status reindex_index() {
@@ -117,8 +114,7 @@ class Reindexing {
         const bool is_index = TRY(find_index(name, context_, true)).index;
         const RelationPtr table = TRY(find_relation(name, context_, is_index));
         if (!table || !table->has_rows())
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
-                         name.name);
+            return wrong_object_type(name.name, "table or materialized view");
         TRY(require_maintain(*table, context_));
         if (table->partition_key) TRY(outside_block("REINDEX TABLE", context_));
         TRY(reindex_with_partitions(*table, kInvalidOid));
@@ -126,10 +122,8 @@ class Reindexing {
         if (!table->partition_key &&
             (is_online ? std::ranges::none_of(table->indexes, &IndexDescriptor::valid)
                        : table->indexes.empty()))
-            context_.notice(
-                Severity::kNotice,
-                fmt::format("table \"{}\" has no indexes {}", table->name,
-                            is_online ? "that can be reindexed concurrently" : "to reindex"));
+            context_.notice(Severity::kNotice, "table \"{}\" has no indexes {}", table->name,
+                            is_online ? "that can be reindexed concurrently" : "to reindex");
         return {};
     }
 
@@ -138,10 +132,7 @@ class Reindexing {
     }
 
     Status reindex_schema() {
-        const SchemaDescriptor* schema = context_.catalog().find_schema(statement_.name);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                         statement_.name);
+        const SchemaDescriptor* schema = TRY(get_schema(statement_.name, context_));
         if (!maintains_all()) TRY(require_owner(*schema, context_));
         return reindex_all(schema->oid, "SCHEMA");
     }
@@ -160,9 +151,7 @@ class Reindexing {
 
     /// Reindexes the tables of `schema`, or of all schemas if it is kInvalidOid.
     Status reindex_all(Oid schema, std::string_view what) {
-        if (context_.in_transaction_block())
-            return error(SqlState::kActiveSqlTransaction,
-                         "REINDEX {} cannot run inside a transaction block", what);
+        TRY(outside_block(fmt::format("REINDEX {}", what), context_));
         // System tables have no indexes
         if (statement_.target == ast::ReindexKind::kSystem) return {};
         std::vector<Oid> tables;
@@ -232,13 +221,11 @@ class Reindexing {
     }
 
     void warn_of(const RelationDescriptor& table, const IndexDescriptor& index) {
-        Diagnostic warning;
-        warning.severity = Severity::kWarning;
-        warning.state = SqlState::kFeatureNotSupported;
-        warning.message =
-            fmt::format("cannot reindex invalid index \"{}.{}\" concurrently, skipping",
-                        context_.catalog().schema(table.schema)->name, index.name);
-        context_.notice(std::move(warning));
+        context_.notice(
+            {.severity = Severity::kWarning,
+             .state = SqlState::kFeatureNotSupported,
+             .message = fmt::format("cannot reindex invalid index \"{}.{}\" concurrently, skipping",
+                                    context_.catalog().schema(table.schema)->name, index.name)});
     }
 
     /// Builds a duplicate of each index without blocking writers, swaps their storage and drops the duplicate. After a

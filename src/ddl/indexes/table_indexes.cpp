@@ -287,10 +287,9 @@ Status TableBuilder::remove_same_key(const IndexDescriptor& index, const ast::Co
 }
 
 void TableBuilder::report_implicit_index(std::string_view constraint, std::string_view index) {
-    context_.notice(Severity::kDebug,
-                    fmt::format("{} {} will create implicit index \"{}\" for table \"{}\"",
-                                is_new() ? "CREATE TABLE /" : "ALTER TABLE / ADD", constraint,
-                                index, table_.name));
+    context_.notice(Severity::kDebug, "{} {} will create implicit index \"{}\" for table \"{}\"",
+                    is_new() ? "CREATE TABLE /" : "ALTER TABLE / ADD", constraint, index,
+                    table_.name);
 }
 
 /// An exclusion constraint that uses only = is a unique index (possibly partial or on expressions) with its own error

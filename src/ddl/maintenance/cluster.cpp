@@ -72,10 +72,8 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index, bool
     RelationDescriptor changed = marked_for_cluster(*table, index.oid);
     if (!is_in_order) TRY(choose_row_key(changed, index, context));
     if (verbose)
-        context.notice(
-            Severity::kInfo,
-            fmt::format("clustering \"{}.{}\" using index scan on \"{}\"",
-                        context.catalog().schema(table->schema)->name, table->name, index.name));
+        context.notice(Severity::kInfo, "clustering \"{}.{}\" using index scan on \"{}\"",
+                       context.catalog().schema(table->schema)->name, table->name, index.name);
     TRY(context.save(changed));
     CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
                              context);
@@ -115,9 +113,7 @@ Result<RelationPtr> lock_clustered(const ast::RelationName& name, StatementConte
     for (Oid locked = kInvalidOid;;) {
         RelationPtr table = TRY(find_relation(name, context));
         TRY(require_maintain(*table, context));
-        if (!table->has_rows())
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
-                         table->name);
+        if (!table->has_rows()) return wrong_object_type(table->name, "table or materialized view");
         if (std::exchange(locked, table->oid) == table->oid) return table;
         TRY(context.lock_latest(locked, RelationLockMode::kAccessExclusive));
     }
@@ -136,9 +132,7 @@ Status cluster(const ast::ClusterStatement& statement, bool verbose, StatementCo
         if (!table->partition_key) return cluster_rows(table, index, verbose, context);
         add_leaf_indexes(*table, index.oid, context.catalog(), indexes);
     }
-    if (context.in_transaction_block())
-        return Error(SqlState::kActiveSqlTransaction,
-                     "CLUSTER cannot run inside a transaction block");
+    TRY(outside_block("CLUSTER", context));
     return cluster_each(indexes, verbose, context);
 }
 

@@ -137,8 +137,8 @@ std::string qualified_name(const RelationDescriptor& table, StatementContext& co
 void report_vacuuming(const RelationDescriptor& table, const VacuumOptions& options,
                       StatementContext& context) {
     if (options.verbose)
-        context.notice(Severity::kInfo, fmt::format("vacuuming \"{}.{}\"", context.database_name(),
-                                                    qualified_name(table, context)));
+        context.notice(Severity::kInfo, "vacuuming \"{}.{}\"", context.database_name(),
+                       qualified_name(table, context));
 }
 
 std::string names_of(const std::vector<RelationPtr>& tables) {
@@ -180,11 +180,7 @@ Status collect_garbage(const std::vector<RelationPtr>& tables, const VacuumOptio
 }
 
 void skip_table(StatementContext& context, SqlState state, std::string message) {
-    Diagnostic warning;
-    warning.severity = Severity::kWarning;
-    warning.state = state;
-    warning.message = std::move(message);
-    context.notice(std::move(warning));
+    context.notice({.severity = Severity::kWarning, .state = state, .message = std::move(message)});
 }
 
 void skip_unowned(std::string_view name, std::string_view command, StatementContext& context) {
@@ -196,8 +192,8 @@ void skip_unowned(std::string_view name, std::string_view command, StatementCont
 void skip_non_table(std::string_view name, const ast::VacuumStatement& statement,
                     StatementContext& context) {
     context.notice(Severity::kWarning,
-                   fmt::format("skipping \"{}\" --- cannot {} non-tables or special system tables",
-                               name, statement.is_vacuum ? "vacuum" : "analyze"));
+                   "skipping \"{}\" --- cannot {} non-tables or special system tables", name,
+                   statement.is_vacuum ? "vacuum" : "analyze");
 }
 
 /// System tables are computed on demand, so they have no old row versions.
@@ -297,8 +293,8 @@ Result<std::vector<RelationPtr>> update_table_statistics(const std::vector<Relat
         if (statement.is_vacuum) context.counts().vacuumed(table->oid, counts_rows);
         if (options.analyze) {
             if (options.verbose)
-                context.notice(Severity::kInfo,
-                               fmt::format("analyzing \"{}\"", qualified_name(*table, context)));
+                context.notice(Severity::kInfo, "analyzing \"{}\"",
+                               qualified_name(*table, context));
             TRY(analyze_table(table, context));
             context.counts().analyzed(table->oid, false);
             TRY(context.catalog_changed());
@@ -350,10 +346,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
     const auto& statement = syntax.as<ast::VacuumStatement>();
     VacuumOptions options = TRY(read_options(statement));
     std::string tag = statement.is_vacuum ? "VACUUM" : "ANALYZE";
-    if (statement.is_vacuum && context.in_transaction_block()) {
-        return Error(SqlState::kActiveSqlTransaction,
-                     "VACUUM cannot run inside a transaction block");
-    }
+    if (statement.is_vacuum) TRY(outside_block("VACUUM", context));
     if (options.only_database_stats) return tag;  // there are no statistics about frozen rows
     std::vector<RelationPtr> tables;
     for (const ast::VacuumRelation& named : statement.relations) {
@@ -376,17 +369,12 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
                 return error(SqlState::kDuplicateColumn,
                              "column \"{}\" of relation \"{}\" appears more than once", column.name,
                              table->name);
-            if (!table->find_column(column.name)) {
-                return error(SqlState::kUndefinedColumn,
-                             "column \"{}\" of relation \"{}\" does not exist", column.name,
-                             table->name);
-            }
+            TRY(get_column(*table, column.name));
         }
         tables.push_back(table);
         if (table->partition_key && named.only && statement.is_vacuum)
-            context.notice(
-                Severity::kWarning,
-                fmt::format("VACUUM ONLY of partitioned table \"{}\" has no effect", table->name));
+            context.notice(Severity::kWarning,
+                           "VACUUM ONLY of partitioned table \"{}\" has no effect", table->name);
         if (table->partition_key && !named.only)
             std::ranges::copy_if(descendants_of(table->oid, context.catalog()),
                                  std::back_inserter(tables), &RelationDescriptor::has_rows);

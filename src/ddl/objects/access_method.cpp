@@ -9,8 +9,7 @@ namespace aerolith {
 namespace {
 
 Error wrong_access_method(std::string_view name, bool exists, std::string_view wanted) {
-    if (!exists)
-        return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist", name);
+    if (!exists) return undefined_object("access method", name);
     return error(SqlState::kObjectNotInPrerequisiteState, "access method \"{}\" is not of type {}",
                  name, wanted);
 }

@@ -52,7 +52,7 @@ class BaseTypeMaker {
             if (std::ranges::count(kAccepted, option.name) == 0)
                 warn_unknown_option("type", option, context_);
             else if (!options_.emplace(option.name, &option).second)
-                return Error(SqlState::kSyntaxError, "conflicting or redundant options");
+                return conflicting_options();
         }
         return {};
     }
@@ -129,8 +129,7 @@ Result<std::string> define_base_type(const ast::CreateTypeStatement& statement,
             .hint(
                 "Create the type as a shell type, then create its I/O functions, then do a full "
                 "CREATE TYPE.");
-    if (!shell->is_shell())
-        return error(SqlState::kDuplicateObject, "type \"{}\" already exists", shell->name);
+    if (!shell->is_shell()) return duplicate_object("type", shell->name);
     const TypeDescriptor type = TRY(BaseTypeMaker(*shell, context).make(statement.options));
     TRY(context.save(type));
     return std::string("CREATE TYPE");

@@ -55,8 +55,7 @@ Result<MaybeBuiltIn> language_named(std::string_view name, const Catalog& catalo
     const Language* language = find_language(name);
     const auto defined = catalog.objects<LanguageDescriptor>().find(kInvalidOid, name);
     if (defined && defined->is_trusted) return MaybeBuiltIn();
-    if (!language && !defined)
-        return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", name);
+    if (!language && !defined) return undefined_object("language", name);
     if (!language || !language->is_trusted)
         return error(SqlState::kWrongObjectType, "language \"{}\" is not trusted", name)
             .detail(

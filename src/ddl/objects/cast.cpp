@@ -140,8 +140,8 @@ Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementC
     TRY(require_owner_of_cast(cast.spec, context));
     if (source.kind == 'd' || target.kind == 'd')
         context.notice(Severity::kWarning,
-                       fmt::format("cast will be ignored because the {} data type is a domain",
-                                   source.kind == 'd' ? "source" : "target"));
+                       "cast will be ignored because the {} data type is a domain",
+                       source.kind == 'd' ? "source" : "target");
     if (cast.spec.method == CastMethod::kFunction)
         cast.spec.function = TRY(cast_function(statement.function, cast.spec, context));
     if (cast.spec.method == CastMethod::kBinary) TRY(check_without_function(cast.spec, context));

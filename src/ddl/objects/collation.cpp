@@ -49,22 +49,21 @@ using CollationOptions = std::map<std::string_view, const ast::Option*>;
 Result<CollationOptions> index_collation_options(ast::List<ast::Option> options) {
     constexpr std::string_view kKnown[] = {"from",     "locale",        "lc_collate", "lc_ctype",
                                            "provider", "deterministic", "version",    "rules"};
-    const auto conflict = [] {
-        return Error(SqlState::kSyntaxError, "conflicting or redundant options");
-    };
     CollationOptions given;
     for (const ast::Option& option : options) {
         if (std::ranges::count(kKnown, option.name) == 0)
             return error(SqlState::kSyntaxError, "collation attribute \"{}\" not recognized",
                          option.name)
                 .at(option.location);
-        if (!given.emplace(option.name, &option).second) return conflict().at(option.location);
+        if (!given.emplace(option.name, &option).second)
+            return conflicting_options().at(option.location);
     }
     if (given.contains("locale") && (given.contains("lc_collate") || given.contains("lc_ctype")))
-        return conflict().detail(
+        return conflicting_options().detail(
             "LOCALE cannot be specified together with LC_COLLATE or LC_CTYPE.");
     if (given.contains("from") && given.size() > 1)
-        return conflict().detail("FROM cannot be specified together with any other options.");
+        return conflicting_options().detail(
+            "FROM cannot be specified together with any other options.");
     return given;
 }
 

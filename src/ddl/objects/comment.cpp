@@ -25,8 +25,7 @@ Status on_relation(const ast::CommentStatement& statement, std::string text,
         : statement.object_type == ast::ObjectType::kForeignTable ? RelationKind::kForeignTable
                                                                   : RelationKind::kTable;
     if (relation->kind != wanted)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", relation->name,
-                     relation_kind_name(wanted));
+        return wrong_object_type(relation->name, relation_kind_name(wanted));
     TRY(require_owner(*relation, context));
     RelationDescriptor changed = *relation;
     changed.comment = std::move(text);
@@ -40,8 +39,7 @@ Status set_column_comment(std::vector<ColumnDescriptor>& columns, std::string_vi
         column.comment = std::move(text);
         return {};
     }
-    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                 name, relation);
+    return undefined_column(name, relation);
 }
 
 /// Returns nullptr if there is no such composite type, or if the search path finds a relation first.
@@ -101,8 +99,8 @@ Status on_large_object(const ast::CommentStatement& statement, std::string text,
 
 /// pg_constraint does not list NOT NULL constraints, so their comments could never be read.
 Status on_not_null(std::string_view name, StatementContext& context) {
-    context.notice(Severity::kWarning,
-                   fmt::format("the comment on NOT NULL constraint \"{}\" is not stored", name));
+    context.notice(Severity::kWarning, "the comment on NOT NULL constraint \"{}\" is not stored",
+                   name);
     return {};
 }
 
@@ -149,9 +147,7 @@ Status on_named(const ast::CommentStatement& statement, std::string text,
                 StatementContext& context) {
     std::string_view name = statement.object.name.base();
     if (statement.object_type == ast::ObjectType::kSchema) {
-        const SchemaDescriptor* schema = context.catalog().find_schema(name);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
+        const SchemaDescriptor* schema = TRY(get_schema(name, context));
         TRY(require_owner(*schema, context));
         SchemaDescriptor changed = *schema;
         changed.comment = std::move(text);
@@ -159,10 +155,7 @@ Status on_named(const ast::CommentStatement& statement, std::string text,
     } else if (statement.object_type == ast::ObjectType::kDatabase) {
         const DatabaseDescriptor* database = context.catalog().find_database(name);
         if (!database) {  // old dumps comment on the database that they were taken from
-            context.notice(
-                error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name)
-                    .severity(Severity::kWarning)
-                    .diagnostic());
+            context.notice(undefined_database(name).severity(Severity::kWarning).diagnostic());
             return {};
         }
         TRY(require_owner(*database, context));
@@ -170,8 +163,7 @@ Status on_named(const ast::CommentStatement& statement, std::string text,
         changed.comment = std::move(text);
         TRY(context.store().put(changed));
     } else {
-        const RoleDescriptor* role = context.catalog().find_role(name);
-        if (!role) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+        const RoleDescriptor* role = TRY(get_role(name, context));
         TRY(check_may_comment(*role, context));
         RoleDescriptor changed = *role;
         changed.comment = std::move(text);

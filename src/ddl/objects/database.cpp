@@ -132,9 +132,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
             apply_database_option(option, database))
             continue;
         if (option.name == "owner") {
-            const RoleDescriptor* owner = context.catalog().find_role(option.text);
-            if (!owner)
-                return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", option.text);
+            const RoleDescriptor* owner = TRY(get_role(option.text, context));
             if (!authority_of(context).may_become(context.current_role(), owner->oid))
                 return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
                              owner->name);
@@ -162,10 +160,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
 Result<std::string> execute_alter_database(const ast::Statement& syntax,
                                            StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterDatabaseStatement>();
-    const DatabaseDescriptor* database = context.catalog().find_database(statement.name);
-    if (!database)
-        return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
-                     statement.name);
+    const DatabaseDescriptor* database = TRY(get_database(statement.name, context));
     if (!statement.set && statement.options.empty() && !statement.refresh_collation_version)
         return not_supported("this form of ALTER DATABASE");
     TRY(require_owner(*database, context));
@@ -192,11 +187,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     TRY(outside_block("DROP DATABASE", context));
     const DatabaseDescriptor* database = context.catalog().find_database(statement.name);
     if (!database) {
-        if (!statement.if_exists)
-            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
-                         statement.name);
-        context.notice(Severity::kNotice,
-                       fmt::format("database \"{}\" does not exist, skipping", statement.name));
+        TRY(context.skip_or_fail(statement.if_exists, undefined_database(statement.name)));
         return std::string("DROP DATABASE");
     }
     TRY(require_owner(*database, context));
@@ -243,10 +234,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
 
 Status rename_database(std::string_view name, std::string_view new_name,
                        StatementContext& context) {
-    const DatabaseDescriptor* database = context.catalog().find_database(name);
-    if (!database)
-        return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
-    DatabaseDescriptor changed = *database;
+    DatabaseDescriptor changed = *TRY(get_database(name, context));
     TRY(require_owner(changed, context));
     TRY(require_database_creator("rename", context));
     if (name == new_name || !TRY(context.store().claim_name(ObjectClass::kDatabase, kInvalidOid,

@@ -54,11 +54,10 @@ Result<Oid> option_type(const ast::Option& option, StatementContext& context) {
 
 void warn_unknown_option(std::string_view object, const ast::Option& unknown,
                          StatementContext& context) {
-    Diagnostic warning;
-    warning.severity = Severity::kWarning;
-    warning.state = SqlState::kSyntaxError;
-    warning.message = fmt::format("{} attribute \"{}\" not recognized", object, unknown.name);
-    context.notice(std::move(warning));
+    context.notice(
+        {.severity = Severity::kWarning,
+         .state = SqlState::kSyntaxError,
+         .message = fmt::format("{} attribute \"{}\" not recognized", object, unknown.name)});
 }
 
 std::string display_type_name(Oid type, StatementContext& context) {

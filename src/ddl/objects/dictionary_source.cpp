@@ -49,8 +49,7 @@ Result<Oid> dictionary_template(const ast::Option& option, StatementContext& con
                 : std::ranges::count(extensions, kind->extension, &ExtensionDescriptor::name) > 0;
         if (kind->name == name.name && is_there) return kind->oid;
     }
-    return error(SqlState::kUndefinedObject, "text search template \"{}\" does not exist",
-                 name.text());
+    return undefined_object("text search template", name.text());
 }
 
 Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast::Option> options,

@@ -72,8 +72,7 @@ Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
                      written_name(statement.function));
     trigger.function = function->spec->oid;
     if (!TRY(put_new_object(trigger, context)))
-        return error(SqlState::kDuplicateObject, "event trigger \"{}\" already exists",
-                     trigger.name);
+        return duplicate_object("event trigger", trigger.name);
     return std::string("CREATE EVENT TRIGGER");
 }
 

@@ -160,9 +160,8 @@ Status drop_family_member(const ast::FamilyItem& item, OperatorFamilyDescriptor&
     const FamilyMember place =
         TRY(member_place(item, base_index_method(family.method, context.catalog()), context));
     if (has_built_in_member(family.oid, place))
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop {} of {} because it is required by the database system",
-                     member_text(place, context), object_of(family, context).text());
+        return required_by_system(member_text(place, context) + " of " +
+                                  object_of(family, context).text());
     std::erase_if(family.members, [&](const FamilyMember& each) {
         return !member_exists(each, context.catalog());
     });

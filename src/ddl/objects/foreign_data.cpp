@@ -42,8 +42,8 @@ Result<Oid> usable_foreign_object(ast::ObjectType type, std::string_view name,
     if (authority_of(context).granted(
             context.current_role(), effective_acl(object.head.acl, kind, object.head.owner), kind))
         return object.head.oid;
-    return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                 type == ast::ObjectType::kForeignServer ? "foreign server" : object.kind, name);
+    return permission_denied(
+        type == ast::ObjectType::kForeignServer ? "foreign server" : object.kind, name);
 }
 
 namespace {
@@ -58,8 +58,7 @@ Status check_server_owner(const SchemaObject& object, Oid owner, StatementContex
     if (authority.is_superuser(context.current_role()) ||
         authority.granted(owner, effective_acl(wrapper->acl, kKind, wrapper->owner), kKind))
         return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied for foreign-data wrapper {}",
-                 wrapper->name);
+    return permission_denied("foreign-data wrapper", wrapper->name);
 }
 
 }  // namespace
@@ -91,8 +90,7 @@ Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
     TRY(change_foreign_options(wrapper.options, statement.options));
     TRY(validate_foreign_options(wrapper.validator, wrapper.options, wrapper.kCatalog, context));
     if (!TRY(put_new_object(wrapper, context)))
-        return error(SqlState::kDuplicateObject, "foreign-data wrapper \"{}\" already exists",
-                     wrapper.name);
+        return duplicate_object("foreign-data wrapper", wrapper.name);
     return std::string("CREATE FOREIGN DATA WRAPPER");
 }
 
@@ -109,11 +107,8 @@ Result<std::string> execute_create_foreign_server(const ast::Statement& syntax,
     TRY(change_foreign_options(server.options, statement.options));
     const auto wrapper = context.catalog().objects<ForeignWrapperDescriptor>().find(server.wrapper);
     TRY(validate_foreign_options(wrapper->validator, server.options, server.kCatalog, context));
-    if (!TRY(put_new_object(server, context))) {
-        const std::string taken = fmt::format("server \"{}\" already exists", server.name);
-        if (!statement.if_not_exists) return Error(SqlState::kDuplicateObject, taken);
-        context.notice(Severity::kNotice, taken + ", skipping");
-    }
+    if (!TRY(put_new_object(server, context)))
+        TRY(context.skip_or_fail(statement.if_not_exists, duplicate_object("server", server.name)));
     return std::string("CREATE SERVER");
 }
 

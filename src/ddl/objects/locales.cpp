@@ -118,8 +118,7 @@ Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Opti
     for (const ast::Option& option : options) {
         if (!is_locale_option(option) || option.type == ast::Option::Type::kNone) continue;
         if (!given.emplace(option.name, TRY(option_value(option))).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+            return conflicting_options().at(option.location);
         if (option.name == "encoding") encoding = TRY(read_encoding_option(option));
     }
     if (given.empty()) return model.locale;

@@ -42,23 +42,19 @@ Status prepare_drop(Oid object, StatementContext& context) {
 }
 
 Error missing_by_name(const ObjectLookup& lookup) {
-    return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist", lookup.kind.words,
-                 written_name(lookup.reference.name));
+    return undefined_object(lookup.kind.words, written_name(lookup.reference.name));
 }
 
 Status drop_missing_object(const ObjectLookup& lookup, bool if_exists) {
     Error missing = lookup.kind.missing(lookup);
     // 0A000 reports a built-in object. It exists, so IF EXISTS must not skip it.
-    if (!if_exists || missing.state() == SqlState::kFeatureNotSupported) return missing;
-    lookup.context.notice(Severity::kNotice, missing.diagnostic().message + ", skipping");
-    return {};
+    const bool skips = if_exists && missing.state() != SqlState::kFeatureNotSupported;
+    return lookup.context.skip_or_fail(skips, std::move(missing));
 }
 
 Status report_missing(SqlState state, const std::string& what, bool if_exists,
                       StatementContext& context) {
-    if (!if_exists) return Error(state, what + " does not exist");
-    context.notice(Severity::kNotice, what + " does not exist, skipping");
-    return {};
+    return context.skip_or_fail(if_exists, Error(state, what + " does not exist"));
 }
 
 }  // namespace aerolith

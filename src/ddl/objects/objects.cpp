@@ -44,7 +44,7 @@ Error name_taken(const SchemaObject& object, Oid schema, std::string_view name,
             return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", name);
     }
     if (!target || (type && schema == object.head.schema))
-        return error(SqlState::kDuplicateObject, "{} \"{}\" already exists", object.kind, name);
+        return duplicate_object(object.kind, name);
     if (const auto routine = catalog.routines().find(object.head.oid)) {
         const std::string arguments =
             describe_routine(routine->descriptor).substr(quoted_name(object.head.name).size());

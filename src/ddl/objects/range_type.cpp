@@ -32,8 +32,7 @@ Result<RangeOptions> read_range_options(ast::List<ast::Option> options) {
             return error(SqlState::kSyntaxError, "type attribute \"{}\" not recognized",
                          option.name);
         if (!found.emplace(option.name, &option).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+            return conflicting_options().at(option.location);
         if (option.name == "canonical")
             return not_supported(fmt::format("a range type with the option {}", option.name),
                                  option.location)
@@ -140,7 +139,7 @@ Result<TypeDescriptor> claim_range_type(char kind, Oid schema, std::string_view 
     type.array = TRY(context.new_oid());
     if (context.catalog().find_relation(schema, name) ||
         !TRY(context.store().claim_name(ObjectClass::kType, schema, name, type.oid)))
-        return error(SqlState::kDuplicateObject, "type \"{}\" already exists", name);
+        return duplicate_object("type", name);
     return type;
 }
 

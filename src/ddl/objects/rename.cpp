@@ -44,9 +44,7 @@ Status rename_index(const Catalog::IndexLocation& place, std::string_view new_na
     for (ConstraintDescriptor& constraint : changed.constraints) {
         if (constraint.index != oid) continue;
         if (place.table->find_constraint(new_name))
-            return error(SqlState::kDuplicateObject,
-                         "constraint \"{}\" for relation \"{}\" already exists", new_name,
-                         changed.name);
+            return duplicate_constraint(new_name, changed.name);
         constraint.name = new_name;
     }
     return context.save(changed);
@@ -64,8 +62,7 @@ Status rename_column(const RelationPtr& relation, const ast::RenameStatement& st
                      "column name \"{}\" conflicts with a system column name", statement.new_name);
     }
     if (changed.find_column(statement.new_name)) {
-        return error(SqlState::kDuplicateColumn, "column \"{}\" of relation \"{}\" already exists",
-                     statement.new_name, changed.name);
+        return duplicate_column(statement.new_name, changed.name);
     }
     for (ColumnDescriptor& column : changed.columns) {
         if (!column.dropped && column.name == statement.old_name) column.name = statement.new_name;
@@ -88,9 +85,7 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
     const ColumnDescriptor* namesake = not_null_column(*relation, statement.new_name);
     if (relation->find_constraint(statement.new_name) ||
         (namesake && !namesake->not_null_name.empty()))
-        return error(SqlState::kDuplicateObject,
-                     "constraint \"{}\" for relation \"{}\" already exists", statement.new_name,
-                     relation->name);
+        return duplicate_constraint(statement.new_name, relation->name);
     RelationDescriptor changed = *relation;
     if (required) name_not_null(changed.columns.begin()[required->number - 1], statement.new_name);
     for (ConstraintDescriptor& candidate : changed.constraints) {
@@ -151,10 +146,7 @@ Result<RelationPtr> lock_owned(const ast::RelationName& name, bool if_exists,
 }
 
 Status rename_schema(const ast::RenameStatement& statement, StatementContext& context) {
-    const SchemaDescriptor* schema = context.catalog().find_schema(statement.object.name.base());
-    if (!schema)
-        return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                     statement.object.name.base());
+    const SchemaDescriptor* schema = TRY(get_schema(statement.object.name.base(), context));
     TRY(require_owner(*schema, context));
     TRY(require_create_in_database(context));
     if (schema->oid == kToastSchema) return not_supported("renaming the schema pg_toast");
@@ -270,11 +262,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
     if (statement.if_exists && !statement.relation.name.empty() &&
         !TRY(lock_owned(statement.relation, true, context)))
         return alter_tag(statement.object_type);
-    const SchemaDescriptor* schema = context.catalog().find_schema(statement.new_schema);
-    if (!schema)
-        return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                     statement.new_schema);
-    const Oid target = schema->oid;
+    const Oid target = TRY(get_schema(statement.new_schema, context))->oid;
     if (target == kToastSchema)
         return Error(SqlState::kFeatureNotSupported,
                      "cannot move objects into or out of TOAST schema");

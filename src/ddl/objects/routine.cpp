@@ -142,13 +142,9 @@ class RoutineMaker {
         const std::string_view column = relation.base();
         relation.parts = relation.parts.first(relation.parts.size() - 1);
         const RelationPtr table = TRY(binder_.describe_relation(relation_name(relation)));
-        const ColumnDescriptor* found = table->find_column(column);
-        if (!found)
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist", column, table->name);
-        context_.notice(Severity::kNotice,
-                        fmt::format("type reference {}.{}%TYPE converted to {}", table->name,
-                                    column, format_type({found->type.oid})));
+        const ColumnDescriptor* found = TRY(get_column(*table, column));
+        context_.notice(Severity::kNotice, "type reference {}.{}%TYPE converted to {}", table->name,
+                        column, format_type({found->type.oid}));
         return Type{found->type.oid};
     }
 
@@ -166,9 +162,8 @@ class RoutineMaker {
         } else if (statement_.parameters.empty() && is_written_in(Language::Kind::kLinked)) {
             actual = built_in_type_named("language_handler");
         }
-        context_.notice(Severity::kWarning,
-                        fmt::format("changing return type of function {} from opaque to {}",
-                                    function_.name, format_type({actual})));
+        context_.notice(Severity::kWarning, "changing return type of function {} from opaque to {}",
+                        function_.name, format_type({actual}));
         return actual;
     }
 
@@ -178,8 +173,8 @@ class RoutineMaker {
             return error(SqlState::kInvalidFunctionDefinition, "{}function cannot {} shell type {}",
                          is_written_in(Language::Kind::kSql) ? "SQL " : "",
                          is_result ? "return" : "accept", name);
-        context_.notice(Severity::kNotice, fmt::format("{} type {} is only a shell",
-                                                       is_result ? "return" : "argument", name));
+        context_.notice(Severity::kNotice, "{} type {} is only a shell",
+                        is_result ? "return" : "argument", name);
         return Type{shell};
     }
 

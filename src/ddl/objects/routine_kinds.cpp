@@ -89,10 +89,9 @@ Status drop_missing_routine(const ObjectLookup& lookup, bool if_exists) {
     // A script for PostgreSQL 15 may drop its own version of a function that only later versions have built in.
     if (const auto built_in = built_in_routine(lookup);
         built_in && (!if_exists || is_postgresql_15_function(built_in->oid)))
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop function {}({}) because it is required by the database system",
-                     built_in->name,
-                     fmt::join(TRY(display_argument_types(reference, context)), ","));
+        return required_by_system(
+            fmt::format("function {}({})", built_in->name,
+                        fmt::join(TRY(display_argument_types(reference, context)), ",")));
     if (!reference.arguments_given && !if_exists) {
         return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"", kind.words,
                      written_name(reference.name));

@@ -87,8 +87,7 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
         if (!statement.if_not_exists)
             return error(SqlState::kDuplicateSchema, "schema \"{}\" already exists", schema.name);
         TRY(check_script_may_reuse(context.catalog().find_schema(schema.name)->oid, context));
-        context.notice(Severity::kNotice,
-                       fmt::format("schema \"{}\" already exists, skipping", schema.name));
+        context.notice(Severity::kNotice, "schema \"{}\" already exists, skipping", schema.name);
         return std::string("CREATE SCHEMA");
     }
     schema.oid = TRY(context.new_oid());

@@ -6,6 +6,7 @@
 #include "ddl/access/membership_dump.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
+#include "ddl/names.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
 
@@ -58,14 +59,9 @@ Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContex
         if (set.values.size() == 1)
             return restore_memberships(set.values[0].constant->text, context);
     }
-    Oid database = kInvalidOid;
-    if (!statement.database.empty()) {
-        const DatabaseDescriptor* named = context.catalog().find_database(statement.database);
-        if (!named)
-            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
-                         statement.database);
-        database = named->oid;
-    }
+    const Oid database = statement.database.empty()
+                             ? kInvalidOid
+                             : TRY(get_database(statement.database, context))->oid;
     return store_role_setting(std::move(role), database, *statement.set, context);
 }
 

@@ -73,14 +73,13 @@ Result<Oid> usable_tablespace(std::string_view name, StatementContext& context) 
     constexpr AclKind kKind = AclKind::kTablespace;
     const Catalog& catalog = context.catalog();
     const Oid oid = find_tablespace(name, catalog);
-    if (oid == kInvalidOid)
-        return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", name);
+    if (oid == kInvalidOid) return undefined_object("tablespace", name);
     if (oid == database_tablespace(context.database(), catalog)) return oid;
     const auto own = catalog.objects<TablespaceDescriptor>().find(oid);
     const Acl acl =
         own ? effective_acl(own->acl, kKind, own->owner) : default_acl(kKind, kBootstrapRole);
     if (!authority_of(context).granted(context.current_role(), acl, kKind))
-        return error(SqlState::kInsufficientPrivilege, "permission denied for tablespace {}", name);
+        return permission_denied("tablespace", name);
     if (oid == kGlobalTablespace)
         return Error(SqlState::kInvalidParameterValue,
                      "only shared relations can be placed in pg_global tablespace");

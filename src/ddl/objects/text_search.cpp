@@ -84,8 +84,7 @@ Status define(ConfigurationDescriptor& configuration, ast::List<ast::Option> opt
             TRY(user_handler_named(ast::ObjectType::kTextSearchParser, option, context));
         if (!configuration.user_parser && name.text() != "default" &&
             name.text() != "pg_catalog.default")
-            return error(SqlState::kUndefinedObject, "text search parser \"{}\" does not exist",
-                         name.text());
+            return undefined_object("text search parser", name.text());
     }
     if (has_parser && copied)
         return Error(SqlState::kSyntaxError, "cannot specify both PARSER and COPY options");
@@ -159,8 +158,7 @@ Status change_mappings(ConfigurationDescriptor& configuration,
                                 configuration.oid, static_cast<int>(type->kind())));
         if (!had_some && statement.change == TextSearchChange::kDropMapping) {
             if (!statement.if_exists)
-                return error(SqlState::kUndefinedObject,
-                             "mapping for token type \"{}\" does not exist", type->alias);
+                return undefined_object("mapping for token type", type->alias);
             skip_notice("mapping for token type", type->alias, context);
         }
         for (Oid dictionary : dictionaries) mappings.push_back({type->kind(), dictionary});

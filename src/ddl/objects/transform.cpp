@@ -17,8 +17,7 @@ std::shared_ptr<const TransformDescriptor> find_transform(Oid type, std::string_
 }
 
 Error no_such_transform(Oid type, std::string_view language, StatementContext& context) {
-    if (!language_oid(language, context.catalog()))
-        return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", language);
+    if (!language_oid(language, context.catalog())) return undefined_object("language", language);
     return error(SqlState::kUndefinedObject, "transform for type {} language \"{}\" does not exist",
                  display_type_name(type, context), language);
 }

@@ -26,9 +26,7 @@ FoundObject find_type_object(const ObjectLookup& lookup) {
 Status drop_missing_type(const ObjectLookup& lookup, bool if_exists) {
     const TypeInfo* type = find_type_by_name(lookup.reference.name.base());
     if (!type) return drop_missing_object(lookup, if_exists);
-    return error(SqlState::kDependentObjectsStillExist,
-                 "cannot drop type {} because it is required by the database system",
-                 format_type({type->oid}));
+    return required_by_system("type " + format_type({type->oid}));
 }
 
 }  // namespace

@@ -65,14 +65,14 @@ void warn_of_unused_classes(const IndexDescriptor& index, StatementContext& cont
         if (is_opaque(column))
             return context.notice(
                 Severity::kWarning,
-                fmt::format(
-                    "queries will not search the index {}because of a user-defined operator class",
-                    &column == index.columns.data() ? "" : "by all of its columns "));
+
+                "queries will not search the index {}because of a user-defined operator class",
+                &column == index.columns.data() ? "" : "by all of its columns ");
         if (const auto chosen = operator_class_by_oid(column.user_class, context.catalog()))
             context.notice(Severity::kWarning,
-                           fmt::format("the index supports the built-in operators of type {}, not "
-                                       "those of operator class \"{}\"",
-                                       format_type({chosen->type}), chosen->name));
+                           "the index supports the built-in operators of type {}, not "
+                           "those of operator class \"{}\"",
+                           format_type({chosen->type}), chosen->name);
     }
 }
 

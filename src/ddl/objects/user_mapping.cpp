@@ -22,8 +22,7 @@ Result<UserMappingDescriptor> named_user_mapping(const ast::RoleSpec& role,
     if (role.type != ast::RoleSpec::Type::kPublic) mapping.owner = TRY(role_of(role, context))->oid;
     const auto server =
         context.catalog().objects<ForeignServerDescriptor>().find(kInvalidOid, server_name);
-    if (!server)
-        return error(SqlState::kUndefinedObject, "server \"{}\" does not exist", server_name);
+    if (!server) return undefined_object("server", server_name);
     if (Status owns = require_owner_of(*server, "foreign server", context); !owns.ok()) {
         if (mapping.owner != context.current_role()) return owns.take_error();
         TRY(usable_foreign_object(ast::ObjectType::kForeignServer, server_name, context));
@@ -73,11 +72,11 @@ Result<std::string> execute_create_user_mapping(const ast::Statement& syntax,
     if (const RoleDescriptor* role = context.catalog().role(mapping.owner))
         TRY(context.store().put(*role));
     if (!TRY(put_new_object(mapping, context))) {
-        const std::string taken =
-            fmt::format("user mapping for \"{}\" already exists for server \"{}\"",
-                        mapped_role_name(mapping.owner, context.catalog()), statement.server);
-        if (!statement.is_conditional) return Error(SqlState::kDuplicateObject, taken);
-        context.notice(Severity::kNotice, taken + ", skipping");
+        TRY(context.skip_or_fail(
+            statement.is_conditional,
+            error(SqlState::kDuplicateObject,
+                  "user mapping for \"{}\" already exists for server \"{}\"",
+                  mapped_role_name(mapping.owner, context.catalog()), statement.server)));
         TRY(context.catalog_changed());
     }
     return std::string("CREATE USER MAPPING");
@@ -107,9 +106,9 @@ Result<std::string> execute_drop_user_mapping(const ast::Statement& syntax,
         Error missing =
             mapping.ok() ? missing_user_mapping(mapping->owner, statement.server, context.catalog())
                          : mapping.take_error();
-        if (!statement.is_conditional || missing.state() != SqlState::kUndefinedObject)
-            return missing;
-        context.notice(Severity::kNotice, missing.diagnostic().message + ", skipping");
+        const bool skips =
+            statement.is_conditional && missing.state() == SqlState::kUndefinedObject;
+        TRY(context.skip_or_fail(skips, std::move(missing)));
     }
     return std::string("DROP USER MAPPING");
 }

@@ -47,7 +47,7 @@ Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& nam
     type.array = TRY(context.new_oid());
     if (context.catalog().find_relation(type.schema, type.name) ||
         !TRY(context.store().claim_name(ObjectClass::kType, type.schema, type.name, type.oid)))
-        return error(SqlState::kDuplicateObject, "type \"{}\" already exists", type.name);
+        return duplicate_object("type", type.name);
     TRY(context.save(type));
     return std::string(tag);
 }
@@ -187,14 +187,9 @@ class TypeChange {
     Status add_value(const ast::AlterTypeAction& action) {
         TRY(check_label(action.text));
         auto& labels = type_.labels;
-        if (std::ranges::find(labels, action.text, &EnumLabel::name) != labels.end()) {
-            if (!action.missing_ok)
-                return error(SqlState::kDuplicateObject, "enum label \"{}\" already exists",
-                             action.text);
-            context_.notice(Severity::kNotice,
-                            fmt::format("enum label \"{}\" already exists, skipping", action.text));
-            return {};
-        }
+        if (std::ranges::count(labels, action.text, &EnumLabel::name) > 0)
+            return context_.skip_or_fail(action.missing_ok,
+                                         duplicate_object("enum label", action.text));
         auto at = labels.end();
         if (!action.text2.empty()) {
             at = std::ranges::find(labels, action.text2, &EnumLabel::name);
@@ -224,8 +219,7 @@ class TypeChange {
             return error(SqlState::kInvalidParameterValue, "\"{}\" is not an existing enum label",
                          action.text);
         if (std::ranges::find(type_.labels, action.text2, &EnumLabel::name) != type_.labels.end())
-            return error(SqlState::kDuplicateObject, "enum label \"{}\" already exists",
-                         action.text2);
+            return duplicate_object("enum label", action.text2);
         TRY(check_type_not_in_ledger(type_.oid, context_.catalog()));
         label->name = action.text2;
         return {};
@@ -244,8 +238,7 @@ class TypeChange {
 
     Status change_attribute(const ast::AlterTypeAction& action) {
         using Kind = ast::AlterTypeKind;
-        if (type_.kind != 'c')
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a composite type", type_.name);
+        if (type_.kind != 'c') return wrong_object_type(type_.name, "composite type");
         if (action.kind != Kind::kRenameAttribute)
             TRY(check_unused(action.kind == Kind::kAddAttribute ||
                              action.kind == Kind::kDropAttribute));
@@ -253,9 +246,7 @@ class TypeChange {
         if (action.kind == Kind::kAddAttribute) {
             if (std::ranges::find(attributes, action.definition.name, &ColumnDescriptor::name) !=
                 attributes.end())
-                return error(SqlState::kDuplicateColumn,
-                             "column \"{}\" of relation \"{}\" already exists",
-                             action.definition.name, type_.name);
+                return duplicate_column(action.definition.name, type_.name);
             attributes.push_back(
                 TRY(attribute_of(action.definition, attributes.size() + 1, context_)));
             // An index on the type would compare the new attribute by bytes.
@@ -266,22 +257,13 @@ class TypeChange {
             return {};
         }
         const auto found = std::ranges::find(attributes, action.text, &ColumnDescriptor::name);
-        if (found == attributes.end()) {
-            if (!action.missing_ok)
-                return error(SqlState::kUndefinedColumn,
-                             "column \"{}\" of relation \"{}\" does not exist", action.text,
-                             type_.name);
-            context_.notice(Severity::kNotice,
-                            fmt::format("column \"{}\" of relation \"{}\" does not exist, skipping",
-                                        action.text, type_.name));
-            return {};
-        }
+        if (found == attributes.end())
+            return context_.skip_or_fail(action.missing_ok,
+                                         undefined_column(action.text, type_.name));
         if (action.kind == Kind::kDropAttribute) return drop_attribute(*found, action.behavior);
         if (action.kind == Kind::kRenameAttribute) {
             if (std::ranges::count(attributes, action.text2, &ColumnDescriptor::name) > 0)
-                return error(SqlState::kDuplicateColumn,
-                             "column \"{}\" of relation \"{}\" already exists", action.text2,
-                             type_.name);
+                return duplicate_column(action.text2, type_.name);
             found->name = action.text2;
             return {};
         }
@@ -316,13 +298,11 @@ class TypeChange {
             type_.not_null = false;
             return {};
         }
-        if (check == type_.checks.end()) {
-            const std::string text = fmt::format(
-                "constraint \"{}\" of domain \"{}\" does not exist", action.text, type_.name);
-            if (!action.missing_ok) return Error(SqlState::kUndefinedObject, text);
-            context_.notice(Severity::kNotice, text + ", skipping");
-            return {};
-        }
+        if (check == type_.checks.end())
+            return context_.skip_or_fail(action.missing_ok,
+                                         error(SqlState::kUndefinedObject,
+                                               "constraint \"{}\" of domain \"{}\" does not exist",
+                                               action.text, type_.name));
         if (action.kind == Kind::kDropConstraint)
             type_.checks.erase(check);
         else if (action.kind == Kind::kRenameConstraint)
@@ -409,8 +389,7 @@ Result<std::string> execute_create_type(const ast::Statement& syntax, StatementC
     for (const ast::ColumnDefinition& definition : statement.attributes) {
         if (std::ranges::find(type.attributes, definition.name, &ColumnDescriptor::name) !=
             type.attributes.end())
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                         definition.name);
+            return repeated_column(definition.name);
         type.attributes.push_back(
             TRY(attribute_of(definition, type.attributes.size() + 1, context)));
     }

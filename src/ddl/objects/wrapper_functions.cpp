@@ -10,8 +10,7 @@ Status set_wrapper_functions(ForeignWrapperDescriptor& wrapper,
                              ast::List<ast::WrapperFunction> clauses, StatementContext& context) {
     std::array<bool, 2> is_given{};
     for (const ast::WrapperFunction& clause : clauses) {
-        if (std::exchange(is_given[clause.is_handler], true))
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options");
+        if (std::exchange(is_given[clause.is_handler], true)) return conflicting_options();
         (clause.is_handler ? wrapper.handler : wrapper.validator) = kInvalidOid;
         if (clause.name.empty()) continue;
         const QualifiedName name(clause.name);

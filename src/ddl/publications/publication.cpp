@@ -30,9 +30,7 @@ Result<std::uint8_t> published_events(std::string list) {
 Status set_publication_options(PublicationDescriptor& publication, ast::List<ast::Option> options) {
     std::set<std::string_view> seen;
     for (const ast::Option& option : options) {
-        if (!seen.insert(option.name).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+        if (!seen.insert(option.name).second) return conflicting_options().at(option.location);
         if (option.name == "publish") {
             publication.events = TRY(published_events(TRY(option_value(option))));
         } else if (option.name == "publish_via_partition_root") {
@@ -83,8 +81,7 @@ Status check_publication_owner(const SchemaObject& object, Oid owner, StatementC
     if (authority.is_superuser(context.current_role()) || authority.is_superuser(owner)) return {};
     const DatabaseDescriptor& database = *catalog.databases().at(context.database());
     if (!(authority.on(owner, database) & privilege::kCreate))
-        return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
-                     database.name);
+        return permission_denied("database", database.name);
     std::string_view clause =
         catalog.objects<PublicationDescriptor>().find(object.head.oid)->all_tables ? "ALL TABLES"
                                                                                    : "";

@@ -31,10 +31,7 @@ Result<std::vector<std::int16_t>> published_columns(ast::List<ast::Identifier> n
         if (find_system_column(name))
             return error(kInvalid, "cannot use system column \"{}\" in publication column list",
                          name);
-        const ColumnDescriptor* column = table.find_column(name);
-        if (!column)
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist", name, table.name);
+        const ColumnDescriptor* column = TRY(get_column(table, name));
         if (column->generated)
             return error(kInvalid, "cannot use generated column \"{}\" in publication column list",
                          name);
@@ -113,10 +110,7 @@ class PublicationChange {
   private:
     Result<Oid> schema_named(std::string_view name) {
         const Catalog& catalog = context_.catalog();
-        if (!name.empty()) {
-            if (const SchemaDescriptor* schema = catalog.find_schema(name)) return schema->oid;
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
-        }
+        if (!name.empty()) return TRY(get_schema(name, context_))->oid;
         for (const Oid oid : context_.search_path())
             if (oid != kPgCatalogSchema && !catalog.schema(oid)->name.starts_with(kTemporarySchema))
                 return oid;

@@ -47,16 +47,12 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         return context.save(changed);
     };
     if (statement.object_type == ast::ObjectType::kSchema) {
-        const SchemaDescriptor* schema = context.catalog().find_schema(name);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
+        const SchemaDescriptor* schema = TRY(get_schema(name, context));
         TRY(change(*schema, require_create_in_database));
         return std::string("ALTER SCHEMA");
     }
     if (statement.object_type == ast::ObjectType::kDatabase) {
-        const DatabaseDescriptor* database = context.catalog().find_database(name);
-        if (!database)
-            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+        const DatabaseDescriptor* database = TRY(get_database(name, context));
         TRY(change(*database, require_database_owner_change));
         return std::string("ALTER DATABASE");
     }

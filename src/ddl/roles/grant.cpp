@@ -63,26 +63,16 @@ class Grant {
                 if (!found.ok()) return without_position(found.take_error());
                 RelationPtr relation = *found;
                 if (statement_.object_type == ast::ObjectType::kSequence && !relation->sequence) {
-                    return error(SqlState::kWrongObjectType, "\"{}\" is not a sequence",
-                                 relation->name);
+                    return wrong_object_type(relation->name, "sequence");
                 }
                 return on_relation(*relation);
             }
-            case ast::ObjectType::kSchema: {
-                const SchemaDescriptor* schema = context_.catalog().find_schema(object.name.base());
-                if (!schema)
-                    return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                                 object.name.base());
-                return on_whole(*schema, AclKind::kSchema, "schema");
-            }
-            case ast::ObjectType::kDatabase: {
-                const DatabaseDescriptor* database =
-                    context_.catalog().find_database(object.name.base());
-                if (!database)
-                    return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
-                                 object.name.base());
-                return on_whole(*database, AclKind::kDatabase, "database");
-            }
+            case ast::ObjectType::kSchema:
+                return on_whole(*TRY(get_schema(object.name.base(), context_)), AclKind::kSchema,
+                                "schema");
+            case ast::ObjectType::kDatabase:
+                return on_whole(*TRY(get_database(object.name.base(), context_)),
+                                AclKind::kDatabase, "database");
             case ast::ObjectType::kParameter:
                 return on_parameter(parameter_acl_name(written_name(object.name)));
             case ast::ObjectType::kLargeObject:
@@ -104,11 +94,9 @@ class Grant {
             (failure.state() != SqlState::kUndefinedFunction &&
              failure.state() != SqlState::kUndefinedObject))
             return failure;
-        context_.notice(
-            Severity::kNotice,
-            fmt::format("function {}{} does not exist in this server, skipping",
+        context_.notice(Severity::kNotice, "function {}{} does not exist in this server, skipping",
                         written_name(object.name),
-                        extension.empty() ? "" : fmt::format(" of extension \"{}\"", extension)));
+                        extension.empty() ? "" : fmt::format(" of extension \"{}\"", extension));
         return {};
     }
 
@@ -131,10 +119,7 @@ class Grant {
         for (const ast::RoleSpec& spec : statement_.for_roles)
             roles.push_back(TRY(new_owner(spec, context_)));
         for (const ast::Identifier& name : statement_.in_schemas) {
-            const SchemaDescriptor* schema = context_.catalog().find_schema(name.name);
-            if (!schema)
-                return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                             name.name);
+            const SchemaDescriptor* schema = TRY(get_schema(name.name, context_));
             if (kind == AclKind::kSchema || kind == AclKind::kLargeObject)
                 return error(SqlState::kInvalidGrantOperation,
                              "cannot use IN SCHEMA clause when using GRANT/REVOKE ON {}",
@@ -156,10 +141,7 @@ class Grant {
 
     Status all_in_schemas() {
         for (const ast::ObjectReference& object : statement_.objects) {
-            const SchemaDescriptor* schema = context_.catalog().find_schema(object.name.base());
-            if (!schema)
-                return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
-                             object.name.base());
+            const SchemaDescriptor* schema = TRY(get_schema(object.name.base(), context_));
             TRY(require_schema_usage(schema->name, context_));
             const SchemaPtr kept =
                 context_.catalog().schemas().at(schema->oid);  // outlives catalog changes
@@ -265,20 +247,17 @@ class Grant {
     }
 
     void warn(std::string_view format, std::string_view name) {
-        Diagnostic diagnostic;
-        diagnostic.severity = Severity::kWarning;
-        diagnostic.state = statement_.is_grant ? SqlState::kWarningPrivilegeNotGranted
-                                               : SqlState::kWarningPrivilegeNotRevoked;
-        diagnostic.message = fmt::format(fmt::runtime(format), name);
-        context_.notice(std::move(diagnostic));
+        context_.notice({.severity = Severity::kWarning,
+                         .state = statement_.is_grant ? SqlState::kWarningPrivilegeNotGranted
+                                                      : SqlState::kWarningPrivilegeNotRevoked,
+                         .message = fmt::format(fmt::runtime(format), name)});
     }
 
     template <class Descriptor>
     Status on_whole(const Descriptor& object, AclKind kind, std::string_view word) {
         Privileges wanted = TRY(whole_privileges(kind, word));
         Descriptor changed = object;
-        Error denied = error(SqlState::kInsufficientPrivilege, "permission denied for {} {}", word,
-                             object.name);
+        Error denied = permission_denied(word, object.name);
         TRY(change_acl(changed.acl, kind, changed.owner,
                        effective_acl(object.acl, kind, object.owner), wanted, changed.name,
                        std::move(denied)));
@@ -297,11 +276,10 @@ class Grant {
                 : AclKind::kForeignDataWrapper;
         const Privileges wanted = TRY(whole_privileges(kind, object.kind));
         std::optional<Acl> acl = object.head.acl;
-        TRY(change_acl(
-            acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner), wanted,
-            object.head.name,
-            error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                  object.kind == "server" ? "foreign server" : object.kind, object.head.name)));
+        TRY(change_acl(acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner),
+                       wanted, object.head.name,
+                       permission_denied(object.kind == "server" ? "foreign server" : object.kind,
+                                         object.head.name)));
         return change_head(
             object, [&](ObjectHead& head) { head.acl = acl; }, context_);
     }
@@ -316,9 +294,7 @@ class Grant {
         ParameterAclDescriptor parameter;
         parameter.name = name;
         parameter.owner = kBootstrapRole;
-        if (!TRY(put_new_object(parameter, context_)))
-            return Error(SqlState::kSerializationFailure,
-                         "could not serialize access due to concurrent update");
+        if (!TRY(put_new_object(parameter, context_))) return concurrent_update();
         return on_object(object_of(parameter, context_));
     }
 
@@ -329,9 +305,7 @@ class Grant {
             std::optional<Acl> acl = built_in_acl(context_.catalog(), kind, oid);
             const Oid owner = built_in_owner(context_.catalog(), kind, oid);
             TRY(change_acl(acl, kind, owner, effective_acl(acl, kind, owner),
-                           TRY(whole_privileges(kind, word)), name,
-                           error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                                 word, name)));
+                           TRY(whole_privileges(kind, word)), name, permission_denied(word, name)));
             set_built_in_acl(holder, kind, oid, 0, acl);
         }
         return context_.save(holder);
@@ -371,8 +345,7 @@ class Grant {
         const std::string name = fmt::format("large object {}", object.oid);
         TRY(change_acl(object.acl, kKind, object.owner,
                        effective_acl(object.acl, kKind, object.owner), wanted, name,
-                       error(SqlState::kInsufficientPrivilege,
-                             "permission denied for large object {}", name)));
+                       permission_denied("large object", name)));
         return LargeObjectStore(context_).put(object);
     }
 
@@ -389,11 +362,7 @@ class Grant {
         std::map<std::int16_t, Privileges> by_column;
         for (const ast::Privilege& item : statement_.privileges) {
             for (const ast::Identifier& name : item.columns) {
-                const ColumnDescriptor* column = changed.find_column(name.name);
-                if (!column)
-                    return error(SqlState::kUndefinedColumn,
-                                 "column \"{}\" of relation \"{}\" does not exist", name.name,
-                                 relation.name);
+                const ColumnDescriptor* column = TRY(get_column(changed, name.name));
                 Privileges one = item.name == "all" ? all_privileges(AclKind::kColumn)
                                                     : privilege_from_name(item.name);
                 if (!one || one & ~all_privileges(AclKind::kColumn)) {
@@ -474,9 +443,7 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
         !authority_of(context).is_superuser(context.current_role()))
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to set grantor");
     for (const ast::Privilege& granted : statement.granted_roles) {
-        const RoleDescriptor* group = context.catalog().find_role(granted.name);
-        if (!group)
-            return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", granted.name);
+        const RoleDescriptor* group = TRY(get_role(granted.name, context));
         Oid group_oid = group->oid;
         std::string group_name = group->name;
         TRY(check_may_grant(*group, context));
@@ -495,15 +462,14 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
                     set_membership_options(member.member_of.back(), statement);
                 } else if (!set_membership_options(*found, statement)) {
                     context.notice(Severity::kNotice,
-                                   fmt::format("role \"{}\" is already a member of role \"{}\"",
-                                               member.name, group_name));
+                                   "role \"{}\" is already a member of role \"{}\"", member.name,
+                                   group_name);
                     continue;
                 }
             } else {
                 if (found == member.member_of.end()) {
-                    context.notice(Severity::kWarning,
-                                   fmt::format("role \"{}\" is not a member of role \"{}\"",
-                                               member.name, group_name));
+                    context.notice(Severity::kWarning, "role \"{}\" is not a member of role \"{}\"",
+                                   member.name, group_name);
                     continue;
                 }
                 if (statement.admin || statement.inherit || statement.set)

@@ -27,10 +27,7 @@ class Owned {
     }
 
     Status drop(bool cascade) {
-        if (const BuiltInAcl* entry = owned_built_in())
-            return error(SqlState::kDependentObjectsStillExist,
-                         "cannot drop {} because it is required by the database system",
-                         describe(*entry));
+        if (const BuiltInAcl* entry = owned_built_in()) return required_by_system(describe(*entry));
         TRY(lock_relations());
         TRY(leave_policies());
         TRY(drop_objects(cascade));
@@ -101,9 +98,9 @@ class Owned {
                     role && std::ranges::count(policy.roles, oid) > 0)
                     context_.notice(
                         Severity::kWarning,
-                        fmt::format(
-                            "role \"{}\" could not be removed from policy \"{}\" for table \"{}\"",
-                            role->name, policy.name, table.name));
+
+                        "role \"{}\" could not be removed from policy \"{}\" for table \"{}\"",
+                        role->name, policy.name, table.name);
     }
 
     Status lock_relations() {

@@ -200,7 +200,7 @@ Result<std::string> execute_create_role(const ast::Statement& syntax, StatementC
     for (const ast::RoleOption& option : statement.options)
         TRY(apply_option(option, role, context));
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid))) {
-        return error(SqlState::kDuplicateObject, "role \"{}\" already exists", role.name);
+        return duplicate_object("role", role.name);
     }
     TRY(context.save(role));
     TRY(grant_to_creator(role.name, context));
@@ -220,9 +220,7 @@ Result<std::string> execute_alter_role(const ast::Statement& syntax, StatementCo
 }
 
 Status rename_role(std::string_view name, std::string_view new_name, StatementContext& context) {
-    const RoleDescriptor* found = context.catalog().find_role(name);
-    if (!found) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
-    RoleDescriptor role = *found;
+    RoleDescriptor role = *TRY(get_role(name, context));
     if (role.oid == context.session_role() || role.oid == context.current_role())
         return error(SqlState::kFeatureNotSupported, "{} user cannot be renamed",
                      role.oid == context.session_role() ? "session" : "current");
@@ -232,7 +230,7 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
     TRY(check_not_reserved(name));
     TRY(check_not_reserved(new_name));
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, new_name, role.oid)))
-        return error(SqlState::kDuplicateObject, "role \"{}\" already exists", new_name);
+        return duplicate_object("role", new_name);
     if (role.superuser && !authority_of(context).is_superuser(context.current_role()))
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to rename superusers");
     TRY(require_role_creator(context, "rename"));
@@ -254,11 +252,8 @@ Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementCon
                          "cannot use special role specifier in DROP ROLE");
         if (const RoleDescriptor* role = TRY(lock_role_for_drop(spec.name, context)))
             TRY(erase_role(*role, context));
-        else if (statement.if_exists)
-            context.notice(Severity::kNotice,
-                           fmt::format("role \"{}\" does not exist, skipping", spec.name));
         else
-            return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", spec.name);
+            TRY(context.skip_or_fail(statement.if_exists, undefined_object("role", spec.name)));
     }
     return std::string("DROP ROLE");
 }

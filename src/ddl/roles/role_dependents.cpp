@@ -112,10 +112,7 @@ class RoleDependents {
 }  // namespace
 
 Status check_no_dependents(const RoleDescriptor& role, StatementContext& context) {
-    if (role.oid < kFirstUserOid)
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop role {} because it is required by the database system",
-                     role.name);
+    if (role.oid < kFirstUserOid) return required_by_system("role " + role.name);
     std::vector<std::string> lines =
         TRY(RoleDependents(role.oid, context.database(), context).collect(context.catalog()));
     for (const auto& [oid, database] : context.catalog().databases()) {

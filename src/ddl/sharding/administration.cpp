@@ -3,6 +3,7 @@
 
 #include "catalog/authority.h"
 #include "ddl/handlers.h"
+#include "ddl/names.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
 #include "txn/byzantine/fault_tolerance.h"
@@ -28,9 +29,7 @@ std::string_view tag_of(Verb verb) {
 
 Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContext& context) {
     // These statements are not transactional: ROLLBACK could not undo them.
-    if (context.in_transaction_block())
-        return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
-                     tag);
+    TRY(outside_block(tag, context));
     if (!AccessChecker(context.catalog(), context.database()).is_superuser(context.current_role()))
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to administer a cluster");
     ClusterNode* cluster = context.storage().cluster();
@@ -51,13 +50,11 @@ Result<Shard> shard_of(const ast::AdministrationStatement& statement, StatementC
 
 void warn_unless(bool done, StatementContext& context, std::string what) {
     if (done) return;
-    Diagnostic warning;
-    warning.severity = Severity::kWarning;
-    warning.state = SqlState::kWarning;
-    warning.message = std::move(what);
-    warning.hint =
-        "The operation continues in the background. Check its progress in aerolith.raft_groups.";
-    context.notice(std::move(warning));
+    context.notice({.severity = Severity::kWarning,
+                    .state = SqlState::kWarning,
+                    .message = std::move(what),
+                    .hint = "The operation continues in the background. Check its progress in "
+                            "aerolith.raft_groups."});
 }
 
 Status lead(const ast::AdministrationStatement& statement, RaftNode node,
@@ -81,9 +78,9 @@ Status replicate(const std::string_view mode, ClusterNode& cluster, StatementCon
     const std::size_t voters = count_voters(cluster.replica().status().configuration);
     if (mode == name_of(ReplicationMode::kByzantine) && voters < 4)
         context.notice(Severity::kWarning,
-                       fmt::format("a cluster with {} voting nodes cannot tolerate a Byzantine "
-                                   "node: at least four are required",
-                                   voters));
+                       "a cluster with {} voting nodes cannot tolerate a Byzantine "
+                       "node: at least four are required",
+                       voters);
     if (mode == name_of(ReplicationMode::kByzantine) &&
         TRY(has_small_placed_group(context.storage().store())))
         context.notice(

@@ -1,4 +1,5 @@
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/names.h"
 #include "ddl/sharding/sharding.h"
 #include "executor/rows/table_format.h"
 #include "runtime/jobs.h"
@@ -43,9 +44,7 @@ static void add_colocated_merges(const RelationDescriptor& table,
 }
 
 Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
-    if (context_.in_transaction_block())
-        return Error(SqlState::kActiveSqlTransaction,
-                     "ALTER TABLE ... MERGE INTO cannot run inside a transaction block");
+    TRY(outside_block("ALTER TABLE ... MERGE INTO", context_));
     if (command.number < 1)
         return Error(SqlState::kInvalidParameterValue, "number of shards must be at least 1")
             .at(command.location);
@@ -65,8 +64,7 @@ Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
                                   &RelationDescriptor::storage) == 0;
     });
     if (plan.ended.empty()) {
-        context_.notice(Severity::kNotice,
-                        fmt::format("table \"{}\" has {} shards", table.name, plan.before));
+        context_.notice(Severity::kNotice, "table \"{}\" has {} shards", table.name, plan.before);
         return {};
     }
     BoundaryChanges changes;

@@ -53,9 +53,9 @@ void warn_of_few_copies(const RelationDescriptor& table, std::size_t copies,
         return;
     context.notice(
         Severity::kWarning,
-        fmt::format(
-            "table \"{}\" cannot tolerate a Byzantine node: at least four replicas are required",
-            table.name));
+
+        "table \"{}\" cannot tolerate a Byzantine node: at least four replicas are required",
+        table.name);
 }
 
 }  // namespace

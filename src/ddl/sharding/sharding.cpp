@@ -60,7 +60,7 @@ Result<Oid> table_named(const std::string& name, StatementContext& context) {
     const Oid oid = TRY(names->find(type_oid::kRegclass, name));
     RelationPtr table = context.catalog().relation(oid);
     if (!table || table->kind != RelationKind::kTable || table->temporary)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a table that can be sharded", name);
+        return wrong_object_type(name, "table that can be sharded");
     TRY(require_owner(*table, context));
     TRY(context.transaction().lock_relation(oid, RelationLockMode::kShareUpdateExclusive));
     return oid;

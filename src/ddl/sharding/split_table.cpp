@@ -74,8 +74,8 @@ Status TableAlteration::split_slots(std::size_t count) {
     const std::size_t reached = ranges.divide(tables, count);
     TRY(run_as_job("shard split", table_->name, [&](Job&) { return ranges.place(); }));
     if (reached > count)
-        context_.notice(Severity::kNotice,
-                        fmt::format("table \"{}\" already has {} shards", table_->name, reached));
+        context_.notice(Severity::kNotice, "table \"{}\" already has {} shards", table_->name,
+                        reached);
     return store_shard_count(tables, reached);
 }
 
@@ -182,12 +182,11 @@ Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
     const auto count = static_cast<std::size_t>(command.number);
     const std::vector<std::string> boundaries = TRY(boundaries_for_count(span, count, context_));
     if (boundaries.size() < count)
-        context_.notice(Severity::kNotice,
-                        fmt::format("table \"{}\" has enough rows for only {} shards", table_->name,
-                                    boundaries.size()));
+        context_.notice(Severity::kNotice, "table \"{}\" has enough rows for only {} shards",
+                        table_->name, boundaries.size());
     if (boundaries.size() > count)
-        context_.notice(Severity::kNotice, fmt::format("table \"{}\" already has {} shards",
-                                                       table_->name, boundaries.size()));
+        context_.notice(Severity::kNotice, "table \"{}\" already has {} shards", table_->name,
+                        boundaries.size());
     return split(boundaries);
 }
 

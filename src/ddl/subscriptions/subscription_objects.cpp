@@ -12,8 +12,7 @@ bool may_subscribe(Oid role, CatalogView& context) {
 Result<SubscriptionRecord> lock_subscription(std::string_view name, StatementContext& context) {
     const SubscriptionStore store(context.transaction());
     const auto check = [&](const std::optional<SubscriptionRecord>& seen) -> Status {
-        if (!seen || seen->name != name)
-            return error(SqlState::kUndefinedObject, "subscription \"{}\" does not exist", name);
+        if (!seen || seen->name != name) return undefined_object("subscription", name);
         if (authority_of(context).owns(context.current_role(), seen->owner)) return {};
         return error(SqlState::kInsufficientPrivilege, "must be owner of subscription {}", name);
     };
@@ -29,7 +28,7 @@ Result<SubscriptionRecord> lock_subscription(std::string_view name, StatementCon
 Status check_subscription_name(std::string_view name, StatementContext& context) {
     if (!TRY(SubscriptionStore(context.transaction()).find_subscription(context.database(), name)))
         return {};
-    return error(SqlState::kDuplicateObject, "subscription \"{}\" already exists", name);
+    return duplicate_object("subscription", name);
 }
 
 Status rename_subscription(std::string_view name, std::string_view new_name,

@@ -79,11 +79,9 @@ Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_n
         return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", name.name);
     if (const RelationPtr existing = context.catalog().find_relation(schema, name.name))
         TRY(check_script_may_reuse(existing->oid, context));
-    Diagnostic notice;
-    notice.severity = Severity::kNotice;
-    notice.state = SqlState::kDuplicateTable;
-    notice.message = fmt::format("relation \"{}\" already exists, skipping", name.name);
-    context.notice(std::move(notice));
+    context.notice({.severity = Severity::kNotice,
+                    .state = SqlState::kDuplicateTable,
+                    .message = fmt::format("relation \"{}\" already exists, skipping", name.name)});
     return true;
 }
 

@@ -40,9 +40,7 @@ Status check_query(const ast::CreateTableAsStatement& statement, const BoundStat
 Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mode,
                               StatementContext& context) {
     RelationPtr view = TRY(find_relation(name, context));
-    if (!view->has_rows())
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
-                     view->name);
+    if (!view->has_rows()) return wrong_object_type(view->name, "table or materialized view");
     TRY(require_maintain(*view, context));
     for (Oid locked = kInvalidOid; locked != view->oid;) {
         locked = view->oid;

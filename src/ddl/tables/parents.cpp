@@ -15,8 +15,7 @@ namespace aerolith {
 namespace {
 
 void report_merged_check(std::string_view name, StatementContext& context) {
-    context.notice(Severity::kNotice,
-                   fmt::format("merging constraint \"{}\" with inherited definition", name));
+    context.notice(Severity::kNotice, "merging constraint \"{}\" with inherited definition", name);
 }
 
 std::string_view storage_word(const ColumnDescriptor& column) {
@@ -137,8 +136,7 @@ Status check_constraint_mergeable(const ConstraintDescriptor& own, const Relatio
                                   const ConstraintDescriptor& inherited,
                                   const RelationDescriptor& parent, CatalogView& session) {
     if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
-        return error(SqlState::kDuplicateObject,
-                     "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
+        return duplicate_constraint(own.name, table.name);
     if (own.not_enforced && !inherited.not_enforced)
         return error(SqlState::kInvalidObjectDefinition,
                      "constraint \"{}\" conflicts with NOT ENFORCED constraint on relation \"{}\"",
@@ -261,8 +259,8 @@ void report_merges(const std::vector<RelationPtr>& before, StatementContext& con
         for (const std::string& child :
              merging([&](const auto& table) { return table.find_column(column.name); }))
             context.notice(Severity::kNotice,
-                           fmt::format("merging definition of column \"{}\" for child \"{}\"",
-                                       column.name, child));
+                           "merging definition of column \"{}\" for child \"{}\"", column.name,
+                           child);
     for (const ConstraintDescriptor& check : root->constraints) {
         if (!check.is_inheritable()) continue;
         const auto has_check = [&](const auto& table) { return table.find_constraint(check.name); };
@@ -296,8 +294,7 @@ Status ChildTableBuilder::add_columns(const RelationDescriptor& parent) {
         if (column.dropped) continue;
         if (const ColumnDescriptor* known = table_.find_column(column.name)) {
             context_.notice(Severity::kNotice,
-                            fmt::format("merging multiple inherited definitions of column \"{}\"",
-                                        column.name));
+                            "merging multiple inherited definitions of column \"{}\"", column.name);
             TRY(check_same_type(*known, column, "inherited column", context_.catalog()));
             TRY(check_same_storage(*known, column, "inherited column"));
             continue;

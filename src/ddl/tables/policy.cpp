@@ -19,12 +19,10 @@ Result<std::vector<Oid>> roles_of(const ast::PolicyStatement& statement,
     for (const ast::RoleSpec& spec : statement.roles) {
         if (spec.type == ast::RoleSpec::Type::kPublic) {
             if (statement.roles.size() > 1) {
-                Diagnostic warning;
-                warning.severity = Severity::kWarning;
-                warning.state = SqlState::kSuccessfulCompletion;
-                warning.message = "ignoring specified roles other than PUBLIC";
-                warning.hint = "All roles are members of the PUBLIC role.";
-                context.notice(std::move(warning));
+                context.notice({.severity = Severity::kWarning,
+                                .state = SqlState::kSuccessfulCompletion,
+                                .message = "ignoring specified roles other than PUBLIC",
+                                .hint = "All roles are members of the PUBLIC role."});
             }
             return std::vector<Oid>();
         }

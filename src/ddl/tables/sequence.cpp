@@ -39,11 +39,7 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
         if (parts.size() > 2) name.schema = parts[parts.size() - 3];
         RelationPtr table =
             TRY(lock_other_table(name, RelationLockMode::kAccessShare, context, true));
-        const ColumnDescriptor* column = table->find_column(parts.back());
-        if (!column)
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist", parts.back(),
-                         table->name);
+        const ColumnDescriptor* column = TRY(get_column(*table, parts.back()));
         if (table->owner != sequence.owner)
             return Error(SqlState::kObjectNotInPrerequisiteState,
                          "sequence must have same owner as table it is linked to");
@@ -70,8 +66,8 @@ Result<std::string> execute_create_sequence(const ast::Statement& syntax,
     const RelationPtr taken = context.catalog().find_relation(sequence.schema, sequence.name);
     if (taken && statement.if_not_exists) {
         TRY(check_script_may_reuse(taken->oid, context));
-        context.notice(Severity::kNotice,
-                       fmt::format("relation \"{}\" already exists, skipping", sequence.name));
+        context.notice(Severity::kNotice, "relation \"{}\" already exists, skipping",
+                       sequence.name);
         return std::string("CREATE SEQUENCE");
     }
     sequence.oid = TRY(context.new_oid());
@@ -90,12 +86,11 @@ Result<std::string> execute_alter_sequence(const ast::Statement& syntax,
     const auto& statement = syntax.as<ast::AlterSequenceStatement>();
     RelationPtr sequence = TRY(find_relation(statement.sequence, context, statement.if_exists));
     if (!sequence) {
-        context.notice(Severity::kNotice, fmt::format("relation \"{}\" does not exist, skipping",
-                                                      statement.sequence.name));
+        skip_notice("relation", statement.sequence.name, context);
         return std::string("ALTER SEQUENCE");
     }
     if (sequence->kind != RelationKind::kSequence)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a sequence", sequence->name);
+        return wrong_object_type(sequence->name, "sequence");
     TRY(require_owner(*sequence, context));
     TRY(change_sequence(statement.options, sequence, context));
     return std::string("ALTER SEQUENCE");

@@ -78,9 +78,7 @@ Result<SequenceDescriptor> sequence_options(ast::List<ast::Option> list,
     bool type_given = false, start_given = false, minimum_given = false, maximum_given = false;
     std::set<std::string_view> seen;
     for (const ast::Option& option : list) {
-        if (!seen.insert(option.name).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+        if (!seen.insert(option.name).second) return conflicting_options().at(option.location);
         auto number = [&] { return sequence_number(option); };
         if (option.name == "as") {
             BindEnvironment environment = context.bind_environment();

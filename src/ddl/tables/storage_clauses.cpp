@@ -176,8 +176,8 @@ Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
         }
         std::string text = option_text(option);
         if (!TRY(is_standard(*parameter, text)) && !parameter->never_warns) {
-            context.notice(Severity::kWarning,
-                           fmt::format("storage parameter \"{}\" has no effect", option.name));
+            context.notice(Severity::kWarning, "storage parameter \"{}\" has no effect",
+                           option.name);
         }
         if (is_kept(*parameter, text)) texts.push_back(stored_option_key(option) + text);
     }
@@ -264,7 +264,7 @@ Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementCon
         return error(SqlState::kInvalidParameterValue, "statistics target {} is too low", target);
     if (target > kHighestTarget) {
         target = kHighestTarget;
-        context.notice(Severity::kWarning, fmt::format("lowering statistics target to {}", target));
+        context.notice(Severity::kWarning, "lowering statistics target to {}", target);
     }
     return static_cast<std::int16_t>(target);
 }

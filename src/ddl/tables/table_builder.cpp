@@ -83,8 +83,7 @@ Result<std::string> TableBuilder::constraint_name(std::string_view given, std::s
         name = choose_name(table_.name, columns, kind, table_.schema, context_, taken);
     }
     if (table_.find_constraint(name)) {
-        return error(SqlState::kDuplicateObject,
-                     "constraint \"{}\" for relation \"{}\" already exists", name, table_.name);
+        return duplicate_constraint(name, table_.name);
     }
     return name;
 }
@@ -140,9 +139,7 @@ Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
         ++own_columns_;
         return &table_.columns.emplace_back(std::move(column));
     }
-    if (known->is_local)
-        return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                     column.name);
+    if (known->is_local) return repeated_column(column.name);
     column.number = known->number;
     Diagnostic notice;
     notice.severity = Severity::kNotice;
@@ -352,10 +349,9 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
 }
 
 void TableBuilder::report_implicit_sequence(std::string_view sequence, std::string_view column) {
-    context_.notice(
-        Severity::kDebug,
-        fmt::format("{} will create implicit sequence \"{}\" for serial column \"{}.{}\"",
-                    is_new() ? "CREATE TABLE" : "ALTER TABLE", sequence, table_.name, column));
+    context_.notice(Severity::kDebug,
+                    "{} will create implicit sequence \"{}\" for serial column \"{}.{}\"",
+                    is_new() ? "CREATE TABLE" : "ALTER TABLE", sequence, table_.name, column);
 }
 
 /// Parses SEQUENCE NAME, which pg_dump emits. The sequence must be in the table's schema.

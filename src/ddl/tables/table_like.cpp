@@ -98,9 +98,7 @@ Status TableLike::add_constraints(TableBuilder& builder) {
     for (const ConstraintDescriptor& check : model_->constraints) {
         if (check.kind != 'c' || !includes(ast::kLikeConstraints)) continue;
         if (table_.find_constraint(check.name))
-            return error(SqlState::kDuplicateObject,
-                         "constraint \"{}\" for relation \"{}\" already exists", check.name,
-                         table_.name);
+            return duplicate_constraint(check.name, table_.name);
         TRY(require_types_of(check.check, context_));
         table_.constraints.push_back(TRY(copy_of(check)));
     }

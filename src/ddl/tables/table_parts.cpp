@@ -51,9 +51,7 @@ Status drop_missing_table_object(const ObjectLookup& lookup, bool if_exists) {
         kind.type == ast::ObjectType::kRule && view->has_query() &&
         reference.name.base() == "_RETURN") {
         const std::string name = DropPlan(context).describe(*view);
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop rule _RETURN on {0} because {0} requires it", name)
-            .hint(fmt::format("You can drop {} instead.", name));
+        return required_by("rule _RETURN on " + name, name);
     }
     if (!if_exists) return missing_table_object(lookup);
     return report_missing(SqlState::kUndefinedObject,
@@ -129,12 +127,8 @@ Status erase_table_object(const SchemaObject& object, StatementContext& context)
     const RelationPtr table = TRY(context.lock_latest(object.table->oid, kMode));
     if (!table) return {};
     if (const RelationPtr parent = trigger_parent_of(*table, object.head.oid, context.catalog()))
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop trigger {0} on table {1} because trigger {0} on table {2} "
-                     "requires it",
-                     object.head.name, table->name, parent->name)
-            .hint(fmt::format("You can drop trigger {} on table {} instead.", object.head.name,
-                              parent->name));
+        return required_by(fmt::format("trigger {} on table {}", object.head.name, table->name),
+                           fmt::format("trigger {} on table {}", object.head.name, parent->name));
     RelationDescriptor changed = *table;
     for_each_object_list(changed, [&](auto& list) {
         std::erase_if(list, [&](const auto& each) { return each.oid == object.head.oid; });

@@ -184,13 +184,9 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
                                   (statement.events.remove ? TriggerDescriptor::kDelete : 0) |
                                   (statement.events.truncate ? TriggerDescriptor::kTruncate : 0));
     for (const ast::Identifier& name : statement.columns) {
-        const ColumnDescriptor* column = table->find_column(name.name);
-        if (!column)
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist", name.name, table->name);
+        const ColumnDescriptor* column = TRY(get_column(*table, name.name));
         if (std::ranges::find(trigger.columns, column->number) != trigger.columns.end())
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                         name.name);
+            return repeated_column(name.name);
         trigger.columns.push_back(column->number);
     }
     if (statement.when) trigger.when = TRY(stored_condition(statement, *table, context));

@@ -72,8 +72,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                         "Truncate table \"{}\" at the same time, or use TRUNCATE ... CASCADE.",
                         use.table->name));
             }
-            context.notice(Severity::kNotice,
-                           fmt::format("truncate cascades to table \"{}\"", use.table->name));
+            context.notice(Severity::kNotice, "truncate cascades to table \"{}\"", use.table->name);
             TRY(require_privilege(*use.table, privilege::kTruncate, context));
             TRY(context.transaction().lock_relation(use.table->oid,
                                                     RelationLockMode::kAccessExclusive));

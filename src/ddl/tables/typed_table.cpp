@@ -75,8 +75,7 @@ Status check_column_options(const ast::CreateTableStatement& statement) {
     for (const ast::TableElement& element : statement.elements) {
         if (!element.column) continue;
         if (!named.insert(element.column->name).second)
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                         element.column->name);
+            return repeated_column(element.column->name);
         for (const ast::Constraint& constraint : element.column->constraints)
             if (constraint.kind == ast::ConstraintKind::kIdentity ||
                 constraint.kind == ast::ConstraintKind::kGenerated)

@@ -58,8 +58,8 @@ Result<bool> is_temporary(const ast::CreateViewStatement& statement, const Bound
     const bool reads_temporary =
         std::ranges::any_of(bound.tables, [](const TableUse& use) { return use.table->temporary; });
     if (reads_temporary)
-        context.notice(Severity::kNotice,
-                       fmt::format("view \"{}\" will be a temporary view", statement.view.name));
+        context.notice(Severity::kNotice, "view \"{}\" will be a temporary view",
+                       statement.view.name);
     return reads_temporary;
 }
 
@@ -129,9 +129,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
                          "could not determine which collation to use for view column \"{}\"",
                          column.name)
                 .hint("Use the COLLATE clause to set the collation explicitly.");
-        if (view.find_column(column.name))
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                         column.name);
+        if (view.find_column(column.name)) return repeated_column(column.name);
         view.columns.push_back(std::move(column));
     }
     view.query =
@@ -146,8 +144,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         std::ranges::rotate(view.options, view.options.begin() + 1);
     RelationPtr existing = context.catalog().find_relation(view.schema, view.name);
     if (existing && statement.replace) {
-        if (existing->kind != RelationKind::kView)
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a view", view.name);
+        if (existing->kind != RelationKind::kView) return wrong_object_type(view.name, "view");
         TRY(require_owner(*existing, context));
         TRY(check_script_may_reuse(existing->oid, context));
         TRY(check_replaceable(*existing, view, context.catalog()));

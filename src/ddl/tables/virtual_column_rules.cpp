@@ -80,10 +80,7 @@ Status check_virtual_inheritance(const ColumnDescriptor& child, const ColumnDesc
 
 Status make_column_virtual(ColumnDescriptor& column, const RelationDescriptor& table,
                            const Catalog& catalog) {
-    if (!column.generated)
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "column \"{}\" of relation \"{}\" is not a generated column", column.name,
-                     table.name);
+    if (!column.generated) return wrong_column_state(table, column, "is not a generated column");
     if (!catalog.children(table.oid).empty() || inherited_count(table, column, catalog) > 0)
         return not_supported("making a column virtual in an inheritance hierarchy");
     if (!table.indexes.empty() ||
