@@ -13,10 +13,6 @@ AccessChecker authority_of(CatalogView& context) {
 
 namespace {
 
-Error not_owner(std::string_view kind, std::string_view name) {
-    return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, name);
-}
-
 Status require_create_as(Oid role, const SchemaDescriptor& schema, CatalogView& context) {
     if (authority_of(context).on(role, schema, context.temporary_schema_name()) &
         privilege::kCreate)
@@ -35,24 +31,48 @@ Error permission_denied(const RelationDescriptor& relation) {
     return permission_denied(relation_kind_name(relation.kind), relation.name);
 }
 
+bool is_superuser(CatalogView& context) {
+    return authority_of(context).is_superuser(context.current_role());
+}
+
+bool acts_as_owner(Oid owner, CatalogView& context) {
+    return authority_of(context).owns(context.current_role(), owner);
+}
+
+Status require_superuser(std::string_view action, CatalogView& context) {
+    if (is_superuser(context)) return {};
+    return error(SqlState::kInsufficientPrivilege, "must be superuser to {}", action);
+}
+
+Status require_superuser(std::string_view verb, std::string_view kind, std::string_view name,
+                         CatalogView& context) {
+    if (is_superuser(context)) return {};
+    const std::string_view article = kind.find_first_of("aeiou") == 0 ? "an" : "a";
+    return error(SqlState::kInsufficientPrivilege, "permission denied to {} {} \"{}\"", verb, kind,
+                 name)
+        .hint(fmt::format("Must be superuser to {} {} {}.", verb, article, kind));
+}
+
+Status require_owner(Oid owner, std::string_view kind, std::string_view name,
+                     CatalogView& context) {
+    if (acts_as_owner(owner, context)) return {};
+    return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, name);
+}
+
 Status require_owner(const RelationDescriptor& relation, StatementContext& context) {
-    if (authority_of(context).owns(context.current_role(), relation.owner)) return {};
-    return not_owner(relation_kind_name(relation.kind), relation.name);
+    return require_owner(relation.owner, relation_kind_name(relation.kind), relation.name, context);
 }
 
 Status require_owner(const Catalog::IndexLocation& index, StatementContext& context) {
-    if (authority_of(context).owns(context.current_role(), index.table->owner)) return {};
-    return not_owner("index", index.index->name);
+    return require_owner(index.table->owner, "index", index.index->name, context);
 }
 
 Status require_owner(const SchemaDescriptor& schema, StatementContext& context) {
-    if (authority_of(context).owns(context.current_role(), schema.owner)) return {};
-    return not_owner("schema", schema.name);
+    return require_owner(schema.owner, "schema", schema.name, context);
 }
 
 Status require_owner(const DatabaseDescriptor& database, StatementContext& context) {
-    if (authority_of(context).owns(context.current_role(), database.owner)) return {};
-    return not_owner("database", database.name);
+    return require_owner(database.owner, "database", database.name, context);
 }
 
 Status require_create(Oid schema, StatementContext& context) {
@@ -80,7 +100,7 @@ Status require_schema_usage(std::string_view schema, CatalogView& context) {
 
 Status require_new_owner_can_create(Oid owner, Oid schema, StatementContext& context) {
     const SchemaDescriptor* found = context.catalog().schema(schema);
-    if (!found || authority_of(context).is_superuser(context.current_role())) return {};
+    if (!found || is_superuser(context)) return {};
     return require_create_as(owner, *found, context);
 }
 
@@ -111,10 +131,15 @@ Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContex
     return get_role(spec.name, context);
 }
 
+Status require_may_become(const RoleDescriptor& role, CatalogView& context) {
+    if (authority_of(context).may_become(context.current_role(), role.oid)) return {};
+    return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"", role.name);
+}
+
 Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context) {
     const RoleDescriptor* role = TRY(role_of(spec, context));
-    if (authority_of(context).may_become(context.current_role(), role->oid)) return role->oid;
-    return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"", role->name);
+    TRY(require_may_become(*role, context));
+    return role->oid;
 }
 
 void change_owner(std::optional<Acl>& acl, Oid before, Oid after) {
@@ -143,11 +168,11 @@ Status require_usage(Oid type, StatementContext& context) {
     return authority_of(context).require(context.current_role(), AclKind::kType, type);
 }
 
-Status require_database_owner_change(StatementContext& context) {
+Status require_database_creator(std::string_view verb, StatementContext& context) {
     if (authority_of(context).has_attribute(context.current_role(),
                                             &RoleDescriptor::create_database))
         return {};
-    return Error(SqlState::kInsufficientPrivilege, "permission denied to change owner of database");
+    return error(SqlState::kInsufficientPrivilege, "permission denied to {} database", verb);
 }
 
 }  // namespace aerolith

@@ -6,6 +6,16 @@
 
 namespace aerolith {
 
+bool is_superuser(CatalogView& context);
+/// Returns whether the current role has the privileges of `owner`.
+bool acts_as_owner(Oid owner, CatalogView& context);
+/// Fails with 42501 ("must be superuser to `action`") unless the current role is a superuser.
+Status require_superuser(std::string_view action, CatalogView& context);
+/// Like require_superuser(), with PostgreSQL's message that names the object: `permission denied to create tablespace "t"`.
+Status require_superuser(std::string_view verb, std::string_view kind, std::string_view name,
+                         CatalogView& context);
+/// Fails with 42501 ("must be owner of `kind` `name`") unless acts_as_owner().
+Status require_owner(Oid owner, std::string_view kind, std::string_view name, CatalogView& context);
 /// Fails with 42501 ("must be owner of table t") unless the current role has the privileges of the object's owner.
 Status require_owner(const RelationDescriptor& relation, StatementContext& context);
 Status require_owner(const Catalog::IndexLocation& index, StatementContext& context);
@@ -15,8 +25,8 @@ Status require_owner(const DatabaseDescriptor& database, StatementContext& conte
 Status require_create(Oid schema, StatementContext& context);
 /// Fails with 42501 unless the current role has the CREATE privilege on the current database.
 Status require_create_in_database(StatementContext& context);
-/// Fails with 42501 unless the current role has CREATEDB, which it needs to give a database to another role.
-Status require_database_owner_change(StatementContext& context);
+/// Fails with 42501 unless the current role has CREATEDB. `verb` is for the message, such as "rename".
+Status require_database_creator(std::string_view verb, StatementContext& context);
 /// Fails with 42501 unless the current role has the USAGE privilege on `schema`. Succeeds if `schema` is empty or does
 /// not exist.
 Status require_schema_usage(std::string_view schema, CatalogView& context);
@@ -36,6 +46,8 @@ Error permission_denied(const RelationDescriptor& relation);
 /// Resolves a role name, CURRENT_USER, CURRENT_ROLE or SESSION_USER. Fails with 42704 for an unknown role and for
 /// PUBLIC.
 Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContext& context);
+/// Fails with 42501 unless the current role is a member of `role`, and so may give objects to it.
+Status require_may_become(const RoleDescriptor& role, CatalogView& context);
 /// Resolves the new owner of ALTER ... OWNER TO. Fails with 42501 unless the current role is a member of that role.
 Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context);
 /// Replaces the old owner `before` with `after` as grantor and grantee in `acl`, and merges duplicate entries.

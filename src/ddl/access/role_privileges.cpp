@@ -37,8 +37,7 @@ Status check_not_predefined(const RoleDescriptor& role) {
 }
 
 Status check_may_comment(const RoleDescriptor& role, StatementContext& context) {
-    if (role.superuser && !authority_of(context).is_superuser(context.current_role()))
-        return denied("must be superuser");
+    if (role.superuser && !is_superuser(context)) return denied("must be superuser");
     return creates_roles(context) ? Status() : denied("must have CREATEROLE privilege");
 }
 
@@ -48,7 +47,7 @@ Status require_role_creator(StatementContext& context, std::string_view what) {
 }
 
 Status check_may_create(ast::List<ast::RoleOption> options, StatementContext& context) {
-    if (authority_of(context).is_superuser(context.current_role())) return {};
+    if (is_superuser(context)) return {};
     if (is_on(options, "superuser")) return denied("must be superuser to create superusers");
     if (is_on(options, "isreplication"))
         return denied("must be superuser to create replication users");
@@ -59,7 +58,7 @@ Status check_may_create(ast::List<ast::RoleOption> options, StatementContext& co
 Status check_may_alter(const RoleDescriptor& role, ast::List<ast::RoleOption> options,
                        StatementContext& context) {
     TRY(check_not_predefined(role));
-    if (authority_of(context).is_superuser(context.current_role())) return {};
+    if (is_superuser(context)) return {};
     if (role.superuser || find(options, "superuser"))
         return denied("must be superuser to alter superuser roles or change superuser attribute");
     if (role.replication || find(options, "isreplication"))

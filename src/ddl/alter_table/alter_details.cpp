@@ -113,7 +113,7 @@ Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
     const std::vector<ForeignKeyUse> references = references_to_rows(*table_, context_.catalog());
     const auto own = std::ranges::find(table_->constraints, 'f', &ConstraintDescriptor::kind);
     if (references.empty() && own == table_->constraints.end()) return {};
-    if (!authority_of(context_).is_superuser(context_.current_role())) {
+    if (!is_superuser(context_)) {
         const bool checks = own != table_->constraints.end();
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied: \"RI_ConstraintTrigger_{}_{}\" is a system trigger",

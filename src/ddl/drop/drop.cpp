@@ -55,8 +55,7 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
                               relation_kind_name(relation->kind)));
     }
     const SchemaDescriptor* schema = context.catalog().schema(relation->schema);
-    if (!authority_of(context).owns(context.current_role(), schema->owner))
-        TRY(require_owner(*relation, context));
+    if (!acts_as_owner(schema->owner, context)) TRY(require_owner(*relation, context));
     // Lock the parent before the partition, in the same order as queries do.
     if (relation->partition_bound)
         TRY(context.transaction().lock_relation(relation->parents[0],
@@ -182,7 +181,7 @@ Status drop_objects(const ObjectKind& kind, const ast::DropStatement& statement,
                          written_name(reference.name))
                 .hint("Use DROP AGGREGATE to drop aggregate functions.");
         const SchemaDescriptor* schema = context.catalog().schema((*object)->head.schema);
-        if (!schema || !authority_of(context).owns(context.current_role(), schema->owner))
+        if (!schema || !acts_as_owner(schema->owner, context))
             TRY(require_owner(**object, context));
         TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
         if (const TypePtr type = creating_type((*object)->head.oid, context.catalog()))

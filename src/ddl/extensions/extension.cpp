@@ -11,7 +11,7 @@ bool has_plpgsql(CatalogView& context) {
 }
 
 Status put_plpgsql(std::optional<std::string> comment, StatementContext& context) {
-    if (!authority_of(context).is_superuser(context.current_role()))
+    if (!is_superuser(context))
         return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}",
                      kPlpgsqlName);
     DatabaseDescriptor changed = *context.catalog().find_database(context.database_name());
@@ -43,8 +43,8 @@ bool has_extension(std::string_view name, CatalogView& context) {
 Result<ExtensionDescriptor> owned_extension(std::string_view name, StatementContext& context) {
     const ExtensionDescriptor* found = find_extension(name, context);
     if (!found) return undefined_object("extension", name);
-    if (authority_of(context).owns(context.current_role(), found->owner)) return *found;
-    return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}", name);
+    TRY(require_owner(found->owner, "extension", name, context));
+    return *found;
 }
 
 Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context) {

@@ -85,7 +85,7 @@ Status rebuild_indexes_that_call(Oid function, StatementContext& context) {
                            });
         if (!calls) continue;
         // The build runs the new code as the table's owner.
-        if (!authority_of(context).owns(context.current_role(), table->owner))
+        if (!acts_as_owner(table->owner, context))
             return error(SqlState::kInsufficientPrivilege,
                          "must be owner of index {} to change a function that it uses", index->name)
                 .hint("Ask the owner of the table to drop the index or to change the function.");

@@ -68,10 +68,7 @@ Error unusable_index_method(std::string_view name, const Catalog& catalog) {
 Result<std::string> execute_create_access_method(const ast::Statement& syntax,
                                                  StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateAccessMethodStatement>();
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to create access method \"{}\"", statement.name)
-            .hint("Must be superuser to create an access method.");
+    TRY(require_superuser("create", "access method", statement.name, context));
     AccessMethodDescriptor method;
     method.name = statement.name;
     method.owner = kBootstrapRole;

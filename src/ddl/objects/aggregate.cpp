@@ -272,9 +272,7 @@ class AggregateMaker {
         method.state = TRY(option_type(*option(prefix + "stype"), context_));
         TRY(require_usage(method.state, context_));
         const TypeInfo& type = type_info(method.state);
-        const bool is_permitted_internal =
-            type.oid == kInternalStateType &&
-            authority_of(context_).is_superuser(context_.current_role());
+        const bool is_permitted_internal = type.oid == kInternalStateType && is_superuser(context_);
         if (type.kind == 'p' && !is_permitted_internal && !is_polymorphic(type.oid))
             return wrong("aggregate transition data type cannot be {}", type.sql_name);
         TRY(check_determined(method.state, "cannot determine transition data type"));

@@ -9,11 +9,6 @@
 namespace aerolith {
 namespace {
 
-Status require_base_type_creator(StatementContext& context) {
-    if (authority_of(context).is_superuser(context.current_role())) return {};
-    return Error(SqlState::kInsufficientPrivilege, "must be superuser to create a base type");
-}
-
 class BaseTypeMaker {
   public:
     BaseTypeMaker(TypeDescriptor shell, StatementContext& context)
@@ -97,7 +92,7 @@ class BaseTypeMaker {
 }  // namespace
 
 Result<TypeDescriptor> make_shell_type(StatementContext& context) {
-    TRY(require_base_type_creator(context));
+    TRY(require_superuser("create a base type", context));
     TypeDescriptor shell;
     shell.kind = 'p';
     return shell;
@@ -120,7 +115,7 @@ Result<Oid> find_shell_type(const ast::TypeName& name, StatementContext& context
 
 Result<std::string> define_base_type(const ast::CreateTypeStatement& statement,
                                      StatementContext& context) {
-    TRY(require_base_type_creator(context));
+    TRY(require_superuser("create a base type", context));
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
     const TypePtr shell = context.catalog().types().find(schema, statement.name.base());
     if (!shell)

@@ -55,9 +55,7 @@ Result<Oid> cast_function(const ast::ObjectReference& reference, const CastSpec&
 Status check_without_function(const CastSpec& cast, StatementContext& context) {
     const TypeInfo& source = type_info(representation_of(cast.source));
     const TypeInfo& target = type_info(representation_of(cast.target));
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege,
-                     "must be superuser to create a cast WITHOUT FUNCTION");
+    TRY(require_superuser("create a cast WITHOUT FUNCTION", context));
     if (source.length != target.length || source.by_value != target.by_value ||
         source.alignment != target.alignment)
         return wrong_cast("source and target data types are not physically compatible");
@@ -117,9 +115,7 @@ std::vector<ObjectKind> kinds_of(std::type_identity<CastDescriptor>) {
 
 Status require_owner_of_cast(const CastSpec& cast, StatementContext& context) {
     for (Oid type : {cast.source, cast.target})
-        if (authority_of(context).owns(context.current_role(),
-                                       owner_of_type(type, context.catalog())))
-            return {};
+        if (acts_as_owner(owner_of_type(type, context.catalog()), context)) return {};
     return error(SqlState::kInsufficientPrivilege, "must be owner of type {} or type {}",
                  display_type_name(cast.source, context), display_type_name(cast.target, context));
 }

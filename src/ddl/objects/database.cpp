@@ -25,13 +25,6 @@
 namespace aerolith {
 namespace {
 
-Status require_database_creator(std::string_view verb, StatementContext& context) {
-    if (authority_of(context).has_attribute(context.current_role(),
-                                            &RoleDescriptor::create_database))
-        return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied to {} database", verb);
-}
-
 /// Applies an option common to CREATE and ALTER DATABASE. Returns false for any other option.
 bool apply_database_option(const ast::Option& option, DatabaseDescriptor& database) {
     const bool truth = option.integer != 0 || option.text == "true" || option.text == "on";
@@ -52,7 +45,7 @@ Result<DatabasePtr> find_template(std::string_view name, StatementContext& conte
     if (!model)
         return error(SqlState::kInvalidCatalogName, "template database \"{}\" does not exist",
                      name);
-    if (!model->is_template && !authority_of(context).owns(context.current_role(), model->owner))
+    if (!model->is_template && !acts_as_owner(model->owner, context))
         return error(SqlState::kInsufficientPrivilege, "permission denied to copy database \"{}\"",
                      name);
     return context.catalog().databases().at(model->oid);
@@ -133,9 +126,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
             continue;
         if (option.name == "owner") {
             const RoleDescriptor* owner = TRY(get_role(option.text, context));
-            if (!authority_of(context).may_become(context.current_role(), owner->oid))
-                return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
-                             owner->name);
+            TRY(require_may_become(*owner, context));
             database.owner = owner->oid;
         } else if (option.name == "template") {
             source = option_text(option);
@@ -149,9 +140,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
         }
     }
     DatabasePtr model = TRY(find_template(source, context));
-    const bool is_superuser =
-        authority_of(context).has_attribute(context.current_role(), &RoleDescriptor::superuser);
-    database.locale = TRY(choose_database_locale(statement.options, *model, is_superuser));
+    database.locale = TRY(choose_database_locale(statement.options, *model, is_superuser(context)));
     if (context.catalog().find_database(database.name)) return database_exists(database.name);
     return NewDatabase{std::move(database), std::move(model)};
 }

@@ -49,10 +49,7 @@ std::vector<ObjectKind> kinds_of(std::type_identity<EventTriggerDescriptor>) {
 Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
                                                  StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateEventTriggerStatement>();
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to create event trigger \"{}\"", statement.name)
-            .hint("Must be superuser to create an event trigger.");
+    TRY(require_superuser("create", "event trigger", statement.name, context));
     EventTriggerDescriptor trigger;
     trigger.name = statement.name;
     trigger.owner = context.current_role();

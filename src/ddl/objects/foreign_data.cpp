@@ -79,10 +79,7 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ForeignServerDescriptor>) {
 Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
                                                    StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateForeignWrapperStatement>();
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to create foreign-data wrapper \"{}\"", statement.name)
-            .hint("Must be superuser to create a foreign-data wrapper.");
+    TRY(require_superuser("create", "foreign-data wrapper", statement.name, context));
     ForeignWrapperDescriptor wrapper;
     wrapper.name = statement.name;
     wrapper.owner = context.current_role();
@@ -116,11 +113,7 @@ Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
                                                   StatementContext& context) {
     constexpr auto kType = ast::ObjectType::kForeignDataWrapper;
     const auto& statement = syntax.as<ast::AlterForeignDataWrapperStatement>();
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to alter foreign-data wrapper \"{}\"",
-                     statement.wrapper.name.base())
-            .hint("Must be superuser to alter a foreign-data wrapper.");
+    TRY(require_superuser("alter", "foreign-data wrapper", statement.wrapper.name.base(), context));
     const Oid oid = TRY(get_object(kType, statement.wrapper, context)).head.oid;
     ForeignWrapperDescriptor changed =
         *context.catalog().objects<ForeignWrapperDescriptor>().find(oid);

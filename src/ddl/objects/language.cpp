@@ -51,9 +51,7 @@ std::vector<ObjectKind> kinds_of(std::type_identity<LanguageDescriptor>) {
 Result<std::string> execute_create_language(const ast::Statement& syntax,
                                             StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateLanguageStatement>();
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege,
-                     "must be superuser to create custom procedural language");
+    TRY(require_superuser("create custom procedural language", context));
     LanguageDescriptor language;
     language.name = statement.name;
     language.owner = context.current_role();

@@ -17,8 +17,7 @@ Result<LargeObjectDescriptor> lock_large_object(const ast::ObjectReference& name
 }
 
 Status require_owner(const LargeObjectDescriptor& object, StatementContext& context) {
-    if (authority_of(context).owns(context.current_role(), object.owner)) return {};
-    return error(SqlState::kInsufficientPrivilege, "must be owner of large object {}", object.oid);
+    return require_owner(object.owner, "large object", std::to_string(object.oid), context);
 }
 
 }  // namespace aerolith

@@ -183,11 +183,10 @@ Status require_owner_of(const ObjectHead& object, std::string_view kind,
     // These kinds have no owner.
     if ((kind == AccessMethodDescriptor::kWords || kind == TextParserDescriptor::kWords ||
          kind == TextTemplateDescriptor::kWords) &&
-        !authority_of(context).is_superuser(context.current_role()))
+        !is_superuser(context))
         return Error(SqlState::kInsufficientPrivilege, "must be superuser");
-    if (authority_of(context).owns(context.current_role(), object.owner)) return {};
-    return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}",
-                 kind == "server" ? "foreign server" : kind, object.name);
+    return require_owner(object.owner, kind == "server" ? "foreign server" : kind, object.name,
+                         context);
 }
 
 Status require_owner(const SchemaObject& object, StatementContext& context) {

@@ -75,9 +75,7 @@ Result<OperatorName> partner(const ast::Option* option, Oid left, Oid right,
     if (const OperatorSpec* found = exact_operator(name, left, right, context)) {
         const auto own = context.catalog().operators().find(found->oid);
         // The link also appears in the partner's row of pg_operator.
-        if (own && !authority_of(context).owns(context.current_role(), own->descriptor.owner))
-            return error(SqlState::kInsufficientPrivilege, "must be owner of operator {}",
-                         name.name);
+        if (own) TRY(require_owner(own->descriptor.owner, "operator", name.name, context));
         return OperatorName{own ? own->descriptor.schema : kPgCatalogSchema, name.name};
     }
     return OperatorName{TRY(creation_schema({{}, name.schema, name.name}, context)), name.name};

@@ -77,9 +77,7 @@ Result<Descriptor> new_class_or_family(const ast::ObjectReference& name,
     Descriptor object;
     object.schema = TRY(creation_schema(relation_name(name.name), context));
     TRY(check_index_method(name.method, context));
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege, "must be superuser to create an {}",
-                     Descriptor::kWords);
+    TRY(require_superuser(fmt::format("create an {}", Descriptor::kWords), context));
     object.name = name.name.base();
     object.owner = context.current_role();
     object.method = name.method;
@@ -334,9 +332,7 @@ Result<std::string> execute_alter_operator_family(const ast::Statement& syntax,
                                                   StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterOperatorFamilyStatement>();
     OperatorFamilyDescriptor family = TRY(family_named(statement.family, context));
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege,
-                     "must be superuser to alter an operator family");
+    TRY(require_superuser("alter an operator family", context));
     for (const ast::FamilyItem& item : statement.items) {
         if (statement.drops)
             TRY(drop_family_member(item, family, context));

@@ -21,9 +21,7 @@ Result<Oid> planner_support_function(std::string_view schema, std::string_view n
     if (result != kInternalPseudoType)
         return error(SqlState::kInvalidObjectDefinition,
                      "support function {} must return type internal", written.text());
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege,
-                     "must be superuser to specify a support function");
+    TRY(require_superuser("specify a support function", context));
     return function;
 }
 

@@ -373,7 +373,7 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
             function.volatility = option.text[0];
             return {};
         case OptionKind::kLeakproof:
-            if (option.flag && !authority_of(context).is_superuser(context.current_role()))
+            if (option.flag && !is_superuser(context))
                 return Error(SqlState::kInsufficientPrivilege,
                              "only superuser can define a leakproof function");
             function.leakproof = option.flag;

@@ -72,13 +72,10 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
     schema.owner = context.current_role();
     if (statement.owner) schema.owner = TRY(role_of(*statement.owner, context))->oid;
     TRY(require_create_in_database(context));
-    if (!authority_of(context).may_become(context.current_role(), schema.owner)) {
-        return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
-                     context.catalog().role(schema.owner)->name);
-    }
-    schema.acl = initial_acl(AclKind::kSchema, schema.owner, kInvalidOid, context);
     const RoleDescriptor* owner = context.catalog().role(schema.owner);
-    schema.name = statement.name.empty() && owner ? owner->name : std::string(statement.name);
+    TRY(require_may_become(*owner, context));
+    schema.acl = initial_acl(AclKind::kSchema, schema.owner, kInvalidOid, context);
+    schema.name = statement.name.empty() ? owner->name : std::string(statement.name);
     if (schema.name.starts_with("pg_")) {
         return error(SqlState::kReservedName, "unacceptable schema name \"{}\"", schema.name)
             .detail("The prefix \"pg_\" is reserved for system schemas.");

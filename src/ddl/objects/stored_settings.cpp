@@ -17,9 +17,7 @@ Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
     const AccessChecker authority = authority_of(context);
     const Oid self = context.current_role();
     TRY(check_not_predefined(role));
-    if (authority.is_superuser(self)) return {};
-    if (role.superuser)
-        return Error(SqlState::kInsufficientPrivilege, "must be superuser to alter superusers");
+    if (role.superuser) return require_superuser("alter superusers", context);
     if (authority.has_attribute(self, &RoleDescriptor::create_role) || self == role.oid) return {};
     return Error(SqlState::kInsufficientPrivilege, "permission denied");
 }
@@ -37,9 +35,7 @@ Status store_role_setting(RoleDescriptor role, Oid database, const ast::SetState
 /// ALTER ROLE ALL
 Status set_for_all(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
     if (statement.database.empty()) {
-        if (!authority_of(context).is_superuser(context.current_role()))
-            return Error(SqlState::kInsufficientPrivilege,
-                         "must be superuser to alter settings globally");
+        TRY(require_superuser("alter settings globally", context));
         return store_role_setting(*context.catalog().role(kBootstrapRole), kGlobalSettings,
                                   *statement.set, context);
     }

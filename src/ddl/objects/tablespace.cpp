@@ -111,10 +111,7 @@ Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
                                               StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTablespaceStatement>();
     TRY(outside_block("CREATE TABLESPACE", context));
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to create tablespace \"{}\"", statement.name)
-            .hint("Must be superuser to create a tablespace.");
+    TRY(require_superuser("create", "tablespace", statement.name, context));
     TablespaceDescriptor tablespace;
     tablespace.name = statement.name;
     tablespace.owner =

@@ -15,8 +15,7 @@ Result<TextSearchMethods> read_text_search_methods(ObjectHead& head, std::string
                                                    std::string_view optional,
                                                    const ast::TextSearchStatement& statement,
                                                    StatementContext& context) {
-    if (!authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege, "must be superuser to create {}s", kind);
+    TRY(require_superuser(fmt::format("create {}s", kind), context));
     head.schema = TRY(creation_schema(relation_name(statement.object.name), context));
     head.name = statement.object.name.base();
     head.owner = kBootstrapRole;

@@ -97,9 +97,7 @@ Result<std::vector<Oid>> transforms_for(ast::List<const ast::TypeName*> types,
 }
 
 Status require_owner_of_transform(const TransformDescriptor& transform, StatementContext& context) {
-    if (authority_of(context).owns(context.current_role(),
-                                   owner_of_type(transform.type, context.catalog())))
-        return {};
+    if (acts_as_owner(owner_of_type(transform.type, context.catalog()), context)) return {};
     return error(SqlState::kInsufficientPrivilege, "must be owner of type {}",
                  display_type_name(transform.type, context));
 }

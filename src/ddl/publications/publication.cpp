@@ -108,11 +108,9 @@ Result<std::string> execute_create_publication(const ast::Statement& syntax,
                                                StatementContext& context) {
     const auto& statement = syntax.as<ast::CreatePublicationStatement>();
     TRY(require_create_in_database(context));
-    if ((statement.all_tables || !statement.objects.schemas.empty()) &&
-        !authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "must be superuser to create FOR {} publication",
-                     statement.all_tables ? "ALL TABLES" : "TABLES IN SCHEMA");
+    if (statement.all_tables) TRY(require_superuser("create FOR ALL TABLES publication", context));
+    if (!statement.objects.schemas.empty())
+        TRY(require_superuser("create FOR TABLES IN SCHEMA publication", context));
     PublicationDescriptor publication;
     publication.name = statement.name;
     publication.owner = context.current_role();

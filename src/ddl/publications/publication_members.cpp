@@ -312,9 +312,7 @@ Status change_publication_members(const PublicationDescriptor& publication,
                                   StatementContext& context) {
     using enum ast::AlterPublicationStatement::Action;
     const bool has_schemas = !objects.schemas.empty();
-    if (has_schemas && action != kDrop &&
-        !authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege, "must be superuser to add or set schemas");
+    if (has_schemas && action != kDrop) TRY(require_superuser("add or set schemas", context));
     if (publication.all_tables)
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "publication \"{}\" is defined as FOR ALL TABLES", publication.name)

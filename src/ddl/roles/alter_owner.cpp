@@ -15,9 +15,7 @@ Status change_built_in_owner(const BuiltInObject& object, const ast::RoleSpec& r
                              StatementContext& context) {
     const Oid before = built_in_owner(context.catalog(), object.kind, object.oid);
     if (TRY(role_of(role, context))->oid == before) return {};
-    if (!authority_of(context).owns(context.current_role(), before))
-        return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", object.word,
-                     object.name);
+    TRY(require_owner(before, object.word, object.name, context));
     const Oid owner = TRY(new_owner(role, context));
     if (object.kind == AclKind::kFunction)
         TRY(require_new_owner_can_create(owner, kPgCatalogSchema, context));
@@ -37,23 +35,23 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     const auto& statement = syntax.as<ast::AlterOwnerStatement>();
     std::string_view name = statement.object.name.base();
     const Oid wanted = TRY(role_of(*statement.owner, context))->oid;
-    auto change = [&](const auto& object, Status (*require_creator)(StatementContext&)) -> Status {
+    auto change = [&](const auto& object, const auto& require_creator) -> Status {
         if (object.owner == wanted) return {};
         TRY(require_owner(object, context));
         auto changed = object;
         changed.owner = TRY(new_owner(*statement.owner, context));
-        TRY(require_creator(context));
+        TRY(require_creator());
         change_owner(changed.acl, object.owner, changed.owner);
         return context.save(changed);
     };
     if (statement.object_type == ast::ObjectType::kSchema) {
-        const SchemaDescriptor* schema = TRY(get_schema(name, context));
-        TRY(change(*schema, require_create_in_database));
+        TRY(change(*TRY(get_schema(name, context)),
+                   [&] { return require_create_in_database(context); }));
         return std::string("ALTER SCHEMA");
     }
     if (statement.object_type == ast::ObjectType::kDatabase) {
-        const DatabaseDescriptor* database = TRY(get_database(name, context));
-        TRY(change(*database, require_database_owner_change));
+        TRY(change(*TRY(get_database(name, context)),
+                   [&] { return require_database_creator("change owner of", context); }));
         return std::string("ALTER DATABASE");
     }
     if (statement.object_type == ast::ObjectType::kSubscription) {
@@ -87,11 +85,8 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         }
     }
     const SchemaObject object = TRY(std::move(found));
-    if (statement.object_type == ast::ObjectType::kForeignDataWrapper &&
-        !authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to change owner of foreign-data wrapper \"{}\"", name)
-            .hint("Must be superuser to change owner of a foreign-data wrapper.");
+    if (statement.object_type == ast::ObjectType::kForeignDataWrapper)
+        TRY(require_superuser("change owner of", "foreign-data wrapper", name, context));
     if (object.head.owner == wanted) return alter_tag(statement.object_type);
     TRY(require_owner_of(object.head, object.kind, context));
     const Oid owner = TRY(new_owner(*statement.owner, context));

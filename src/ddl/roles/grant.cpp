@@ -439,9 +439,7 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
     const Oid grantor = statement.granted_by && statement.is_grant
                             ? TRY(role_of(*statement.granted_by, context))->oid
                             : context.current_role();
-    if (grantor != context.current_role() &&
-        !authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege, "must be superuser to set grantor");
+    if (grantor != context.current_role()) TRY(require_superuser("set grantor", context));
     for (const ast::Privilege& granted : statement.granted_roles) {
         const RoleDescriptor* group = TRY(get_role(granted.name, context));
         Oid group_oid = group->oid;

@@ -68,7 +68,7 @@ class Owned {
     Status check_may_reassign(Oid heir) const {
         const auto moves = [&](Oid owner) { return owner != heir && roles_.contains(owner); };
         for (const auto& [oid, database] : context_.catalog().databases())
-            if (moves(database->owner)) TRY(require_database_owner_change(context_));
+            if (moves(database->owner)) TRY(require_database_creator("change owner of", context_));
         for (const auto& [oid, schema] : context_.catalog().schemas())
             if (moves(schema->owner)) TRY(require_create_in_database(context_));
         for (const SchemaObject& object : all_objects(context_))
@@ -88,7 +88,7 @@ class Owned {
 
     /// Without this check, a role could free itself from a restrictive policy.
     bool may_change_policies(const RelationDescriptor& table) const {
-        return authority_of(context_).owns(context_.current_role(), table.owner);
+        return acts_as_owner(table.owner, context_);
     }
 
     void warn_of_kept_policies(const RelationDescriptor& table) const {
@@ -172,9 +172,7 @@ class Owned {
     /// Revokes the roles' privileges, as far as the current role could with REVOKE.
     Status revoke(Oid owner, Acl& acl) const {
         for (const AclItem& item : Acl(acl)) {
-            if (!roles_.contains(item.grantee) ||
-                !authority_of(context_).owns(context_.current_role(), item.grantor))
-                continue;
+            if (!roles_.contains(item.grantee) || !acts_as_owner(item.grantor, context_)) continue;
             const AclChange change{.is_grant = false,
                                    .cascade = true,
                                    .grantor = item.grantor,
@@ -258,7 +256,7 @@ Result<std::string> execute_owned(const ast::Statement& syntax, StatementContext
     const auto& statement = syntax.as<ast::OwnedStatement>();
     auto allowed = [&](const ast::RoleSpec& spec) -> Result<const RoleDescriptor*> {
         const RoleDescriptor* role = TRY(role_of(spec, context));
-        if (authority_of(context).owns(context.current_role(), role->oid)) return role;
+        if (acts_as_owner(role->oid, context)) return role;
         return error(SqlState::kInsufficientPrivilege, "permission denied to {} objects",
                      statement.reassigns ? "reassign" : "drop");
     };

@@ -67,7 +67,7 @@ Status change_members(const std::string& role, ast::List<ast::RoleOption> option
 
 /// Makes the current role a member of the role that it has created, as createrole_self_grant specifies.
 Status grant_to_creator(const std::string& role, StatementContext& context) {
-    if (authority_of(context).is_superuser(context.current_role())) return {};
+    if (is_superuser(context)) return {};
     const std::string options = TRY(context.eval().setting("createrole_self_grant", true));
     ast::Privilege granted;
     granted.name = role;
@@ -162,8 +162,7 @@ Result<const RoleDescriptor*> lock_role_for_drop(std::string_view name, Statemen
             return Error(SqlState::kObjectInUse, "current user cannot be dropped");
         if (role->oid == context.session_role())
             return Error(SqlState::kObjectInUse, "session user cannot be dropped");
-        if (role->superuser && !authority_of(context).is_superuser(context.current_role()))
-            return Error(SqlState::kInsufficientPrivilege, "must be superuser to drop superusers");
+        if (role->superuser) TRY(require_superuser("drop superusers", context));
         if (role->oid == locked) return role;
         locked = role->oid;
         TRY(lock_shared_object_for_drop(ObjectClass::kRole, locked, context));
@@ -231,8 +230,7 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
     TRY(check_not_reserved(new_name));
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, new_name, role.oid)))
         return duplicate_object("role", new_name);
-    if (role.superuser && !authority_of(context).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege, "must be superuser to rename superusers");
+    if (role.superuser) TRY(require_superuser("rename superusers", context));
     TRY(require_role_creator(context, "rename"));
     TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
     role.name = new_name;

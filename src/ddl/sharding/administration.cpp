@@ -2,6 +2,7 @@
 #include "parser/ast/administration.h"
 
 #include "catalog/authority.h"
+#include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/sharding/replica_placement.h"
@@ -30,8 +31,7 @@ std::string_view tag_of(Verb verb) {
 Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContext& context) {
     // These statements are not transactional: ROLLBACK could not undo them.
     TRY(outside_block(tag, context));
-    if (!AccessChecker(context.catalog(), context.database()).is_superuser(context.current_role()))
-        return Error(SqlState::kInsufficientPrivilege, "must be superuser to administer a cluster");
+    TRY(require_superuser("administer a cluster", context));
     ClusterNode* cluster = context.storage().cluster();
     if (!cluster)
         return Error(SqlState::kObjectNotInPrerequisiteState,

@@ -13,8 +13,7 @@ Result<SubscriptionRecord> lock_subscription(std::string_view name, StatementCon
     const SubscriptionStore store(context.transaction());
     const auto check = [&](const std::optional<SubscriptionRecord>& seen) -> Status {
         if (!seen || seen->name != name) return undefined_object("subscription", name);
-        if (authority_of(context).owns(context.current_role(), seen->owner)) return {};
-        return error(SqlState::kInsufficientPrivilege, "must be owner of subscription {}", name);
+        return require_owner(seen->owner, "subscription", name, context);
     };
     std::optional<SubscriptionRecord> found =
         TRY(store.find_subscription(context.database(), name));

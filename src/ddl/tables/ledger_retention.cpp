@@ -54,9 +54,7 @@ Status save_ledger_retention(const RelationDescriptor& table, const RelationDesc
             return error(SqlState::kInvalidParameterValue,
                          "invalid value for date option \"{}\": {}", kLedgerRetainUntil, date)
                 .hint("Use the form YYYY-MM-DD.");
-        if (!authority_of(context).is_superuser(context.current_role()))
-            return error(SqlState::kInsufficientPrivilege, "must be superuser to set option \"{}\"",
-                         kLedgerRetainUntil);
+        TRY(require_superuser(fmt::format("set option \"{}\"", kLedgerRetainUntil), context));
     }
     if (old && date < old->option(kLedgerRetainUntil))
         return ledger_forbids("shorten the retention of", table);
@@ -76,7 +74,7 @@ Status check_ledger_droppable(const DatabaseDescriptor& database, bool force,
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot drop database \"{}\" because its ledger is retained until {}",
                      database.name, *until);
-    if (!authority_of(context).is_superuser(context.current_role()))
+    if (!is_superuser(context))
         return error(
             SqlState::kInsufficientPrivilege,
             "must be superuser to drop database \"{}\", which has the history of ledger tables",

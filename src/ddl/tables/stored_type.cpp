@@ -154,8 +154,8 @@ Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
     Status rewritten =
         rewrite_table(table, context.catalog().relation(table->oid), context,
                       [&](const Chunk& rows) { return reshaper.convert(rows, columns); });
-    if (rewritten.ok() || (context.role_restriction() != kCascadedDrop &&
-                           authority_of(context).owns(context.current_role(), table->owner)))
+    if (rewritten.ok() ||
+        (context.role_restriction() != kCascadedDrop && acts_as_owner(table->owner, context)))
         return rewritten;
     // The error was raised as the table's owner, and can contain values that the caller may not read.
     TRY(context.cancel_token().check());
