@@ -7,8 +7,8 @@
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/membership.h"
 #include "ddl/objects/built_in_objects.h"
+#include "ddl/utility_binder.h"
 #include "executor/foreign_keys/foreign_keys.h"
-#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {
@@ -103,11 +103,10 @@ Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContex
                                              : nullptr)
         if (RelationPtr relation = context.catalog().find_relation(schema->oid, name.name))
             return relation;
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
     ast::RelationName unplaced = name;  // utility statements report no position
     unplaced.location = -1;
-    Result<RelationPtr> found = Binder(environment, parameters).find_relation(unplaced, missing_ok);
+    Result<RelationPtr> found =
+        UtilityBinder(context.bind_environment()).find_relation(unplaced, missing_ok);
     if ((!found.ok() || !*found) && TRY(find_system_table(name, context)))
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied: \"{}\" is a system catalog", name.name);

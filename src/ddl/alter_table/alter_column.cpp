@@ -8,11 +8,11 @@
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/utility_binder.h"
 #include "executor/expression/evaluator.h"
 #include "executor/overflow/stored_pieces.h"
 #include "executor/rows/current_layout.h"
 #include "parser/ast/alter_table.h"
-#include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 
@@ -44,9 +44,7 @@ Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
 
 Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
     ColumnDescriptor& column = changed.columns.back();
-    BindEnvironment environment = context_.bind_environment();
-    ParameterTypes parameters({}, false);
-    ExprPtr value = TRY(Binder(environment, parameters).bind_default(column));
+    ExprPtr value = TRY(UtilityBinder(context_.bind_environment()).bind_default(column));
     if (column.generated == 's' || volatility_of(*value) == Volatility::kVolatile) {
         writes_rows_ = true;
     } else {

@@ -14,8 +14,8 @@
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
+#include "ddl/utility_binder.h"
 #include "parser/ast/alter_table.h"
-#include "planner/bind/binder.h"
 #include "types/type_info.h"
 #include "types/widening.h"
 
@@ -27,9 +27,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     if (values_.contains(column->number))
         return error(SqlState::kFeatureNotSupported, "cannot alter type of column \"{}\" twice",
                      column->name);
-    BindEnvironment environment = context_.bind_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context_.bind_environment());
     Type type = TRY(binder.bind_type_name(*command.definition->type));
     TRY(require_usage(type.oid, context_));
     TRY(check_column_type(column->name, type));

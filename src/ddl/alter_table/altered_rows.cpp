@@ -4,8 +4,8 @@
 
 #include "catalog/generated_columns.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/utility_binder.h"
 #include "executor/rows/error_places.h"
-#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {
@@ -70,9 +70,7 @@ EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& tab
 
 Result<EvaluatorPtr> AlteredRows::stored_evaluator(const BoundTree& tree,
                                                    std::optional<Type> type) {
-    BindEnvironment environment = context_.bind_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context_.bind_environment());
     ExprPtr bound = TRY(binder.bind_stored(tree, after_.get(), table_columns(*after_)));
     if (type)
         bound = TRY(binder.coercer().coerce(std::move(bound), *type, CastContext::kAssignment));

@@ -39,7 +39,7 @@ class CatalogView {
     virtual Variables* variables() = 0;
 
     const FormatSettings& format() { return eval().format(); }
-    BindEnvironment bind_environment() {
+    BindEnvironment bind_environment(BindPurpose purpose = BindPurpose::kExecute) {
         return BindEnvironment{
             catalog(),
             search_path(),
@@ -51,7 +51,9 @@ class CatalogView {
             database(),
             [this](const RelationDescriptor& table) { return planned_bytes(table); },
             variables(),
-            segment_bytes()};
+            segment_bytes(),
+            {},
+            purpose};
     }
 
   private:

@@ -8,8 +8,8 @@
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/utility_binder.h"
 #include "executor/expression/evaluator.h"
-#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {
@@ -27,15 +27,8 @@ Status try_constant_conditions(const RelationDescriptor& table, const IndexDescr
         return {};
     }
     const ScopedRoleSwitch owner(table.owner, context);
-    std::vector<ScanColumn> row;
-    for (const ColumnDescriptor& column : table.columns)
-        if (!column.dropped)
-            row.push_back(
-                {column.number, static_cast<ColumnId>(column.number), column.name, column.type});
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters({}, false);
-    const IndexExpressions bound =
-        TRY(Binder(environment, parameters).bind_index(table, index, row));
+    const IndexExpressions bound = TRY(
+        UtilityBinder(context.bind_environment()).bind_index(table, index, table_columns(table)));
     for (const ExprPtr& condition : bound.predicate)
         if (!contains_kind(*condition, ExprKind::kColumn))
             TRY(evaluate_scalar(*condition, *context.make_exec_context()));

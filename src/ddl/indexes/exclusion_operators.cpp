@@ -7,8 +7,8 @@
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/utility_binder.h"
 #include "executor/foreign_keys/exclusion.h"
-#include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -17,9 +17,7 @@ namespace {
 
 Result<ResolvedScalar> resolve_excluding(std::string_view name, Type type,
                                          StatementContext& context) {
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    const Binder binder(environment, parameters);
+    UtilityBinder binder(context.bind_environment());
     return resolve_operator(name, type.oid, type.oid, binder.coercer(), -1);
 }
 

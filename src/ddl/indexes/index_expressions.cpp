@@ -13,9 +13,9 @@
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
+#include "ddl/utility_binder.h"
 #include "functions/misc/domain_value.h"
 #include "functions/text/collation_key.h"
-#include "planner/bind/binder.h"
 #include "planner/bind/expr/column_names.h"
 #include "planner/bind/stored/key_rules.h"
 #include "types/type_info.h"
@@ -59,9 +59,7 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         key.collation = TRY(key_collation(collate->collation, key.type, context_));
         return key;
     }
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(expression_environment());
     ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, table_columns(table_),
                                                      ExprPlace::kIndex));
     TRY(check_immutable(*bound, "expression"));
@@ -72,7 +70,8 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
     TRY(require_usage(bound->type.oid, context_));
     return IndexColumn{
-        0, TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
+        0,
+        TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, binder.environment)),
         bound->type};
 }
 
@@ -118,9 +117,7 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
 }
 
 Result<IndexColumn> TableBuilder::partition_expression(const ast::Expr& syntax) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    const ExprPtr bound = TRY(Binder(environment, parameters)
+    const ExprPtr bound = TRY(UtilityBinder(expression_environment())
                                   .bind_table_expression(syntax, &table_, table_columns(table_),
                                                          ExprPlace::kPartitionKey));
     constexpr SqlState kInvalid = SqlState::kInvalidObjectDefinition;
@@ -136,10 +133,8 @@ Result<IndexColumn> TableBuilder::partition_expression(const ast::Expr& syntax) 
 }
 
 Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    const IndexExpressions bound =
-        TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
+    const IndexExpressions bound = TRY(
+        UtilityBinder(expression_environment()).bind_index(table_, index, table_columns(table_)));
     std::set<ColumnId> read;
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         if (bound.columns[i])
@@ -155,8 +150,7 @@ Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescr
 }
 
 Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
+    const BindEnvironment environment = expression_environment();
     const auto has_retyped = [&](const std::vector<std::int16_t>& numbers) {
         return std::ranges::find_first_of(numbers, columns) != numbers.end();
     };
@@ -166,7 +160,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         if (reads_retyped || has_retyped(index.included)) affected.push_back(&index);
         if (!reads_retyped) continue;
         const IndexExpressions bound =
-            TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
+            TRY(UtilityBinder(environment).bind_index(table_, index, table_columns(table_)));
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             IndexColumn& part = index.columns[i];
             if (!part.number) TRY(check_immutable(*bound.columns[i], "expression"));
@@ -202,21 +196,17 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
 }
 
 Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& where) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(expression_environment());
     ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, table_columns(table_),
                                                      ExprPlace::kIndexPredicate));
     TRY(check_immutable(*bound, "predicate"));
-    index.predicate =
-        TRY(define_expression(where, BoundTree::Kind::kIndexPredicate, &table_, environment));
+    index.predicate = TRY(
+        define_expression(where, BoundTree::Kind::kIndexPredicate, &table_, binder.environment));
     return {};
 }
 
 Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constraint& syntax) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(expression_environment());
     ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, table_columns(table_),
                                                      ExprPlace::kGenerated));
     Status status;
@@ -240,7 +230,7 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
             .hint("You will need to rewrite or cast the expression.");
     }
     column.default_value = TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_,
-                                                 environment, column.type));
+                                                 binder.environment, column.type));
     column.default_oid = TRY(context_.new_oid());
     return check_virtual_definition(column, table_, context_);
 }

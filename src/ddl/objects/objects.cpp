@@ -10,8 +10,8 @@
 #include "ddl/objects/transform.h"
 #include "ddl/subscriptions/conflict_functions.h"
 #include "ddl/tables/table_parts.h"
+#include "ddl/utility_binder.h"
 #include "functions/text/text_functions.h"
-#include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 
@@ -88,9 +88,7 @@ std::string written_name(const ast::ObjectName& name) {
 
 Result<std::vector<Oid>> types_named(ast::List<const ast::TypeName*> names,
                                      StatementContext& context) {
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context.bind_environment());
     std::vector<Oid> types;
     for (const ast::TypeName* name : names)
         types.push_back(name ? TRY(bind_signature_type(*name, binder, context.eval())).oid

@@ -18,7 +18,7 @@
 #include "ddl/objects/stored_settings.h"
 #include "ddl/objects/transform.h"
 #include "ddl/tables/stored_expressions.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
@@ -56,10 +56,7 @@ Status invalid(std::string message) {
 class RoutineMaker {
   public:
     RoutineMaker(const ast::CreateRoutineStatement& statement, StatementContext& context)
-        : statement_(statement),
-          context_(context),
-          environment_(context.bind_environment()),
-          binder_(environment_, parameters_) {
+        : statement_(statement), context_(context), binder_(context.bind_environment()) {
         for (const ast::RoutineOption& option : statement.options)
             if (option.kind == OptionKind::kLanguage)
                 written_language_ = find_language(option.text);
@@ -209,9 +206,9 @@ class RoutineMaker {
         if (parameter.default_value) {
             if (!made.is_input()) return invalid("only input parameters can have default values");
             const bool is_fixed = type.kind != 'p';
-            made.default_value =
-                TRY(define_expression(*parameter.default_value, BoundTree::Kind::kDefault, nullptr,
-                                      environment_, Type{is_fixed ? made.type : kInvalidOid}));
+            made.default_value = TRY(
+                define_expression(*parameter.default_value, BoundTree::Kind::kDefault, nullptr,
+                                  binder_.environment, Type{is_fixed ? made.type : kInvalidOid}));
         } else if (made.is_input()) {
             for (const FunctionParameter& before : function_.parameters)
                 if (before.is_input() && before.default_value)
@@ -249,9 +246,7 @@ class RoutineMaker {
 
     const ast::CreateRoutineStatement& statement_;
     StatementContext& context_;
-    BindEnvironment environment_;
-    ParameterTypes parameters_;
-    Binder binder_;
+    UtilityBinder binder_;
     const Language* written_language_ = nullptr;  // if LANGUAGE names an installed language
     FunctionDescriptor function_;
 };

@@ -2,7 +2,7 @@
 #include "ddl/objects/built_in_objects.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
 
@@ -97,9 +97,7 @@ Status drop_missing_routine(const ObjectLookup& lookup, bool if_exists) {
                      written_name(reference.name));
     }
     std::string types;
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context.bind_environment());
     for (const ast::TypeName* name : reference.argument_types) {
         Result<Type> type = binder.bind_type_name(*name);
         if (!type.ok()) {

@@ -9,9 +9,9 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/utility_binder.h"
 #include "parser/ast/expressions.h"
 #include "parser/ast/statistics.h"
-#include "planner/bind/binder.h"
 #include "types/type_info.h"
 #include "types/user_defined/value_order.h"
 
@@ -67,10 +67,9 @@ Status add_statistics_key(const ast::IndexElement& key, const RelationDescriptor
         return add_statistics_column(column->parts.back(), table, object);
     for (const std::int16_t number : own_columns(tree))
         if (number > 0) TRY(check_not_virtual_for_statistics(table.column(number)));
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters({}, false);
-    const Type type =
-        TRY(Binder(environment, parameters).bind_stored(*tree, &table, table_columns(table)))->type;
+    const Type type = TRY(UtilityBinder(context.bind_environment())
+                              .bind_stored(*tree, &table, table_columns(table)))
+                          ->type;
     if (!check_column_type("", type).ok())
         return error(SqlState::kInvalidTableDefinition, "expression has pseudo-type {}",
                      format_type(type));

@@ -15,8 +15,8 @@
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/typed_table.h"
+#include "ddl/utility_binder.h"
 #include "executor/foreign_keys/foreign_keys.h"
-#include "planner/bind/binder.h"
 #include "planner/bind/collation/keys.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/range/range_type_info.h"
@@ -53,9 +53,7 @@ Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& nam
 }
 
 Result<Type> type_named(const ast::TypeName& name, StatementContext& context) {
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context.bind_environment());
     const Type type = TRY(bind_stored_type(name, binder, context.eval()));
     TRY(require_usage(type.oid, context));
     return type;

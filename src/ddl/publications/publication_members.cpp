@@ -10,7 +10,7 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 
 namespace aerolith {
 namespace {
@@ -262,14 +262,11 @@ SchemaObject publication_member(const auto& entry, const std::string& member,
 
 Result<StoredTree> define_row_filter(const ast::Expr& syntax, const RelationDescriptor& table,
                                      StatementContext& context, std::string_view object) {
-    BindEnvironment environment = context.bind_environment();
-    environment.purpose = BindPurpose::kDescribe;
-    ParameterTypes parameters({}, false);
+    UtilityBinder binder(context.bind_environment(BindPurpose::kDescribe));
     const ExprPtr bound =
-        TRY(Binder(environment, parameters)
-                .bind_table_expression(syntax, &table, table_columns(table), ExprPlace::kCheck));
+        TRY(binder.bind_table_expression(syntax, &table, table_columns(table), ExprPlace::kCheck));
     const StoredTree tree =
-        TRY(define_expression(syntax, BoundTree::Kind::kCheck, &table, environment));
+        TRY(define_expression(syntax, BoundTree::Kind::kCheck, &table, binder.environment));
     std::string_view fault;
     constexpr std::string_view kFunctions =
         "User-defined or built-in mutable functions are not allowed.";

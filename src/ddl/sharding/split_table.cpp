@@ -2,8 +2,8 @@
 #include "ddl/sharding/key_value.h"
 #include "ddl/sharding/sharding.h"
 #include "ddl/sharding/slot_ranges.h"
+#include "ddl/utility_binder.h"
 #include "executor/rows/table_format.h"
-#include "planner/bind/binder.h"
 #include "runtime/jobs.h"
 #include "storage/encoding/key_codec.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -90,8 +90,7 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
     for (std::size_t i = 0; i < values.size(); ++i) {
         const auto number = static_cast<std::size_t>(table_->key_columns[i]);
         const ColumnDescriptor& column = table_->columns[number - 1];
-        ParameterTypes parameters({}, false);
-        Binder binder(environment, parameters);
+        UtilityBinder binder(environment);
         ExprPtr value =
             TRY(binder.bind_table_expression(*values[i], nullptr, {}, ExprPlace::kDefault));
         if (!binder.coercer().can_coerce(value->type.oid, column.type.oid,

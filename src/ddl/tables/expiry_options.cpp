@@ -4,7 +4,7 @@
 
 #include "ddl/dependency_lock.h"
 #include "ddl/tables/storage_clauses.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "planner/bind/stored/define.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/boolean/boolean.h"
@@ -19,9 +19,8 @@ Result<StoredTree> define_expiry(const std::string& sql, const RelationDescripto
     BindEnvironment environment = context.bind_environment();
     StoredTree tree =
         TRY(define_expression(*syntax, BoundTree::Kind::kExpiry, &table, environment));
-    ParameterTypes parameters({}, false);
     const Type type =
-        TRY(Binder(environment, parameters).bind_stored(*tree, &table, numbered_row(table)))->type;
+        TRY(UtilityBinder(environment).bind_stored(*tree, &table, numbered_row(table)))->type;
     // An implicit cast would make the time zone of the job decide which rows are deleted.
     if (base_type(type).oid == type_oid::kTimestamptz) return tree;
     return error(SqlState::kDatatypeMismatch,

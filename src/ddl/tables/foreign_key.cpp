@@ -6,7 +6,7 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -192,9 +192,7 @@ Status check_may_reference(const RelationDescriptor& table,
 /// Values of each pair of columns must be comparable.
 Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
                                      const RelationDescriptor& referenced) {
-    BindEnvironment environment = context_.bind_environment();
-    ParameterTypes parameters;
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context_.bind_environment());
     for (std::size_t i = 0; i < constraint.columns.size(); ++i) {
         const ColumnDescriptor& from = table_.column(constraint.columns[i]);
         const ColumnDescriptor& to = referenced.column(constraint.referenced_columns[i]);

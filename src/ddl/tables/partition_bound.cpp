@@ -9,10 +9,10 @@
 #include "ddl/sharding/key_value.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/utility_binder.h"
 #include "executor/expression/evaluator.h"
 #include "functions/text/collation_key.h"
 #include "functions/typed_order.h"
-#include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
@@ -74,9 +74,7 @@ class BoundReader {
                 if (word->parts[0] == "maxvalue") return BoundValue{Kind::kMaximum};
             }
         }
-        BindEnvironment environment = context_.bind_environment();
-        ParameterTypes parameters({}, false);
-        Binder binder(environment, parameters);
+        UtilityBinder binder(context_.bind_environment());
         ExprPtr expr =
             TRY(binder.bind_table_expression(syntax, nullptr, {}, ExprPlace::kPartitionBound));
         if (!binder.coercer().can_coerce(expr->type.oid, column.type.oid, CastContext::kAssignment))

@@ -74,8 +74,7 @@ Status convert_to_view(const ast::CreateRuleStatement& statement, StatementConte
     TRY(require_unused(*table, "CREATE RULE", context));
     const BoundStatement bound = TRY(bind_and_lock(
         [&] {
-            BindEnvironment environment = context.bind_environment();
-            environment.purpose = BindPurpose::kDescribe;
+            BindEnvironment environment = context.bind_environment(BindPurpose::kDescribe);
             return bind_statement(*query, environment, {});
         },
         context));

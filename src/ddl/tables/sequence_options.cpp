@@ -1,6 +1,6 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -81,9 +81,8 @@ Result<SequenceDescriptor> sequence_options(ast::List<ast::Option> list,
         if (!seen.insert(option.name).second) return conflicting_options().at(option.location);
         auto number = [&] { return sequence_number(option); };
         if (option.name == "as") {
-            BindEnvironment environment = context.bind_environment();
-            ParameterTypes parameters;
-            options.type = TRY(Binder(environment, parameters).bind_type_name(*option.type_name));
+            options.type =
+                TRY(UtilityBinder(context.bind_environment()).bind_type_name(*option.type_name));
             type_given = true;
         } else if (option.name == "increment") {
             options.increment = TRY(number());

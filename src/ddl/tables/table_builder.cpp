@@ -10,8 +10,8 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/utility_binder.h"
 #include "executor/overflow/compression.h"
-#include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -99,9 +99,7 @@ std::vector<std::string> TableBuilder::own_names() const {
 
 Result<std::string> key_collation(const ast::ObjectName& name, Type type, CatalogView& session) {
     if (name.empty()) return std::string();
-    BindEnvironment environment = session.bind_environment();
-    ParameterTypes parameters;
-    return TRY(Binder(environment, parameters).bind_collation(name, type))->name;
+    return TRY(UtilityBinder(session.bind_environment()).bind_collation(name, type))->name;
 }
 
 Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session) {
@@ -163,9 +161,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     ColumnDescriptor column;
     column.name = syntax.name;
     Oid serial = serial_type(*syntax.type);
-    BindEnvironment environment = context_.bind_environment();
-    ParameterTypes parameters;
-    Binder binder(environment, parameters);
+    UtilityBinder binder(context_.bind_environment());
     column.type = serial != kInvalidOid
                       ? Type{serial}
                       : TRY(bind_stored_type(*syntax.type, binder, context_.eval()));
@@ -283,16 +279,13 @@ Status TableBuilder::finish_references() {
 }
 
 BindEnvironment TableBuilder::expression_environment() const {
-    BindEnvironment environment = context_.bind_environment();
-    environment.purpose = BindPurpose::kDescribe;
+    BindEnvironment environment = context_.bind_environment(BindPurpose::kDescribe);
     if (is_new()) environment.new_table = &table_;
     return environment;
 }
 
 Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(expression_environment());
     ExprPtr bound = TRY(binder.bind_table_expression(expr, nullptr, {}, ExprPlace::kDefault));
     if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment)) {
         return error(SqlState::kDatatypeMismatch,
@@ -315,8 +308,8 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
         column.default_oid = kInvalidOid;
         return {};
     }
-    column.default_value =
-        TRY(define_expression(expr, BoundTree::Kind::kDefault, nullptr, environment, column.type));
+    column.default_value = TRY(define_expression(expr, BoundTree::Kind::kDefault, nullptr,
+                                                 binder.environment, column.type));
     column.default_oid = TRY(context_.new_oid());
     return {};
 }
@@ -419,16 +412,14 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
 }
 
 Status TableBuilder::add_check(const ast::Constraint& syntax) {
-    BindEnvironment environment = expression_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
+    UtilityBinder binder(expression_environment());
     const ExprPtr bound = TRY(binder.bind_table_expression(
         *syntax.expr, &table_, table_columns(table_), ExprPlace::kCheck));
     ConstraintDescriptor constraint;
     constraint.oid = TRY(context_.new_oid());
     constraint.kind = 'c';
     constraint.check =
-        TRY(define_expression(*syntax.expr, BoundTree::Kind::kCheck, &table_, environment));
+        TRY(define_expression(*syntax.expr, BoundTree::Kind::kCheck, &table_, binder.environment));
     constraint.no_inherit = syntax.no_inherit;
     constraint.not_enforced = syntax.enforced == false;
     constraint.validated = (!syntax.not_valid || is_new()) && !constraint.not_enforced;

@@ -9,7 +9,7 @@
 #include "ddl/sharding/storage_id.h"
 #include "ddl/tables/generated_names.h"
 #include "ddl/tables/stored_expressions.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -44,9 +44,7 @@ Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDesc
     if (!model) {
         if (RelationPtr type = TRY(composite_model(element.like, context)))
             return TableLike(std::move(type), element.like_options, table, context);
-        BindEnvironment environment = context.bind_environment();
-        ParameterTypes parameters;
-        model = TRY(Binder(environment, parameters).describe_relation(element.like));
+        model = TRY(UtilityBinder(context.bind_environment()).describe_relation(element.like));
     }
     if (model->kind == RelationKind::kSequence)
         return error(SqlState::kWrongObjectType, "relation \"{}\" is invalid in LIKE clause",

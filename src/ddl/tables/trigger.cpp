@@ -11,7 +11,7 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/version_columns.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
@@ -106,13 +106,11 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
 
 Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement,
                                     const RelationDescriptor& table, StatementContext& context) {
-    BindEnvironment environment = context.bind_environment();
-    environment.purpose = BindPurpose::kDescribe;
+    BindEnvironment environment = context.bind_environment(BindPurpose::kDescribe);
     const StoredTree tree = TRY(define_expression(
         *statement.when, BoundTree::Kind::kTriggerCondition, &table, environment));
-    ParameterTypes parameters({}, false);
     std::set<ColumnId> read;
-    collect_columns(*TRY(Binder(environment, parameters).bind_stored(*tree, &table, {})), read);
+    collect_columns(*TRY(UtilityBinder(environment).bind_stored(*tree, &table, {})), read);
     const bool reads_old = !read.empty() && *read.begin() < kNewRowOffset;
     const bool reads_new = !read.empty() && *read.rbegin() > kNewRowOffset;
     auto refused = [&](std::string_view why) {

@@ -99,8 +99,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
     }
     const BoundStatement bound = TRY(bind_and_lock(
         [&] {
-            BindEnvironment environment = context.bind_environment();
-            environment.purpose = BindPurpose::kDescribe;
+            BindEnvironment environment = context.bind_environment(BindPurpose::kDescribe);
             return bind_statement(*statement.query, environment, {});
         },
         context));

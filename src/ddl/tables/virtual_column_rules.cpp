@@ -3,7 +3,7 @@
 #include "catalog/inheritance.h"
 #include "catalog/statistics_descriptor.h"
 #include "ddl/tables/table_builder.h"
-#include "planner/bind/binder.h"
+#include "ddl/utility_binder.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -20,10 +20,7 @@ Error user_defined_in_virtual(std::string message, std::string_view kind) {
 Status check_no_tableoid(const ColumnDescriptor& column, RelationDescriptor table,
                          StatementContext& context) {
     table.oid = kInvalidOid;  // hides tableoid from the binder
-    BindEnvironment environment = context.bind_environment();
-    environment.purpose = BindPurpose::kDescribe;
-    ParameterTypes parameters({}, false);
-    Result<ExprPtr> bound = Binder(environment, parameters)
+    Result<ExprPtr> bound = UtilityBinder(context.bind_environment(BindPurpose::kDescribe))
                                 .bind_stored(*column.default_value, &table, table_columns(table));
     if (bound.ok()) return {};
     return not_supported("tableoid in a virtual generated column");
