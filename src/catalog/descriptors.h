@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <memory>
@@ -480,6 +481,10 @@ struct RelationDescriptor : ObjectHead {
     /// Returns the column with this attnum, even if it was dropped. REQUIRES: `number` is in range.
     const ColumnDescriptor& column(std::int16_t number) const;
     const IndexDescriptor* find_index(Oid oid) const;
+    /// Returns the index with this OID, for a change. REQUIRES: the table has it.
+    IndexDescriptor& index(Oid index_oid) {
+        return *std::ranges::find(indexes, index_oid, &IndexDescriptor::oid);
+    }
     const IndexDescriptor* primary_key() const;
     /// Returns the leading key columns that determine a row's hash slot. REQUIRES: the table is hash-sharded.
     std::span<const std::int16_t> hashed_columns() const;

@@ -17,6 +17,9 @@ inline Error undefined_schema(std::string_view name) {
 inline Error undefined_database(std::string_view name) {
     return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
 }
+inline Error undefined_column(std::string_view name) {
+    return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name);
+}
 inline Error undefined_column(std::string_view name, std::string_view relation) {
     return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
                  name, relation);

@@ -1,4 +1,6 @@
 #include "ddl/names.h"
+#include <boost/algorithm/string/case_conv.hpp>
+
 #include "catalog/toast_tables.h"
 #include "common/clip_text.h"
 #include "ddl/access/authorize.h"
@@ -12,6 +14,20 @@
 
 namespace aerolith {
 namespace {
+
+struct RelationType {
+    ast::ObjectType type;
+    RelationKind kind;
+    std::string_view name;
+};
+constexpr RelationType kRelationTypes[] = {
+    {ast::ObjectType::kTable, RelationKind::kTable, "table"},
+    {ast::ObjectType::kView, RelationKind::kView, "view"},
+    {ast::ObjectType::kMaterializedView, RelationKind::kMaterializedView, "materialized view"},
+    {ast::ObjectType::kSequence, RelationKind::kSequence, "sequence"},
+    {ast::ObjectType::kForeignTable, RelationKind::kForeignTable, "foreign table"},
+    {ast::ObjectType::kIndex, RelationKind::kIndex, "index"},
+};
 
 Error system_schema_denied(std::string_view schema, std::string_view name) {
     return error(SqlState::kInsufficientPrivilege, "permission denied to create \"{}.{}\"", schema,
@@ -166,27 +182,27 @@ TypePtr find_composite_type(const ast::RelationName& name, StatementContext& con
     return nullptr;
 }
 
+std::optional<RelationKind> relation_kind_of(ast::ObjectType type) {
+    for (const RelationType& each : kRelationTypes)
+        if (each.type == type) return each.kind;
+    return std::nullopt;
+}
+
+Result<RelationPtr> find_owned_relation(const ast::RelationName& name, RelationKind kind,
+                                        StatementContext& context) {
+    RelationPtr relation = TRY(find_relation(name, context));
+    if (relation->kind != kind) return wrong_object_type(relation->name, relation_kind_name(kind));
+    TRY(require_owner(*relation, context));
+    return relation;
+}
+
 std::string relation_kind_command(RelationKind kind) {
-    std::string upper;
-    for (char c : relation_kind_name(kind)) upper += static_cast<char>(std::toupper(c));
-    return upper;
+    return boost::to_upper_copy(std::string(relation_kind_name(kind)));
 }
 
 std::string_view relation_kind_name(RelationKind kind) {
-    switch (kind) {
-        case RelationKind::kTable:
-            return "table";
-        case RelationKind::kView:
-            return "view";
-        case RelationKind::kMaterializedView:
-            return "materialized view";
-        case RelationKind::kSequence:
-            return "sequence";
-        case RelationKind::kForeignTable:
-            return "foreign table";
-        case RelationKind::kIndex:
-            return "index";
-    }
+    for (const RelationType& each : kRelationTypes)
+        if (each.kind == kind) return each.name;
     return "relation";
 }
 

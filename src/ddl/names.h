@@ -70,6 +70,11 @@ std::string choose_name(std::string_view first, std::string_view second, std::st
 Status claim_relation_name(Oid schema, std::string_view name, Oid oid, StatementContext& context);
 /// Moves a locked relation, its indexes and its sequences to the schema `target`. Fails with 42P07 if a name is taken.
 Status move_relation(Oid relation, Oid target, StatementContext& context);
+/// Returns the kind of relation that `type` denotes, or nullopt for other objects.
+std::optional<RelationKind> relation_kind_of(ast::ObjectType type);
+/// Looks up a relation. Fails with 42809 unless it is of this kind, and with 42501 unless the current role owns it.
+Result<RelationPtr> find_owned_relation(const ast::RelationName& name, RelationKind kind,
+                                        StatementContext& context);
 std::string_view relation_kind_name(RelationKind kind);
 /// Returns the SQL keywords for a relation kind, such as "MATERIALIZED VIEW".
 std::string relation_kind_command(RelationKind kind);

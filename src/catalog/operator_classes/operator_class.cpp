@@ -26,21 +26,26 @@ std::span<const OperatorClass* const> all_operator_classes() {
     return {all.data(), all.size()};
 }
 
-Error no_such_class(std::string_view name, std::string_view method = "gin") {
+}  // namespace
+
+Error no_such_class(std::string_view name, std::string_view method) {
     return error(SqlState::kUndefinedObject,
                  "operator class \"{}\" does not exist for access method \"{}\"", name, method);
 }
 
-Error no_default_class(const IndexColumn& column) {
+Error no_default_class(Oid type, std::string_view method) {
     return error(SqlState::kUndefinedObject,
-                 "data type {} has no default operator class for access method \"gin\"",
-                 format_type({column.type.oid}))
+                 "data type {} has no default operator class for access method \"{}\"",
+                 format_type({type}), method)
         .hint(
             "You must specify an operator class for the index or define a default operator class "
             "for the data type.");
 }
 
-}  // namespace
+Error class_rejects_type(std::string_view name, Oid type) {
+    return error(SqlState::kDatatypeMismatch, "operator class \"{}\" does not accept data type {}",
+                 name, format_type({type}));
+}
 
 bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
     if (std::string_view name = candidate.native_type; !name.empty()) {
@@ -63,10 +68,7 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
             candidate->is_default && (candidate->method == method || candidate == &kTsVectorOps);
         if (name.empty() ? !is_default || !takes_type(*candidate, type) : candidate->name != name)
             continue;
-        if (!takes_type(*candidate, type))
-            return error(SqlState::kDatatypeMismatch,
-                         "operator class \"{}\" does not accept data type {}", name,
-                         format_type({column.type.oid}));
+        if (!takes_type(*candidate, type)) return class_rejects_type(name, column.type.oid);
         if (candidate == &kArrayOps && !type_info(type.element).encode_key &&
             !contains_user_order(type.oid))
             return error(SqlState::kUndefinedFunction,
@@ -74,7 +76,7 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
                          format_type({type.element}));
         return candidate;
     }
-    return name.empty() ? no_default_class(column) : no_such_class(name);
+    return name.empty() ? no_default_class(column.type.oid, "gin") : no_such_class(name, "gin");
 }
 
 const OperatorClass* find_extension_class(const IndexColumn& column, std::string_view method) {
@@ -102,7 +104,7 @@ Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& databas
     if (found->extension.empty() ||
         std::ranges::count(database.extensions, found->extension, &ExtensionDescriptor::name) > 0)
         return found;
-    return column.operator_class.empty() ? no_default_class(column)
+    return column.operator_class.empty() ? no_default_class(column.type.oid, "gin")
                                          : no_such_class(found->name, method);
 }
 

@@ -68,6 +68,11 @@ const OperatorClass* find_extension_class(const IndexColumn& column, std::string
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
                                                const IndexColumn& column, std::string_view method);
 
+/// The errors for an index column whose operator class does not exist (42704) or does not accept its type (42804).
+Error no_such_class(std::string_view name, std::string_view method);
+Error no_default_class(Oid type, std::string_view method);
+Error class_rejects_type(std::string_view name, Oid type);
+
 // The built-in operator classes. Each is defined in a *_ops.cpp file and listed in operator_class.cpp.
 extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTsVectorOps;
 

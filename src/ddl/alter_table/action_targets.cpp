@@ -64,17 +64,11 @@ constexpr AlterAction kAlterActions[] = {
 };
 
 Status check_named_kind(const ast::AlterTableStatement& statement, RelationKind kind) {
-    constexpr std::pair<ast::ObjectType, RelationKind> kNamedKinds[] = {
-        {ast::ObjectType::kView, RelationKind::kView},
-        {ast::ObjectType::kMaterializedView, RelationKind::kMaterializedView},
-        {ast::ObjectType::kSequence, RelationKind::kSequence},
-        {ast::ObjectType::kForeignTable, RelationKind::kForeignTable},
-        {ast::ObjectType::kIndex, RelationKind::kIndex}};
-    for (const auto& [type, named] : kNamedKinds)
-        if (type == statement.object_type && named != kind)
-            return error(SqlState::kWrongObjectType, "\"{}\" is not {} {}", statement.relation.name,
-                         named == RelationKind::kIndex ? "an" : "a", relation_kind_name(named));
-    return {};
+    // ALTER TABLE accepts every kind of relation.
+    const RelationKind named = relation_kind_of(statement.object_type).value_or(kind);
+    if (named == kind || named == RelationKind::kTable) return {};
+    return error(SqlState::kWrongObjectType, "\"{}\" is not {} {}", statement.relation.name,
+                 named == RelationKind::kIndex ? "an" : "a", relation_kind_name(named));
 }
 
 Status check_foreign_table_constraints(const ast::AlterTableCommand& command) {

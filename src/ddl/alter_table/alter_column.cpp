@@ -6,10 +6,12 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/sharding/replica_placement.h"
+#include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/utility_binder.h"
 #include "executor/expression/evaluator.h"
+#include "executor/overflow/compression.h"
 #include "executor/overflow/stored_pieces.h"
 #include "executor/rows/current_layout.h"
 #include "parser/ast/alter_table.h"
@@ -19,9 +21,11 @@
 namespace aerolith {
 namespace {
 
-Error is_generated(const ColumnDescriptor& column, const RelationDescriptor& table) {
-    return error(SqlState::kSyntaxError, "column \"{}\" of relation \"{}\" is a generated column",
-                 column.name, table.name);
+/// `kind` is "a generated" or "an identity".
+Error special_column(const ColumnDescriptor& column, const RelationDescriptor& table,
+                     std::string_view kind) {
+    return error(SqlState::kSyntaxError, "column \"{}\" of relation \"{}\" is {} column",
+                 column.name, table.name, kind);
 }
 
 }  // namespace
@@ -126,10 +130,7 @@ Status TableAlteration::drop_generated_from(const ast::AlterTableCommand& comman
         for (const std::string& name : dependents)
             lines.push_back(
                 fmt::format("column {} of {} depends on {}", quoted_name(name), table, what));
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop {} because other objects depend on it", what)
-            .detail(dependency_lines(lines))
-            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
+        return report_dependents(lines, false, what, context_);
     }
     for (const std::string& name : dependents) {
         context_.notice(Severity::kNotice, "drop cascades to column {} of {}", quoted_name(name),
@@ -141,33 +142,22 @@ Status TableAlteration::drop_generated_from(const ast::AlterTableCommand& comman
     return {};
 }
 
-Status TableAlteration::set_default(const ast::AlterTableCommand& command) {
+Status TableAlteration::change_default(const ast::AlterTableCommand& command) {
+    const bool drops = command.kind != ast::AlterTableKind::kSetDefault;
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    if (column->identity) {
-        return error(SqlState::kSyntaxError,
-                     "column \"{}\" of relation \"{}\" is an identity column", column->name,
-                     changed.name);
-    }
-    if (column->generated) return is_generated(*column, changed);
-    TRY(TableBuilder(changed, context_).set_default(*column, *command.expr));
-    return save(changed);
-}
-
-Status TableAlteration::drop_default(const ast::AlterTableCommand& command) {
-    RelationDescriptor changed = *table_;
-    ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    if (column->identity) {
-        return error(SqlState::kSyntaxError,
-                     "column \"{}\" of relation \"{}\" is an identity column", column->name,
-                     changed.name)
-            .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.");
-    }
+    if (column->identity)
+        return special_column(*column, changed, "an identity")
+            .hint(drops ? "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead." : "");
     if (column->generated)
-        return is_generated(*column, changed)
-            .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.");
-    column->default_value.reset();
-    column->default_oid = kInvalidOid;
+        return special_column(*column, changed, "a generated")
+            .hint(drops ? "Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead." : "");
+    if (drops) {
+        column->default_value.reset();
+        column->default_oid = kInvalidOid;
+    } else {
+        TRY(TableBuilder(changed, context_).set_default(*column, *command.expr));
+    }
     return save(changed);
 }
 
@@ -196,35 +186,21 @@ Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
                                 column->name, changed.name));
     if (std::exchange(column->generated, 0)) {
         TRY(save(changed));
-        return drop_default(command);
+        return change_default(command);
     }
     return context_.skip_or_fail(
         command.missing_ok,
         wrong_column_state(changed, *column, "is not a stored generated column"));
 }
 
-Status TableAlteration::set_not_null(const ast::AlterTableCommand& command) {
-    RelationDescriptor changed = *table_;
-    ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    if (command.constraint) name_not_null(*column, command.constraint->name);
-    column->not_null = true;
-    return save(changed);
-}
-
 Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    const IndexDescriptor* key = changed.primary_key();
-    for (std::size_t i = 0; key && i < key->columns.size(); ++i) {
-        if (key->columns[i].number == column->number) {
-            return error(SqlState::kInvalidTableDefinition, "column \"{}\" is in a primary key",
-                         column->name);
-        }
-    }
-    if (column->identity)
-        return error(SqlState::kSyntaxError,
-                     "column \"{}\" of relation \"{}\" is an identity column", column->name,
-                     changed.name);
+    if (const IndexDescriptor* key = changed.primary_key();
+        key && std::ranges::count(key->columns, column->number, &IndexColumn::number) > 0)
+        return error(SqlState::kInvalidTableDefinition, "column \"{}\" is in a primary key",
+                     column->name);
+    if (column->identity) return special_column(*column, changed, "an identity");
     if (const IndexDescriptor* index = changed.find_index(changed.identity_index);
         index && std::ranges::count(index->columns, column->number, &IndexColumn::number) > 0)
         return error(SqlState::kInvalidTableDefinition,
@@ -234,15 +210,24 @@ Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
     return save(changed);
 }
 
-Status TableAlteration::alter_identity(const ast::AlterTableCommand& command) {
+Status TableAlteration::change_column(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
     RelationDescriptor changed = *table_;
-    ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    if (command.kind == ast::AlterTableKind::kAddIdentity)
-        TRY(add_identity(command, changed, *column, context_));
-    else if (command.kind == ast::AlterTableKind::kSetIdentity)
-        TRY(set_identity(command, changed, *column, context_));
-    else
-        TRY(drop_identity(command, changed, *column, context_));
+    ColumnDescriptor& column = *TRY(column_of(changed, command.name));
+    if (command.kind == kSetNotNull) {
+        if (command.constraint) name_not_null(column, command.constraint->name);
+        column.not_null = true;
+    } else if (command.kind == kSetStorage) {
+        column.storage = TRY(column_storage(command.name2, column.type));
+    } else if (command.kind == kSetCompression) {
+        column.compression = TRY(column_compression(command.name2, column.type));
+    } else if (command.kind == kAddIdentity) {
+        TRY(add_identity(command, changed, column, context_));
+    } else if (command.kind == kSetIdentity) {
+        TRY(set_identity(command, changed, column, context_));
+    } else {
+        TRY(drop_identity(command, changed, column, context_));
+    }
     return save(changed);
 }
 

@@ -1,4 +1,6 @@
 // ALTER TABLE commands that change storage parameters and trigger firing, but not row contents.
+#include <boost/algorithm/string/case_conv.hpp>
+
 #include "catalog/authority.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
@@ -12,15 +14,6 @@
 #include "types/type_info.h"
 
 namespace aerolith {
-namespace {
-
-std::string lowercase_option(std::string_view text) {
-    std::string word(text);
-    for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return word;
-}
-
-}  // namespace
 
 Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
     const std::int16_t target = TRY(checked_statistics_target(command.number, context_));
@@ -30,20 +23,6 @@ Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
         return error(SqlState::kFeatureNotSupported,
                      "cannot alter statistics on virtual generated column \"{}\"", column->name);
     column->statistics_target = target;
-    return save(changed);
-}
-
-Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
-    RelationDescriptor changed = *table_;
-    ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    column->storage = TRY(column_storage(command.name2, column->type));
-    return save(changed);
-}
-
-Status TableAlteration::set_compression(const ast::AlterTableCommand& command) {
-    RelationDescriptor changed = *table_;
-    ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    column->compression = TRY(column_compression(command.name2, column->type));
     return save(changed);
 }
 
@@ -75,14 +54,12 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
             continue;
         }
         if (option.name != "compression") {
-            std::erase_if(column->options, [&](const std::string& kept) {
-                return kept.starts_with(fmt::format("{}=", option.name));
-            });
+            erase_option(column->options, option.name);
             if (!resets) column->options.push_back(TRY(column_option(option, context_)));
             continue;
         }
         column->compression = TRY(column_compression(
-            resets ? "default" : lowercase_option(option_text(option)), column->type));
+            resets ? "default" : boost::to_lower_copy(option_text(option)), column->type));
     }
     return save(changed);
 }

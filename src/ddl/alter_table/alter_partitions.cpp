@@ -304,8 +304,7 @@ Status attach_index_partition(const ast::AlterTableStatement& statement,
     if (own->parent == index->oid) return validate_upwards(index->oid, context);
     TRY(check_index_attachable({table, own}, {parent, index}, context));
     RelationDescriptor changed = *table;
-    attach_index(*std::ranges::find(changed.indexes, own->oid, &IndexDescriptor::oid), changed,
-                 *index);
+    attach_index(changed.index(own->oid), changed, *index);
     TRY(context.save(changed));
     return validate_upwards(index->oid, context);
 }

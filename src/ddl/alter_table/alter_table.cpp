@@ -228,17 +228,17 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kAlterColumnType:
             return alter_type(command);
         case ast::AlterTableKind::kSetDefault:
-            return set_default(command);
         case ast::AlterTableKind::kDropDefault:
-            return drop_default(command);
-        case ast::AlterTableKind::kSetNotNull:
-            return set_not_null(command);
+            return change_default(command);
         case ast::AlterTableKind::kDropNotNull:
             return drop_not_null(command);
+        case ast::AlterTableKind::kSetNotNull:
+        case ast::AlterTableKind::kSetStorage:
+        case ast::AlterTableKind::kSetCompression:
         case ast::AlterTableKind::kAddIdentity:
         case ast::AlterTableKind::kSetIdentity:
         case ast::AlterTableKind::kDropIdentity:
-            return alter_identity(command);
+            return change_column(command);
         case ast::AlterTableKind::kAddConstraint:
             return add_constraint(command);
         case ast::AlterTableKind::kAlterConstraint:
@@ -284,10 +284,6 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         }
         case ast::AlterTableKind::kSetStatistics:
             return set_statistics(command);
-        case ast::AlterTableKind::kSetStorage:
-            return set_storage(command);
-        case ast::AlterTableKind::kSetCompression:
-            return set_compression(command);
         case ast::AlterTableKind::kSetColumnOptions:
         case ast::AlterTableKind::kResetColumnOptions:
             return set_column_options(command);

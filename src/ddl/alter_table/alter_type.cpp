@@ -39,7 +39,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
             .detail(fmt::format("Column \"{}\" is a generated column.", column->name));
     if (command.expr) {
         value = TRY(binder.bind_table_expression(*command.expr, before_.get(),
-                                                 table_columns(*before_), ExprPlace::kTransform));
+                                                 numbered_row(*before_), ExprPlace::kTransform));
         if (value->is_constant() && value->value().is_null())
             value = make_constant(Value::null(type));
     } else if (table_->server) {

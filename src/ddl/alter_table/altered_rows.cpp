@@ -46,8 +46,8 @@ Result<std::unique_ptr<AlteredRows>> AlteredRows::make(const RelationPtr& before
                                                        const NewValues& values,
                                                        StatementContext& context) {
     std::unique_ptr<AlteredRows> rows(new AlteredRows(after, context));
-    const std::vector<ScanColumn> old = table_columns(*before);
-    for (const ScanColumn& column : table_columns(*after)) {
+    const std::vector<ScanColumn> old = numbered_row(*before);
+    for (const ScanColumn& column : numbered_row(*after)) {
         Source& source = rows->sources_.emplace_back();
         if (auto value = values.find(column.number); value != values.end()) {
             source.value = rows->evaluator(value->second.value->clone(), *before);
@@ -71,14 +71,14 @@ EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& tab
 Result<EvaluatorPtr> AlteredRows::stored_evaluator(const BoundTree& tree,
                                                    std::optional<Type> type) {
     UtilityBinder binder(context_.bind_environment());
-    ExprPtr bound = TRY(binder.bind_stored(tree, after_.get(), table_columns(*after_)));
+    ExprPtr bound = TRY(binder.bind_stored(tree, after_.get(), numbered_row(*after_)));
     if (type)
         bound = TRY(binder.coercer().coerce(std::move(bound), *type, CastContext::kAssignment));
     return evaluator(std::move(bound), *after_);
 }
 
 Status AlteredRows::add_generated(const RelationDescriptor& before) {
-    const std::vector<ScanColumn> columns = table_columns(*after_);
+    const std::vector<ScanColumn> columns = numbered_row(*after_);
     for (std::size_t position = 0; position < columns.size(); ++position) {
         const ColumnDescriptor& column = after_->column(columns[position].number);
         if (column.generated == 's' &&
@@ -91,7 +91,7 @@ Status AlteredRows::add_generated(const RelationDescriptor& before) {
 }
 
 Status AlteredRows::add_checks(const RelationDescriptor& before, const NewValues& values) {
-    const std::vector<ScanColumn> columns = table_columns(*after_);
+    const std::vector<ScanColumn> columns = numbered_row(*after_);
     for (std::size_t position = 0; position < columns.size(); ++position) {
         const ColumnDescriptor& column = after_->column(columns[position].number);
         if (!column.not_null || is_never_null(column, before, values)) continue;

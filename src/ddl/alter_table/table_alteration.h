@@ -88,13 +88,13 @@ class TableAlteration {
     /// Returns the foreign keys that include `column` on the referencing or the referenced side.
     std::vector<ForeignKeyUse> foreign_keys_with(std::int16_t column);
     Status check_references(std::int16_t column);
-    Status set_default(const ast::AlterTableCommand& command);
-    Status drop_default(const ast::AlterTableCommand& command);
+    /// Implements SET DEFAULT and DROP DEFAULT.
+    Status change_default(const ast::AlterTableCommand& command);
     Status set_expression(const ast::AlterTableCommand& command);
     Status drop_expression(const ast::AlterTableCommand& command);
-    Status set_not_null(const ast::AlterTableCommand& command);
     Status drop_not_null(const ast::AlterTableCommand& command);
-    Status alter_identity(const ast::AlterTableCommand& command);
+    /// Implements SET NOT NULL, SET STORAGE, SET COMPRESSION and the commands for identity columns.
+    Status change_column(const ast::AlterTableCommand& command);
     Status add_constraint(const ast::AlterTableCommand& command);
     /// Rekeys the rows from hidden row ids to the primary key, so that a lookup by key takes one read.
     void rekey_by_primary_key(RelationDescriptor& changed);
@@ -118,8 +118,6 @@ class TableAlteration {
     Status require_cluster();
     Status set_options(const ast::AlterTableCommand& command);
     Status set_statistics(const ast::AlterTableCommand& command);
-    Status set_storage(const ast::AlterTableCommand& command);
-    Status set_compression(const ast::AlterTableCommand& command);
     /// Implements ALTER COLUMN ... SET (...). In addition to PostgreSQL's options it has `compression`, which is how
     /// pg_dump prints the methods zstd and none, and for the same reason `virtual` and `not_null_name`.
     Status set_column_options(const ast::AlterTableCommand& command);

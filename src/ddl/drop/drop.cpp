@@ -3,6 +3,7 @@
 #include "catalog/object_parts.h"
 #include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
+#include "ddl/command_tag.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/extensions/extension.h"
@@ -16,23 +17,10 @@
 namespace aerolith {
 namespace {
 
-struct DropKind {
-    ast::ObjectType type;
-    RelationKind kind;
-    std::string_view word;
-};
-
-constexpr DropKind kRelationKinds[] = {
-    {ast::ObjectType::kTable, RelationKind::kTable, "table"},
-    {ast::ObjectType::kView, RelationKind::kView, "view"},
-    {ast::ObjectType::kMaterializedView, RelationKind::kMaterializedView, "materialized view"},
-    {ast::ObjectType::kSequence, RelationKind::kSequence, "sequence"},
-    {ast::ObjectType::kForeignTable, RelationKind::kForeignTable, "foreign table"},
-};
-
 /// Returns nullptr if the relation does not exist and IF EXISTS was specified.
-Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropKind& kind,
+Result<RelationPtr> find_dropped(const ast::ObjectReference& object, RelationKind kind,
                                  const ast::DropStatement& statement, StatementContext& context) {
+    const std::string_view word = relation_kind_name(kind);
     ast::RelationName name = relation_name(object.name);
     RelationPtr relation = TRY(find_relation(name, context, true));
     if (!relation) {
@@ -41,16 +29,15 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
             return RelationPtr{};
         }
         if (find_index(name, context, true).value().index) {
-            return wrong_object_type(name.name, kind.word)
-                .hint("Use DROP INDEX to remove an index.");
+            return wrong_object_type(name.name, word).hint("Use DROP INDEX to remove an index.");
         }
         TRY(context.skip_or_fail(
             statement.if_exists,
-            error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", kind.word, name.name)));
+            error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", word, name.name)));
         return RelationPtr{};
     }
-    if (relation->kind != kind.kind) {
-        return wrong_object_type(relation->name, kind.word)
+    if (relation->kind != kind) {
+        return wrong_object_type(relation->name, word)
             .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(relation->kind),
                               relation_kind_name(relation->kind)));
     }
@@ -79,7 +66,7 @@ Status check_not_identity(const RelationDescriptor& sequence, StatementContext& 
     return required_by(plan.describe(sequence), column);
 }
 
-Status drop_relations(const DropKind& kind, const ast::DropStatement& statement,
+Status drop_relations(RelationKind kind, const ast::DropStatement& statement,
                       StatementContext& context) {
     std::vector<RelationPtr> relations;
     for (const ast::ObjectReference& object : statement.objects) {
@@ -200,27 +187,20 @@ Status drop_objects(const ObjectKind& kind, const ast::DropStatement& statement,
 
 Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::DropStatement>();
-    for (const DropKind& kind : kRelationKinds) {
-        if (kind.type != statement.object_type) continue;
-        TRY(drop_relations(kind, statement, context));
-        return "DROP " + relation_kind_command(kind.kind);
-    }
-    if (statement.object_type == ast::ObjectType::kIndex) {
+    const ast::ObjectType type = statement.object_type;
+    if (type == ast::ObjectType::kIndex)
         TRY(drop_indexes(statement, context));
-        return std::string("DROP INDEX");
-    }
-    if (statement.object_type == ast::ObjectType::kSchema) {
+    else if (const std::optional<RelationKind> relation_kind = relation_kind_of(type))
+        TRY(drop_relations(*relation_kind, statement, context));
+    else if (type == ast::ObjectType::kSchema)
         TRY(drop_schemas(statement, context));
-        return std::string("DROP SCHEMA");
-    }
-    if (statement.object_type == ast::ObjectType::kExtension) {
+    else if (type == ast::ObjectType::kExtension)
         TRY(drop_extensions(statement, context));
-        return std::string("DROP EXTENSION");
-    }
-    const ObjectKind* kind = find_object_kind(statement.object_type);
-    if (!kind) return not_supported("dropping this kind of object");
-    TRY(drop_objects(*kind, statement, context));
-    return fmt::format("DROP {}", kind->keywords);
+    else if (const ObjectKind* kind = find_object_kind(type))
+        TRY(drop_objects(*kind, statement, context));
+    else
+        return not_supported("dropping this kind of object");
+    return fmt::format("DROP {}", object_words(type));
 }
 
 }  // namespace aerolith

@@ -436,6 +436,11 @@ Status DropPlan::check_dependents(bool cascade, std::string_view what) {
         lines.push_back(cascade ? effect + item.text
                                 : fmt::format("{} depends on {}", item.text, item.on));
     }
+    return report_dependents(lines, cascade, what, context_);
+}
+
+Status report_dependents(const std::vector<std::string>& lines, bool cascade, std::string_view what,
+                         StatementContext& context) {
     if (lines.empty()) return {};
     if (!cascade) {
         Error refused =
@@ -449,13 +454,13 @@ Status DropPlan::check_dependents(bool cascade, std::string_view what) {
             .hint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
     if (lines.size() == 1) {
-        context_.notice(Severity::kNotice, lines.front());
+        context.notice(Severity::kNotice, lines.front());
         return {};
     }
-    context_.notice({.severity = Severity::kNotice,
-                     .state = SqlState::kSuccessfulCompletion,
-                     .message = fmt::format("drop cascades to {} other objects", lines.size()),
-                     .detail = dependency_lines(lines)});
+    context.notice({.severity = Severity::kNotice,
+                    .state = SqlState::kSuccessfulCompletion,
+                    .message = fmt::format("drop cascades to {} other objects", lines.size()),
+                    .detail = dependency_lines(lines)});
     return {};
 }
 

@@ -114,6 +114,10 @@ Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
 /// Removes a schema from the catalog. REQUIRES: the schema is empty.
 Status erase_schema(const SchemaDescriptor& schema, StatementContext& context);
 
+/// Reports the dependents of the dropped object `what`, one line for each. Sends a notice if `cascade` is set, and
+/// otherwise fails with 2BP01. Does nothing if there are no lines. `what` is empty if several objects are dropped.
+Status report_dependents(const std::vector<std::string>& lines, bool cascade, std::string_view what,
+                         StatementContext& context);
 /// Joins `lines` into the DETAIL of a dependency message, truncated to 100 lines.
 std::string dependency_lines(const std::vector<std::string>& lines);
 

@@ -27,21 +27,8 @@ Result<Oid> named_member(const ast::AlterExtensionStatement& statement, Statemen
         TRY(require_owner(*schema, context));
         return schema->oid;
     }
-    constexpr std::pair<ast::ObjectType, RelationKind> kKinds[] = {
-        {kTable, RelationKind::kTable},
-        {kView, RelationKind::kView},
-        {kSequence, RelationKind::kSequence},
-        {kMaterializedView, RelationKind::kMaterializedView},
-        {kForeignTable, RelationKind::kForeignTable}};
-    for (const auto& [written, kind] : kKinds) {
-        if (written != type) continue;
-        const RelationPtr relation =
-            TRY(find_relation(relation_name(statement.object.name), context));
-        if (relation->kind != kind)
-            return wrong_object_type(relation->name, relation_kind_name(kind));
-        TRY(require_owner(*relation, context));
-        return relation->oid;
-    }
+    if (const std::optional<RelationKind> kind = relation_kind_of(type); kind && type != kIndex)
+        return TRY(find_owned_relation(relation_name(statement.object.name), *kind, context))->oid;
     return not_supported(fmt::format("{} as a member of an extension", object_words(type)));
 }
 

@@ -16,16 +16,11 @@ Result<Oid> owned_dependent(const ast::AlterDependsStatement& statement,
         TRY(require_owner(place, context));
         return place.index->oid;
     }
-    if (statement.object_type == ast::ObjectType::kMaterializedView) {
-        const RelationPtr view = TRY(find_relation(statement.relation, context));
-        if (view->kind != RelationKind::kMaterializedView)
-            return wrong_object_type(view->name, "materialized view");
-        TRY(require_owner(*view, context));
-        return view->oid;
-    }
-    const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
-    TRY(require_owner(object, context));
-    return object.head.oid;
+    if (statement.object_type == ast::ObjectType::kMaterializedView)
+        return TRY(find_owned_relation(statement.relation, RelationKind::kMaterializedView,
+                                       context))
+            ->oid;
+    return TRY(get_owned_object(statement.object_type, statement.object, context)).head.oid;
 }
 
 }  // namespace

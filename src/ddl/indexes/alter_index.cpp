@@ -52,8 +52,7 @@ Result<Catalog::IndexLocation> lock_altered_index(const ast::RelationName& name,
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context) {
     const Catalog::IndexLocation place = TRY(lock_altered_index(statement.relation, context));
     RelationDescriptor changed = *place.table;
-    IndexDescriptor& index =
-        *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);
+    IndexDescriptor& index = changed.index(place.index->oid);
     for (const ast::AlterTableCommand& command : statement.commands) {
         if (command.kind == ast::AlterTableKind::kChangeOwner &&
             TRY(role_of(*command.owner, context))->oid != changed.owner)
@@ -62,10 +61,7 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
             TRY(set_index_target(command, index, changed, context));
         if (command.kind == ast::AlterTableKind::kSetTablespace)
             index.tablespace = TRY(choose_tablespace(command.name, context));
-        for (const ast::Option& option : command.options)
-            std::erase_if(index.options, [&](const std::string& kept) {
-                return kept.starts_with(fmt::format("{}=", option.name));
-            });
+        for (const ast::Option& option : command.options) erase_option(index.options, option.name);
         if (command.kind == ast::AlterTableKind::kResetOptions)
             TRY(check_reset(command.options));
         else

@@ -204,10 +204,8 @@ class ConcurrentBuild {
         TRY(hold_table());
         if (!table_->find_index(task_.replaced)) return {};
         RelationDescriptor changed = *table_;
-        IndexDescriptor &built =
-                            *std::ranges::find(changed.indexes, task_.index, &IndexDescriptor::oid),
-                        &replaced = *std::ranges::find(changed.indexes, task_.replaced,
-                                                       &IndexDescriptor::oid);
+        IndexDescriptor &built = changed.index(task_.index),
+                        &replaced = changed.index(task_.replaced);
         // A previous owner of this job may have swapped them already.
         if (!built.valid) return {};
         std::swap(built.storage, replaced.storage);

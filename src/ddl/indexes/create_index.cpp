@@ -28,7 +28,7 @@ Status try_constant_conditions(const RelationDescriptor& table, const IndexDescr
     }
     const ScopedRoleSwitch owner(table.owner, context);
     const IndexExpressions bound = TRY(
-        UtilityBinder(context.bind_environment()).bind_index(table, index, table_columns(table)));
+        UtilityBinder(context.bind_environment()).bind_index(table, index, numbered_row(table)));
     for (const ExprPtr& condition : bound.predicate)
         if (!contains_kind(*condition, ExprKind::kColumn))
             TRY(evaluate_scalar(*condition, *context.make_exec_context()));

@@ -162,7 +162,7 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
 
 Status set_valid(const Catalog::IndexLocation& place, bool valid, StatementContext& context) {
     RelationDescriptor changed = *place.table;
-    std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid)->valid = valid;
+    changed.index(place.index->oid).valid = valid;
     return context.save(changed);
 }
 

@@ -60,7 +60,7 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         return key;
     }
     UtilityBinder binder(expression_environment());
-    ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, table_columns(table_),
+    ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, numbered_row(table_),
                                                      ExprPlace::kIndex));
     TRY(check_immutable(*bound, "expression"));
     // A whole-row reference is bound as a record here, although it has the type of the table.
@@ -118,7 +118,7 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
 
 Result<IndexColumn> TableBuilder::partition_expression(const ast::Expr& syntax) {
     const ExprPtr bound = TRY(UtilityBinder(expression_environment())
-                                  .bind_table_expression(syntax, &table_, table_columns(table_),
+                                  .bind_table_expression(syntax, &table_, numbered_row(table_),
                                                          ExprPlace::kPartitionKey));
     constexpr SqlState kInvalid = SqlState::kInvalidObjectDefinition;
     if (type_info(bound->type.oid).kind == 'p' && !syntax.is<ast::ColumnRef>())
@@ -134,7 +134,7 @@ Result<IndexColumn> TableBuilder::partition_expression(const ast::Expr& syntax) 
 
 Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {
     const IndexExpressions bound = TRY(
-        UtilityBinder(expression_environment()).bind_index(table_, index, table_columns(table_)));
+        UtilityBinder(expression_environment()).bind_index(table_, index, numbered_row(table_)));
     std::set<ColumnId> read;
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         if (bound.columns[i])
@@ -160,7 +160,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         if (reads_retyped || has_retyped(index.included)) affected.push_back(&index);
         if (!reads_retyped) continue;
         const IndexExpressions bound =
-            TRY(UtilityBinder(environment).bind_index(table_, index, table_columns(table_)));
+            TRY(UtilityBinder(environment).bind_index(table_, index, numbered_row(table_)));
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             IndexColumn& part = index.columns[i];
             if (!part.number) TRY(check_immutable(*bound.columns[i], "expression"));
@@ -197,7 +197,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
 
 Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& where) {
     UtilityBinder binder(expression_environment());
-    ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, table_columns(table_),
+    ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, numbered_row(table_),
                                                      ExprPlace::kIndexPredicate));
     TRY(check_immutable(*bound, "predicate"));
     index.predicate = TRY(
@@ -207,7 +207,7 @@ Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& wher
 
 Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constraint& syntax) {
     UtilityBinder binder(expression_environment());
-    ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, table_columns(table_),
+    ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, numbered_row(table_),
                                                      ExprPlace::kGenerated));
     Status status;
     walk(*bound, [&](const Expr& node) {
@@ -223,12 +223,8 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
     TRY(std::move(status));
     if (!has_immutable_value(*bound))
         return Error(SqlState::kInvalidObjectDefinition, "generation expression is not immutable");
-    if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment)) {
-        return error(SqlState::kDatatypeMismatch,
-                     "column \"{}\" is of type {} but default expression is of type {}",
-                     column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
-            .hint("You will need to rewrite or cast the expression.");
-    }
+    if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment))
+        return default_type_mismatch(column, bound->type.oid);
     column.default_value = TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_,
                                                  binder.environment, column.type));
     column.default_oid = TRY(context_.new_oid());

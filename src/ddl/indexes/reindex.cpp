@@ -18,10 +18,6 @@
 namespace aerolith {
 namespace {
 
-IndexDescriptor& index_of(RelationDescriptor& table, Oid oid) {
-    return *std::ranges::find(table.indexes, oid, &IndexDescriptor::oid);
-}
-
 /// Executes REINDEX by recomputing index entries from the rows, since a function declared IMMUTABLE may have changed. A
 /// primary key index is the table's row storage itself and needs no rebuild.
 class Reindexing {
@@ -275,7 +271,7 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     if (!locked || !locked->find_index(index)) return {};
     RelationDescriptor changed = *locked;
     TRY(require_unused(changed, "REINDEX INDEX", context));
-    IndexDescriptor& built = index_of(changed, index);
+    IndexDescriptor& built = changed.index(index);
     context.transaction().drop_index_on_commit(built.storage);
     built.storage = TRY(new_storage_id(changed, context));
     built.valid = true;

@@ -110,12 +110,7 @@ Status check_has_order(Type type) {
     const bool is_container = base.is_array() || base.kind == 'c' || base.category == 'R';
     if (type_info(type.oid).encode_key || (is_container && contains_user_order(type.oid)))
         return {};
-    return error(SqlState::kUndefinedObject,
-                 "data type {} has no default operator class for access method \"btree\"",
-                 format_type({type.oid}))
-        .hint(
-            "You must specify an operator class for the index or define a default operator "
-            "class for the data type.");
+    return no_default_class(type.oid, "btree");
 }
 
 bool is_unordered_spatial(Oid type) {
@@ -140,12 +135,7 @@ Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
     if (index.method != "gist" || has_class || info.category == 'R' || info.category == 'U' ||
         has_extension("btree_gist", context))
         return {};
-    return error(SqlState::kUndefinedObject,
-                 "data type {} has no default operator class for access method \"gist\"",
-                 format_type({type.oid}))
-        .hint(
-            "You must specify an operator class for the index or define a default operator class "
-            "for the data type.");
+    return no_default_class(type.oid, "gist");
 }
 
 /// Returns true, and stores no name, if `name` selects the default class that an installed extension has for the type.
@@ -244,21 +234,11 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
                      ? choose_name(table_.name, "", "pkey", table_.schema, context_, own_names())
                      : choose_name(table_.name, joined_names(index), "key", table_.schema, context_,
                                    own_names());
-    constraint.oid = TRY(context_.new_oid());
-    constraint.name = index.name;
     constraint.kind = primary ? 'p' : 'u';
-    constraint.index = index.oid;
     constraint.deferrable = syntax.deferrable;
     constraint.deferred = syntax.initially_deferred;
-    index.constraint = constraint.oid;
-    TRY(require_create(table_.schema, context_));
-    TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
-    TRY(constraint_name(index.name, {}, {}));
-    report_implicit_index(primary ? "PRIMARY KEY" : "UNIQUE", index.name);
-    table_.indexes.insert(primary ? table_.indexes.begin() : table_.indexes.end(),
-                          std::move(index));
-    table_.constraints.push_back(std::move(constraint));
-    return {};
+    return add_with_index(std::move(constraint), std::move(index),
+                          primary ? "PRIMARY KEY" : "UNIQUE");
 }
 
 /// CREATE TABLE creates a single index for equivalent constraints, as in PRIMARY KEY UNIQUE.
@@ -286,10 +266,21 @@ Status TableBuilder::remove_same_key(const IndexDescriptor& index, const ast::Co
     return {};
 }
 
-void TableBuilder::report_implicit_index(std::string_view constraint, std::string_view index) {
+Status TableBuilder::add_with_index(ConstraintDescriptor constraint, IndexDescriptor index,
+                                    std::string_view words) {
+    constraint.oid = index.constraint = TRY(context_.new_oid());
+    constraint.name = index.name;
+    constraint.index = index.oid;
+    TRY(require_create(table_.schema, context_));
+    TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
+    TRY(constraint_name(index.name, {}, {}));
     context_.notice(Severity::kDebug, "{} {} will create implicit index \"{}\" for table \"{}\"",
-                    is_new() ? "CREATE TABLE /" : "ALTER TABLE / ADD", constraint, index,
+                    is_new() ? "CREATE TABLE /" : "ALTER TABLE / ADD", words, index.name,
                     table_.name);
+    const auto position = index.primary ? table_.indexes.begin() : table_.indexes.end();
+    table_.indexes.insert(position, std::move(index));
+    table_.constraints.push_back(std::move(constraint));
+    return {};
 }
 
 /// An exclusion constraint that uses only = is a unique index (possibly partial or on expressions) with its own error
@@ -339,18 +330,8 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "excl",
                                                    table_.schema, context_, own_names())
                                      : std::string(syntax.name);
-    constraint.oid = TRY(context_.new_oid());
-    constraint.name = index.name;
     constraint.kind = 'x';
-    constraint.index = index.oid;
-    index.constraint = constraint.oid;
-    TRY(require_create(table_.schema, context_));
-    TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
-    TRY(constraint_name(index.name, {}, {}));
-    report_implicit_index("EXCLUDE", index.name);
-    table_.indexes.push_back(std::move(index));
-    table_.constraints.push_back(std::move(constraint));
-    return {};
+    return add_with_index(std::move(constraint), std::move(index), "EXCLUDE");
 }
 
 bool can_key_rows(const IndexDescriptor& index) {
@@ -380,8 +361,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         return Error(SqlState::kFeatureNotSupported,
                      "index creation on system columns is not supported");
     } else {
-        return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
-            .at(element.location);
+        return undefined_column(element.column).at(element.location);
     }
     if (!element.collation.empty())
         part.collation = TRY(key_collation(element.collation, part.type, context_));
@@ -446,19 +426,13 @@ Status accept_ordered_column(IndexColumn& part, const IndexDescriptor& index, st
     const OperatorClass* gist = find_extension_class(named, "gist");
     if (!name.empty() && gist && gist->terms)
         return accept_inverted_column(part, index, name, context);
-    if (!name.empty() && !name.ends_with("_ops")) {
-        return error(SqlState::kUndefinedObject,
-                     "operator class \"{}\" does not exist for access method \"btree\"", name);
-    }
+    if (!name.empty() && !name.ends_with("_ops")) return no_such_class(name, "btree");
     TRY(check_takes_type(index, part.type, !name.empty(), context));
     // Strings are ordered bytewise anyway, so these classes only affect the printed definition.
     if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
         name == "bpchar_pattern_ops") {
         const Oid type = base_type(part.type).oid;
-        if (type_info(type).category != 'S')
-            return error(SqlState::kDatatypeMismatch,
-                         "operator class \"{}\" does not accept data type {}", name,
-                         format_type({type}));
+        if (type_info(type).category != 'S') return class_rejects_type(name, type);
         part.operator_class = name;
     }
     if (const OperatorClass* added = find_extension_class(named, index.method);
@@ -498,9 +472,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
     for (const ast::IndexElement& element : syntax.including) {
         const ColumnDescriptor* column = table_.find_column(element.column);
-        if (!column)
-            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
-                .at(element.location);
+        if (!column) return undefined_column(element.column).at(element.location);
         index.included.push_back(column->number);
         add_attribute_name(index, element.column);
     }

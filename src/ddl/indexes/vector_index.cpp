@@ -17,24 +17,12 @@ Status accept_vector_column(IndexColumn& column, const IndexDescriptor& index,
     column.operator_class = name;
     const Type type = base_type(column.type);
     const OperatorClass* found = find_extension_class(column, index.method);
-    if (!found && name.empty())
-        return error(SqlState::kUndefinedObject,
-                     "data type {} has no default operator class for access method \"{}\"",
-                     format_type({column.type.oid}), index.method)
-            .hint(
-                "You must specify an operator class for the index or define a default operator "
-                "class for the data type.");
-    if (!found)
-        return error(SqlState::kUndefinedObject,
-                     "operator class \"{}\" does not exist for access method \"{}\"", name,
-                     index.method);
+    if (!found && name.empty()) return no_default_class(column.type.oid, index.method);
+    if (!found) return no_such_class(name, index.method);
     if (type.oid == kVarbit && found->native_type.empty())
         return error(SqlState::kFeatureNotSupported, "type not supported for {} index",
                      index.method);
-    if (!takes_type(*found, type_info(type.oid)))
-        return error(SqlState::kDatatypeMismatch,
-                     "operator class \"{}\" does not accept data type {}", name,
-                     format_type({column.type.oid}));
+    if (!takes_type(*found, type_info(type.oid))) return class_rejects_type(name, column.type.oid);
     if (type.typmod < 0)
         return Error(SqlState::kInvalidParameterValue, "column does not have dimensions");
     if (type.typmod > found->distance->max_dimensions)

@@ -21,7 +21,7 @@ Status SampledExpressions::bind(const RelationDescriptor& table) {
         if (object.target == 0) continue;
         for (const StoredTree& tree : object.expressions) {
             ExprPtr bound = TRY(
-                Binder(environment, parameters).bind_stored(*tree, &table, table_columns(table)));
+                Binder(environment, parameters).bind_stored(*tree, &table, numbered_row(table)));
             resolve_table_slots(bound, table);
             const auto known = std::ranges::find_if(
                 expressions_, [&](const ExprPtr& other) { return same_expr(*other, *bound); });

@@ -148,11 +148,8 @@ Result<std::string> execute_create_collation(const ast::Statement& syntax,
 
 Result<std::string> execute_alter_collation(const ast::Statement& syntax,
                                             StatementContext& context) {
-    const SchemaObject object = TRY(get_object(
+    auto changed = TRY(get_owned<CollationDescriptor>(
         ast::ObjectType::kCollation, syntax.as<ast::AlterCollationStatement>().object, context));
-    TRY(require_owner(object, context));
-    CollationDescriptor changed =
-        *context.catalog().objects<CollationDescriptor>().find(object.head.oid);
     refresh_version(changed.version, find_collation(changed.key()), context);
     TRY(context.save(changed));
     return alter_tag(ast::ObjectType::kCollation);

@@ -13,23 +13,9 @@
 namespace aerolith {
 namespace {
 
-Status on_relation(const ast::CommentStatement& statement, std::string text,
-                   StatementContext& context) {
-    ast::RelationName name = relation_name(statement.object.name);
-    RelationPtr relation = TRY(find_relation(name, context));
-    RelationKind wanted =
-        statement.object_type == ast::ObjectType::kView       ? RelationKind::kView
-        : statement.object_type == ast::ObjectType::kSequence ? RelationKind::kSequence
-        : statement.object_type == ast::ObjectType::kMaterializedView
-            ? RelationKind::kMaterializedView
-        : statement.object_type == ast::ObjectType::kForeignTable ? RelationKind::kForeignTable
-                                                                  : RelationKind::kTable;
-    if (relation->kind != wanted)
-        return wrong_object_type(relation->name, relation_kind_name(wanted));
-    TRY(require_owner(*relation, context));
-    RelationDescriptor changed = *relation;
-    changed.comment = std::move(text);
-    return context.save(changed);
+Status save_with_comment(auto descriptor, std::string text, StatementContext& context) {
+    descriptor.comment = std::move(text);
+    return context.save(descriptor);
 }
 
 Status set_column_comment(std::vector<ColumnDescriptor>& columns, std::string_view relation,
@@ -83,9 +69,7 @@ Status on_index(const ast::CommentStatement& statement, const std::string& text,
     Catalog::IndexLocation place = TRY(find_index(relation_name(statement.object.name), context));
     TRY(require_owner(place, context));
     RelationDescriptor changed = *place.table;
-    for (IndexDescriptor& index : changed.indexes) {
-        if (index.oid == place.index->oid) index.comment = text;
-    }
+    changed.index(place.index->oid).comment = text;
     return context.save(changed);
 }
 
@@ -129,8 +113,7 @@ Status on_domain_constraint(const ast::CommentStatement& statement, std::string 
     const std::string_view parts[] = {statement.object.on.schema, statement.object.on.name};
     ast::ObjectReference reference;
     reference.name.parts = std::span(parts).subspan(parts[0].empty() ? 1 : 0);
-    const SchemaObject domain = TRY(get_object(ast::ObjectType::kType, reference, context));
-    TRY(require_owner_of(domain.head, domain.kind, context));
+    const SchemaObject domain = TRY(get_owned_object(ast::ObjectType::kType, reference, context));
     TypeDescriptor changed = *context.catalog().types().find(domain.head.schema, domain.head.name);
     const std::string_view name = statement.object.name.base();
     const auto check = std::ranges::find(changed.checks, name, &DomainCheck::name);
@@ -143,84 +126,71 @@ Status on_domain_constraint(const ast::CommentStatement& statement, std::string 
     return context.save(changed);
 }
 
-Status on_named(const ast::CommentStatement& statement, std::string text,
-                StatementContext& context) {
-    std::string_view name = statement.object.name.base();
-    if (statement.object_type == ast::ObjectType::kSchema) {
-        const SchemaDescriptor* schema = TRY(get_schema(name, context));
-        TRY(require_owner(*schema, context));
-        SchemaDescriptor changed = *schema;
-        changed.comment = std::move(text);
-        TRY(context.store().put(changed));
-    } else if (statement.object_type == ast::ObjectType::kDatabase) {
-        const DatabaseDescriptor* database = context.catalog().find_database(name);
-        if (!database) {  // old dumps comment on the database that they were taken from
-            context.notice(undefined_database(name).severity(Severity::kWarning).diagnostic());
-            return {};
-        }
-        TRY(require_owner(*database, context));
-        DatabaseDescriptor changed = *database;
-        changed.comment = std::move(text);
-        TRY(context.store().put(changed));
-    } else {
-        const RoleDescriptor* role = TRY(get_role(name, context));
-        TRY(check_may_comment(*role, context));
-        RoleDescriptor changed = *role;
-        changed.comment = std::move(text);
-        TRY(context.store().put(changed));
+Status on_database(std::string_view name, std::string text, StatementContext& context) {
+    const DatabaseDescriptor* database = context.catalog().find_database(name);
+    if (!database) {  // old dumps comment on the database that they were taken from
+        context.notice(undefined_database(name).severity(Severity::kWarning).diagnostic());
+        return {};
     }
-    return context.catalog_changed();
+    TRY(require_owner(*database, context));
+    return save_with_comment(*database, std::move(text), context);
+}
+
+Status on_object(const ast::CommentStatement& statement, std::string text,
+                 StatementContext& context) {
+    if (const std::optional<RelationKind> kind = relation_kind_of(statement.object_type)) {
+        const RelationPtr relation =
+            TRY(find_owned_relation(relation_name(statement.object.name), *kind, context));
+        return save_with_comment(*relation, std::move(text), context);
+    }
+    if (!is_schema_object(statement.object_type))
+        return not_supported("a comment on this kind of object");
+    const SchemaObject object =
+        TRY(get_owned_object(statement.object_type, statement.object, context));
+    return change_head(
+        object, [&](ObjectHead& head) { head.comment = text; }, context);
+}
+
+Status set_comment(const ast::CommentStatement& statement, StatementContext& context) {
+    const std::string_view name = statement.object.name.base();
+    std::string text(statement.is_null ? std::string_view() : statement.text);
+    switch (statement.object_type) {
+        case ast::ObjectType::kColumn:
+            return on_column(statement, std::move(text), context);
+        case ast::ObjectType::kIndex:
+            return on_index(statement, text, context);
+        case ast::ObjectType::kLargeObject:
+            return on_large_object(statement, std::move(text), context);
+        case ast::ObjectType::kTableConstraint:
+            return on_constraint(statement, text, context);
+        case ast::ObjectType::kDomainConstraint:
+            return on_domain_constraint(statement, std::move(text), context);
+        case ast::ObjectType::kSubscription:
+            return comment_on_subscription(name, std::move(text), context);
+        case ast::ObjectType::kExtension:
+            return comment_on_extension(name, std::move(text), context);
+        case ast::ObjectType::kDatabase:
+            return on_database(name, std::move(text), context);
+        case ast::ObjectType::kSchema: {
+            const SchemaDescriptor& schema = *TRY(get_schema(name, context));
+            TRY(require_owner(schema, context));
+            return save_with_comment(schema, std::move(text), context);
+        }
+        case ast::ObjectType::kRole: {
+            const RoleDescriptor& role = *TRY(get_role(name, context));
+            TRY(check_may_comment(role, context));
+            return save_with_comment(role, std::move(text), context);
+        }
+        default:
+            return on_object(statement, std::move(text), context);
+    }
 }
 
 }  // namespace
 
 Result<std::string> execute_comment(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CommentStatement>();
-    std::string text = statement.is_null ? std::string() : std::string(statement.text);
-    switch (statement.object_type) {
-        case ast::ObjectType::kTable:
-        case ast::ObjectType::kView:
-        case ast::ObjectType::kMaterializedView:
-        case ast::ObjectType::kForeignTable:
-        case ast::ObjectType::kSequence:
-            TRY(on_relation(statement, std::move(text), context));
-            break;
-        case ast::ObjectType::kColumn:
-            TRY(on_column(statement, std::move(text), context));
-            break;
-        case ast::ObjectType::kIndex:
-            TRY(on_index(statement, text, context));
-            break;
-        case ast::ObjectType::kLargeObject:
-            TRY(on_large_object(statement, std::move(text), context));
-            break;
-        case ast::ObjectType::kTableConstraint:
-            TRY(on_constraint(statement, text, context));
-            break;
-        case ast::ObjectType::kDomainConstraint:
-            TRY(on_domain_constraint(statement, std::move(text), context));
-            break;
-        case ast::ObjectType::kSubscription:
-            TRY(comment_on_subscription(statement.object.name.base(), std::move(text), context));
-            break;
-        case ast::ObjectType::kExtension:
-            TRY(comment_on_extension(statement.object.name.base(), std::move(text), context));
-            break;
-        case ast::ObjectType::kSchema:
-        case ast::ObjectType::kDatabase:
-        case ast::ObjectType::kRole:
-            TRY(on_named(statement, std::move(text), context));
-            break;
-        default: {
-            if (!is_schema_object(statement.object_type))
-                return not_supported("a comment on this kind of object");
-            const SchemaObject object =
-                TRY(get_object(statement.object_type, statement.object, context));
-            TRY(require_owner(object, context));
-            TRY(change_head(
-                object, [&](ObjectHead& head) { head.comment = text; }, context));
-        }
-    }
+    TRY(set_comment(statement, context));
     return std::string("COMMENT");
 }
 

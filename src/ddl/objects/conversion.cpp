@@ -71,7 +71,7 @@ Result<std::string> execute_create_conversion(const ast::Statement& syntax,
                          "default conversion for {} to {} already exists", source.name,
                          target.name);
     if (!TRY(put_new_object(conversion, context)))
-        TRY(report_existing(conversion.kWords, conversion.name, false, context));
+        return duplicate_object(conversion.kWords, conversion.name);
     return std::string("CREATE CONVERSION");
 }
 

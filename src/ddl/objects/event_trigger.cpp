@@ -76,11 +76,8 @@ Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
 Result<std::string> execute_alter_event_trigger(const ast::Statement& syntax,
                                                 StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterEventTriggerStatement>();
-    const SchemaObject object =
-        TRY(get_object(ast::ObjectType::kEventTrigger, statement.trigger, context));
-    TRY(require_owner_of(object.head, object.kind, context));
-    EventTriggerDescriptor changed =
-        *context.catalog().objects<EventTriggerDescriptor>().find(object.head.oid);
+    auto changed = TRY(get_owned<EventTriggerDescriptor>(ast::ObjectType::kEventTrigger,
+                                                         statement.trigger, context));
     changed.enabled = statement.enabled;
     TRY(context.save(changed));
     return alter_tag(ast::ObjectType::kEventTrigger);

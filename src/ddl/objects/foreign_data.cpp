@@ -138,14 +138,11 @@ Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
 Result<std::string> execute_alter_server(const ast::Statement& syntax, StatementContext& context) {
     constexpr auto kType = ast::ObjectType::kForeignServer;
     const auto& statement = syntax.as<ast::AlterServerStatement>();
-    const Oid oid = TRY(get_object(kType, statement.server, context)).head.oid;
-    ForeignServerDescriptor changed =
-        *context.catalog().objects<ForeignServerDescriptor>().find(oid);
-    TRY(require_owner_of(changed, "foreign server", context));
+    auto changed = TRY(get_owned<ForeignServerDescriptor>(kType, statement.server, context));
     if (statement.sets_version) changed.version = statement.version;
     TRY(change_foreign_options(changed.options, statement.options));
     if (!statement.options.empty())
-        TRY(validate_foreign_options(wrapper_of_server(oid, context.catalog()).validator,
+        TRY(validate_foreign_options(wrapper_of_server(changed.oid, context.catalog()).validator,
                                      changed.options, changed.kCatalog, context));
     TRY(context.save(changed));
     return alter_tag(kType);

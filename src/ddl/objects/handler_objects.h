@@ -30,7 +30,7 @@ Status put_handler_object(Descriptor& object, StatementContext& context) {
     const bool is_taken = (object.schema == kInvalidOid || object.schema == kPgCatalogSchema) &&
                           Descriptor::is_built_in(object.name);
     if (!is_taken && TRY(put_new_object(object, context))) return {};
-    return report_existing(Descriptor::kWords, object.name, false, context);
+    return duplicate_object(Descriptor::kWords, object.name);
 }
 
 }  // namespace aerolith

@@ -24,9 +24,9 @@ Result<Oid> language_function(const ast::ObjectName& written, std::string_view s
         .hint("Only the functions of PL/pgSQL are available.");
 }
 
-Status check_language_name(std::string_view name, StatementContext& context) {
+Status check_language_name(std::string_view name, StatementContext&) {
     if (!LanguageDescriptor::is_built_in(name)) return {};
-    return report_existing(LanguageDescriptor::kWords, name, false, context);
+    return duplicate_object(LanguageDescriptor::kWords, name);
 }
 
 Status put_language(LanguageDescriptor& language, bool replace, StatementContext& context) {

@@ -160,6 +160,13 @@ Result<SchemaObject> get_object(ObjectType type, const ast::ObjectReference& ref
     return missing_object(type, reference, context);
 }
 
+Result<SchemaObject> get_owned_object(ObjectType type, const ast::ObjectReference& reference,
+                                      StatementContext& context) {
+    SchemaObject object = TRY(get_object(type, reference, context));
+    TRY(require_owner(object, context));
+    return object;
+}
+
 Error missing_object(ObjectType type, const ast::ObjectReference& reference,
                      StatementContext& context) {
     const ObjectKind& kind = *find_object_kind(type);

@@ -59,6 +59,16 @@ Result<std::optional<SchemaObject>> find_object(ast::ObjectType type,
 /// Like find_object(), but fails with 42883 or 42704 if the object does not exist.
 Result<SchemaObject> get_object(ast::ObjectType type, const ast::ObjectReference& reference,
                                 StatementContext& context);
+/// Like get_object(), but also fails with 42501 unless the current role owns the object.
+Result<SchemaObject> get_owned_object(ast::ObjectType type, const ast::ObjectReference& reference,
+                                      StatementContext& context);
+/// Like get_owned_object(), but returns a copy of the object's descriptor.
+template <class Descriptor>
+Result<Descriptor> get_owned(ast::ObjectType type, const ast::ObjectReference& reference,
+                             StatementContext& context) {
+    const Oid oid = TRY(get_owned_object(type, reference, context)).head.oid;
+    return *context.catalog().objects<Descriptor>().find(oid);
+}
 bool is_schema_object(ast::ObjectType type);
 /// Returns the "does not exist" error for an object that find_object() did not find.
 Error missing_object(ast::ObjectType type, const ast::ObjectReference& reference,

@@ -168,13 +168,17 @@ Status check_no_nested_keys(const OperatorClassDescriptor& made, const Catalog& 
     return {};
 }
 
+Error second_default_class(const OperatorClassDescriptor& made, std::string_view other) {
+    return error(SqlState::kDuplicateObject,
+                 "could not make operator class \"{}\" be default for type {}", made.name,
+                 type_info(made.type).name)
+        .detail(fmt::format("Operator class \"{}\" already is the default.", other));
+}
+
 Status check_may_be_default(const OperatorClassDescriptor& made, StatementContext& context) {
     if (const OperatorClassDescriptor* other =
             default_user_class(made.method, made.type, context.catalog()))
-        return error(SqlState::kDuplicateObject,
-                     "could not make operator class \"{}\" be default for type {}", made.name,
-                     type_info(made.type).name)
-            .detail(fmt::format("Operator class \"{}\" already is the default.", other->name));
+        return second_default_class(made, other->name);
     if (made.method != "btree" && made.method != "hash") return {};
     const TypeInfo& info = type_info(made.type);
     // As in PostgreSQL, a domain uses the default class of its base type.
@@ -191,10 +195,7 @@ Status check_no_built_in_default(const OperatorClassDescriptor& made) {
             added && !added->native_type.empty())
             other = added->name;
     if (other.empty()) return {};
-    return error(SqlState::kDuplicateObject,
-                 "could not make operator class \"{}\" be default for type {}", made.name,
-                 type_info(made.type).name)
-        .detail(fmt::format("Operator class \"{}\" already is the default.", other));
+    return second_default_class(made, other);
 }
 
 /// Returns whether PostgreSQL ties the member to the class. It leaves optional and cross-type members to the family.
@@ -267,16 +268,8 @@ Result<Oid> user_class_of_column(const ast::ObjectName& name, std::string_view m
                 return oid;
     }
     if (!user_access_method(method, catalog)) return kInvalidOid;
-    if (!name.empty())
-        return error(SqlState::kUndefinedObject,
-                     "operator class \"{}\" does not exist for access method \"{}\"",
-                     written_name(name), method);
-    return error(SqlState::kUndefinedObject,
-                 "data type {} has no default operator class for access method \"{}\"",
-                 format_type({type.oid}), method)
-        .hint(
-            "You must specify an operator class for the index or define a default operator class "
-            "for the data type.");
+    if (!name.empty()) return no_such_class(written_name(name), method);
+    return no_default_class(type.oid, method);
 }
 
 Result<Oid> operator_family_named(const ast::ObjectName& name, std::string_view method,

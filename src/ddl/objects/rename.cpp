@@ -38,9 +38,7 @@ Status rename_index(const Catalog::IndexLocation& place, std::string_view new_na
     std::string old_name = place.index->name;
     TRY(claim_relation_name(changed.schema, new_name, oid, context));
     TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, old_name));
-    for (IndexDescriptor& index : changed.indexes) {
-        if (index.oid == oid) index.name = new_name;
-    }
+    changed.index(oid).name = new_name;
     for (ConstraintDescriptor& constraint : changed.constraints) {
         if (constraint.index != oid) continue;
         if (place.table->find_constraint(new_name))
@@ -53,10 +51,7 @@ Status rename_index(const Catalog::IndexLocation& place, std::string_view new_na
 Status rename_column(const RelationPtr& relation, const ast::RenameStatement& statement,
                      StatementContext& context) {
     RelationDescriptor changed = *relation;
-    if (!changed.find_column(statement.old_name)) {
-        return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist",
-                     statement.old_name);
-    }
+    if (!changed.find_column(statement.old_name)) return undefined_column(statement.old_name);
     if (changed.kind != RelationKind::kView && find_system_column(statement.new_name)) {
         return error(SqlState::kDuplicateColumn,
                      "column name \"{}\" conflicts with a system column name", statement.new_name);
@@ -190,8 +185,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     }
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
-            TRY(get_object(statement.object_type, statement.object, context));
-        TRY(require_owner(object, context));
+            TRY(get_owned_object(statement.object_type, statement.object, context));
         if (!object.table && object.object_class != ObjectClass::kType)
             TRY(require_create(object.head.schema, context));
         if (const auto check = find_object_kind(statement.object_type)->check_new_name)
@@ -201,12 +195,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     }
     bool of_relation = statement.object_type == ast::ObjectType::kColumn ||
                        statement.object_type == ast::ObjectType::kTableConstraint;
-    bool is_relation = statement.object_type == ast::ObjectType::kTable ||
-                       statement.object_type == ast::ObjectType::kView ||
-                       statement.object_type == ast::ObjectType::kMaterializedView ||
-                       statement.object_type == ast::ObjectType::kSequence ||
-                       statement.object_type == ast::ObjectType::kForeignTable ||
-                       statement.object_type == ast::ObjectType::kIndex;
+    const bool is_relation = relation_kind_of(statement.object_type).has_value();
     if (!of_relation && !is_relation) return not_supported("renaming this kind of object");
     if (const ToastRelation toast = TRY(find_named_toast(statement.relation, context));
         toast && (statement.object_type == ast::ObjectType::kTable ||
@@ -279,8 +268,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
     }
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
-            TRY(get_object(statement.object_type, statement.object, context));
-        TRY(require_owner(object, context));
+            TRY(get_owned_object(statement.object_type, statement.object, context));
         TRY(check_permanent(object.head.schema));
         TRY(move_object(object, target, context));
         return alter_tag(statement.object_type);

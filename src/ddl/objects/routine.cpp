@@ -1,5 +1,7 @@
 #include "parser/ast/routine.h"
 
+#include <boost/algorithm/string/case_conv.hpp>
+
 #include "catalog/internal_aggregates.h"
 #include "catalog/languages.h"
 #include "catalog/library_symbols.h"
@@ -49,7 +51,7 @@ bool computes_the_same(const FunctionDescriptor& before, const FunctionDescripto
            before.settings == after.settings;
 }
 
-Status invalid(std::string message) {
+Error invalid(std::string message) {
     return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
 }
 
@@ -74,19 +76,17 @@ class RoutineMaker {
             TRY(check_polymorphic_result(output.type, inputs));
         if (statement_.has_standard_body && std::ranges::any_of(inputs, is_polymorphic))
             return invalid(
-                       "SQL function with unquoted function body cannot have polymorphic arguments")
-                .take_error();
+                "SQL function with unquoted function body cannot have polymorphic arguments");
         for (const ast::RoutineOption& option : statement_.options)
             TRY(apply_routine_option(option, function_, statement_.is_procedure, context_));
         if (statement_.has_standard_body) {
             if (!function_.language.empty() && language_of(function_).kind != Language::Kind::kSql)
-                return invalid("inline SQL function body only valid for language SQL").take_error();
-            if (!function_.body.empty())
-                return invalid("duplicate function body specified").take_error();
+                return invalid("inline SQL function body only valid for language SQL");
+            if (!function_.body.empty()) return invalid("duplicate function body specified");
             function_.language = "sql";
             function_.body = statement_.standard_body;
         }
-        if (function_.language.empty()) return invalid("no language specified").take_error();
+        if (function_.language.empty()) return invalid("no language specified");
         TRY(require_language(function_.language, context_));
         for (const ast::RoutineOption& option : statement_.options)
             if (option.kind == OptionKind::kTransform)
@@ -103,7 +103,7 @@ class RoutineMaker {
         const Language& language = language_of(function_);
         TRY(language.validate(function_, has_body ? as->text2 : "", context_.catalog()));
         if (!has_body && !statement_.has_standard_body)
-            return invalid("no function body specified").take_error();
+            return invalid("no function body specified");
         if (language.kind == Language::Kind::kLinked &&
             std::ranges::count(statement_.options, OptionKind::kCost, &ast::RoutineOption::kind) ==
                 0)
@@ -251,13 +251,6 @@ class RoutineMaker {
     FunctionDescriptor function_;
 };
 
-/// Builds the name-index key from the name and input types, which identify an overload in PostgreSQL.
-std::string key_of(const FunctionDescriptor& function) {
-    std::string key = function.name + "(";
-    for (Oid type : function.input_types()) key += fmt::format("{},", type);
-    return key;
-}
-
 /// Maps the position of an error in a routine body to a position in the CREATE statement, if possible.
 Error in_statement(Error failure, const std::string& body, int body_location) {
     Diagnostic& diagnostic = failure.diagnostic();
@@ -343,8 +336,11 @@ Status bind_standard_body(FunctionDescriptor& function, StatementContext& contex
 
 }  // namespace
 
+/// The name and the input types identify an overload in PostgreSQL.
 std::string routine_key(const FunctionDescriptor& function) {
-    return key_of(function);
+    std::string key = function.name + "(";
+    for (Oid type : function.input_types()) key += fmt::format("{},", type);
+    return key;
 }
 
 Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor& function,
@@ -360,9 +356,7 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
             function.body = option.text;
             return {};
         case OptionKind::kLanguage:
-            function.language.clear();
-            for (char c : option.text)
-                function.language += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+            function.language = boost::to_lower_copy(std::string(option.text));
             return {};
         case OptionKind::kVolatility:
             function.volatility = option.text[0];
@@ -425,29 +419,20 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
     TRY(require_usage(function.result, context));
     function.owner = context.current_role();
     function.acl = initial_acl(AclKind::kFunction, function.owner, function.schema, context);
-    if (const RoutinePtr replaced = same_signature(function, context)) {
-        const FunctionDescriptor& before = replaced->descriptor;
-        if (!replace)
-            return error(SqlState::kDuplicateFunction,
-                         "function \"{}\" already exists with same argument types", function.name);
-        TRY(require_owner_of(before, "function", context));
-        TRY(check_script_may_reuse(before.oid, context));
-        TRY(check_replaced(before, function));
-        // A base type does not call its functions, so it would not follow the change.
-        if (aliased_support_function(before) &&
-            aliased_support_function(before) != aliased_support_function(function))
-            return not_supported("replacing an input, output or estimator function");
-        function.oid = before.oid;
-        function.owner = before.owner;
-        function.acl = before.acl;
-        function.comment = before.comment;
-    } else {
-        function.oid = TRY(context.new_oid());
-        if (!TRY(context.store().claim_name(ObjectClass::kFunction, function.schema,
-                                            key_of(function), function.oid)))
-            return error(SqlState::kDuplicateFunction,
-                         "function \"{}\" already exists with same argument types", function.name);
-    }
+    const RoutinePtr replaced = same_signature(function, context);
+    if (!replaced && TRY(put_new_object(function, context))) return {};
+    if (!replaced || !replace)
+        return error(SqlState::kDuplicateFunction,
+                     "function \"{}\" already exists with same argument types", function.name);
+    const FunctionDescriptor& before = replaced->descriptor;
+    TRY(require_owner_of(before, "function", context));
+    TRY(check_script_may_reuse(before.oid, context));
+    TRY(check_replaced(before, function));
+    // A base type does not call its functions, so it would not follow the change.
+    if (aliased_support_function(before) &&
+        aliased_support_function(before) != aliased_support_function(function))
+        return not_supported("replacing an input, output or estimator function");
+    static_cast<ObjectHead&>(function) = static_cast<const ObjectHead&>(before);
     return context.save(function);
 }
 

@@ -45,7 +45,7 @@ Status add_statistics_column(std::string_view name, const RelationDescriptor& ta
         return Error(SqlState::kFeatureNotSupported,
                      "statistics creation on system columns is not supported");
     const ColumnDescriptor* column = table.find_column(name);
-    if (!column) return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name);
+    if (!column) return undefined_column(name);
     TRY(check_not_virtual_for_statistics(*column));
     if (!has_default_order(column->type.oid))
         return error(SqlState::kFeatureNotSupported,
@@ -68,7 +68,7 @@ Status add_statistics_key(const ast::IndexElement& key, const RelationDescriptor
     for (const std::int16_t number : own_columns(tree))
         if (number > 0) TRY(check_not_virtual_for_statistics(table.column(number)));
     const Type type = TRY(UtilityBinder(context.bind_environment())
-                              .bind_stored(*tree, &table, table_columns(table)))
+                              .bind_stored(*tree, &table, numbered_row(table)))
                           ->type;
     if (!check_column_type("", type).ok())
         return error(SqlState::kInvalidTableDefinition, "expression has pseudo-type {}",

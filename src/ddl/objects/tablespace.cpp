@@ -124,7 +124,7 @@ Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
     TRY(check_tablespace_name(tablespace.name, context));
     tablespace.options = TRY(tablespace_options(statement.options, context));
     if (!TRY(put_new_object(tablespace, context)))
-        TRY(report_existing(tablespace.kWords, tablespace.name, false, context));
+        return duplicate_object(tablespace.kWords, tablespace.name);
     if (!tablespace.location.empty())
         context.notice(Severity::kWarning,
                        "LOCATION has no effect: all tablespaces are stored in the data directory");
@@ -134,15 +134,9 @@ Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
 Result<std::string> execute_alter_tablespace(const ast::Statement& syntax,
                                              StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterTablespaceStatement>();
-    const SchemaObject object =
-        TRY(get_object(ast::ObjectType::kTablespace, statement.tablespace, context));
-    TRY(require_owner(object, context));
-    TablespaceDescriptor changed =
-        *context.catalog().objects<TablespaceDescriptor>().find(object.head.oid);
-    for (const ast::Option& option : statement.options)
-        std::erase_if(changed.options, [&](const std::string& kept) {
-            return kept.starts_with(fmt::format("{}=", option.name));
-        });
+    auto changed = TRY(get_owned<TablespaceDescriptor>(ast::ObjectType::kTablespace,
+                                                       statement.tablespace, context));
+    for (const ast::Option& option : statement.options) erase_option(changed.options, option.name);
     if (statement.resets)
         TRY(check_reset(statement.options));
     else

@@ -168,9 +168,8 @@ Status change_mappings(ConfigurationDescriptor& configuration,
 }
 
 Status alter_text_search(const ast::TextSearchStatement& statement, StatementContext& context) {
-    const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
-    TRY(require_owner_of(object.head, object.kind, context));
-    const Oid oid = object.head.oid;
+    const Oid oid =
+        TRY(get_owned_object(statement.object_type, statement.object, context)).head.oid;
     if (statement.change != TextSearchChange::kSetOptions) {
         auto changed = *context.catalog().objects<ConfigurationDescriptor>().find(oid);
         TRY(change_mappings(changed, statement, context));

@@ -14,8 +14,7 @@ namespace aerolith {
 Status check_class_accepts(const OperatorClassDescriptor& chosen, Type type,
                            const Catalog& catalog) {
     if (is_class_operand(type.oid, chosen.type, catalog)) return {};
-    return error(SqlState::kDatatypeMismatch, "operator class \"{}\" does not accept data type {}",
-                 chosen.name, format_type({type.oid}));
+    return class_rejects_type(chosen.name, type.oid);
 }
 
 Result<const OperatorClassDescriptor*> built_in_class_for(const ast::ObjectName& name,
@@ -33,9 +32,7 @@ Result<const OperatorClassDescriptor*> built_in_class_for(const ast::ObjectName&
     const OperatorClass* added =
         find_extension_class({.type = type, .operator_class = qualified.name}, method);
     if (own && own->kind == 'b' && added && added->native_type == own->implementation) return found;
-    return error(SqlState::kUndefinedObject,
-                 "operator class \"{}\" does not exist for access method \"{}\"", qualified.text(),
-                 method);
+    return no_such_class(qualified.text(), method);
 }
 
 void choose_opaque_columns(IndexDescriptor& index, bool excludes, const Catalog& catalog) {

@@ -420,9 +420,7 @@ Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementCo
     reference.name = statement.name;
     const ast::ObjectType kind =
         statement.is_domain ? ast::ObjectType::kDomain : ast::ObjectType::kType;
-    const SchemaObject object = TRY(get_object(kind, reference, context));
-    TRY(require_owner_of(object.head, object.kind, context));
-    const TypeDescriptor before = *context.catalog().types().find(object.head.oid);
+    const auto before = TRY(get_owned<TypeDescriptor>(kind, reference, context));
     using Kind = ast::AlterTypeKind;
     TypeChange change(before, context);
     for (const ast::AlterTypeAction& action : statement.actions) {

@@ -117,7 +117,7 @@ Result<std::string> execute_create_publication(const ast::Statement& syntax,
     publication.all_tables = statement.all_tables;
     TRY(set_publication_options(publication, statement.options));
     if (!TRY(put_new_object(publication, context)))
-        TRY(report_existing(publication.kWords, publication.name, false, context));
+        return duplicate_object(publication.kWords, publication.name);
     if (!publication.all_tables)
         TRY(change_publication_members(publication, ast::AlterPublicationStatement::Action::kAdd,
                                        statement.objects, context));
@@ -127,11 +127,8 @@ Result<std::string> execute_create_publication(const ast::Statement& syntax,
 Result<std::string> execute_alter_publication(const ast::Statement& syntax,
                                               StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterPublicationStatement>();
-    const SchemaObject object =
-        TRY(get_object(ast::ObjectType::kPublication, statement.publication, context));
-    TRY(require_owner(object, context));
-    PublicationDescriptor publication =
-        *context.catalog().objects<PublicationDescriptor>().find(object.head.oid);
+    auto publication = TRY(get_owned<PublicationDescriptor>(ast::ObjectType::kPublication,
+                                                            statement.publication, context));
     TRY(set_publication_options(publication, statement.options));
     TRY(check_via_root(publication, context.catalog()));
     // Also a change of the members writes the publication, so that concurrent changes conflict.

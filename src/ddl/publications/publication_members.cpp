@@ -264,7 +264,7 @@ Result<StoredTree> define_row_filter(const ast::Expr& syntax, const RelationDesc
                                      StatementContext& context, std::string_view object) {
     UtilityBinder binder(context.bind_environment(BindPurpose::kDescribe));
     const ExprPtr bound =
-        TRY(binder.bind_table_expression(syntax, &table, table_columns(table), ExprPlace::kCheck));
+        TRY(binder.bind_table_expression(syntax, &table, numbered_row(table), ExprPlace::kCheck));
     const StoredTree tree =
         TRY(define_expression(syntax, BoundTree::Kind::kCheck, &table, binder.environment));
     std::string_view fault;

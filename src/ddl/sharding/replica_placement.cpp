@@ -22,16 +22,7 @@ static_assert(RelationDescriptor::kAllReplicas == ReplicaPolicy::kAll);
 
 Result<std::uint16_t> replica_count(const std::string& text) {
     if (text == "all") return RelationDescriptor::kAllReplicas;
-    std::int64_t value = 0;
-    const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (problem != std::errc{} || end != text.data() + text.size())
-        return error(SqlState::kInvalidParameterValue,
-                     "invalid value for integer option \"{}\": {}", kReplicasName, text);
-    if (value < 0 || value > kMaxReplicas)
-        return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
-                     text, kReplicasName)
-            .detail(fmt::format("Valid values are between \"0\" and \"{}\".", kMaxReplicas));
-    return static_cast<std::uint16_t>(value);
+    return static_cast<std::uint16_t>(TRY(bigint_option(kReplicasName, text, 0, kMaxReplicas)));
 }
 
 /// Applies the options `replicas` and `placement`, if present.

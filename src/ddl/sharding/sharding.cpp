@@ -31,23 +31,12 @@ const ast::Option* option_named(ast::List<ast::Option> options, std::string_view
 Result<bool> is_hash(std::string_view word) {
     if (word == "hash") return true;
     if (word == "range") return false;
-    return error(SqlState::kInvalidParameterValue, "invalid value for enum option \"{}\": {}",
-                 kShardingName, word)
-        .detail("Valid values are \"range\" and \"hash\".");
+    return invalid_enum_option(kShardingName, word, R"("range" and "hash")");
 }
 
 /// Returns the value of an option of hash-sharded tables, which must be between 1 and `max`.
-Result<std::uint16_t> hash_option(const ast::Option& option, std::size_t max, bool hashed) {
-    const std::string text = option_text(option);
-    std::int64_t value = 0;
-    const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (problem != std::errc{} || end != text.data() + text.size())
-        return error(SqlState::kInvalidParameterValue,
-                     "invalid value for integer option \"{}\": {}", option.name, text);
-    if (value < 1 || value > static_cast<std::int64_t>(max))
-        return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
-                     text, option.name)
-            .detail(fmt::format("Valid values are between \"1\" and \"{}\".", max));
+Result<std::uint16_t> hash_option(const ast::Option& option, std::int64_t max, bool hashed) {
+    const std::int64_t value = TRY(bigint_option(option.name, option_text(option), 1, max));
     if (!hashed)
         return error(SqlState::kInvalidParameterValue, "option \"{}\" requires {} = 'hash'",
                      option.name, kShardingName);

@@ -40,7 +40,8 @@ std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
     return uses;
 }
 
-Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context) {
+/// Removes a foreign key from its table. Does nothing if the table no longer exists.
+static Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context) {
     RelationPtr table = context.catalog().relation(use.table->oid);
     if (!table) return {};
     RelationDescriptor changed = *table;
@@ -50,10 +51,6 @@ Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context) {
     return context.save(changed);
 }
 
-std::string describe_foreign_key(const ForeignKeyUse& use) {
-    return fmt::format("constraint {} on table {}", use.constraint().name, use.table->name);
-}
-
 Status drop_references_through(const IndexDescriptor& index, const RelationDescriptor& table,
                                std::string_view what, bool cascade, StatementContext& context) {
     std::vector<std::string> lines;
@@ -61,24 +58,12 @@ Status drop_references_through(const IndexDescriptor& index, const RelationDescr
         if (supporting_index(use.constraint(), table) != index.oid) continue;
         if (cascade) TRY(drop_foreign_key(use, context));
         if (use.constraint().parent) continue;
-        lines.push_back(cascade ? "drop cascades to " + describe_foreign_key(use)
-                                : describe_foreign_key(use) + " depends on index " + index.name);
+        const std::string key =
+            fmt::format("constraint {} on table {}", use.constraint().name, use.table->name);
+        lines.push_back(cascade ? "drop cascades to " + key
+                                : key + " depends on index " + index.name);
     }
-    if (lines.empty()) return {};
-    if (!cascade)
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop {} because other objects depend on it", what)
-            .detail(dependency_lines(lines))
-            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
-    Diagnostic notice;
-    notice.severity = Severity::kNotice;
-    notice.state = SqlState::kSuccessfulCompletion;
-    notice.message = lines.size() == 1
-                         ? lines.front()
-                         : fmt::format("drop cascades to {} other objects", lines.size());
-    if (lines.size() > 1) notice.detail = dependency_lines(lines);
-    context.notice(std::move(notice));
-    return {};
+    return report_dependents(lines, cascade, what, context);
 }
 
 }  // namespace aerolith

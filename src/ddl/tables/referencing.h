@@ -13,10 +13,6 @@ ForeignKeyUse foreign_key_use(const RelationPtr& table, std::size_t constraint,
 /// true.
 std::vector<ForeignKeyUse> referencing_constraints(const RelationDescriptor& relation,
                                                    const Catalog& catalog, bool with_own = false);
-/// Removes a foreign key from its table. Does nothing if the table no longer exists.
-Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context);
-/// Describes a foreign key for messages, e.g. "constraint c_p_fkey on table c".
-std::string describe_foreign_key(const ForeignKeyUse& use);
 /// Like referencing_constraints(), but also returns the foreign keys that reference a partitioned ancestor of `table`.
 std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
                                               const Catalog& catalog, bool with_own = false);

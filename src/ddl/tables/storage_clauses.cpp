@@ -106,22 +106,17 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
         }
         case Parameter::Kind::kSegments:
             if (text == "auto" || parse_boolean_word(text)) return true;
-            return error(SqlState::kInvalidParameterValue,
-                         "invalid value for enum option \"{}\": {}", parameter.name, text)
-                .detail("Valid values are \"on\", \"off\", and \"auto\".");
+            return invalid_enum_option(parameter.name, text, R"("on", "off", and "auto")");
         case Parameter::Kind::kRetention:
             TRY(parse_retention(text));
             return true;
         case Parameter::Kind::kConflictResolution:
             if (parse_conflict_resolution(text) != ConflictResolution::kNone) return true;
-            return error(SqlState::kInvalidParameterValue,
-                         "invalid value for enum option \"{}\": {}", parameter.name, text)
-                .detail("Valid values are \"last_writer_wins\", \"function\", and \"stop\".");
+            return invalid_enum_option(parameter.name, text,
+                                       R"("last_writer_wins", "function", and "stop")");
         case Parameter::Kind::kLedger:
             if (text == "append_only" || text == "updatable") return true;
-            return error(SqlState::kInvalidParameterValue,
-                         "invalid value for enum option \"{}\": {}", parameter.name, text)
-                .detail("Valid values are \"append_only\" and \"updatable\".");
+            return invalid_enum_option(parameter.name, text, R"("append_only" and "updatable")");
         case Parameter::Kind::kName:
             if (TRY(split_name(text, NameKind::kInSchema, {})).size() == 2) return true;
             return error(SqlState::kInvalidParameterValue,
@@ -205,6 +200,22 @@ std::string stored_option_key(const ast::Option& option) {
 Status check_integer_option(std::string_view name, const std::string& text, int min, int max) {
     TRY(number_value<int>({name, Parameter::Kind::kInteger, min, max}, text));
     return {};
+}
+
+Result<std::int64_t> bigint_option(std::string_view name, const std::string& text, std::int64_t min,
+                                   std::int64_t max) {
+    return number_value<std::int64_t>({name, Parameter::Kind::kInteger, min, max}, text);
+}
+
+Error invalid_enum_option(std::string_view name, std::string_view text, std::string_view valid) {
+    return error(SqlState::kInvalidParameterValue, "invalid value for enum option \"{}\": {}", name,
+                 text)
+        .detail(fmt::format("Valid values are {}.", valid));
+}
+
+void erase_option(std::vector<std::string>& options, std::string_view name) {
+    const std::string prefix = fmt::format("{}=", name);
+    std::erase_if(options, [&](const std::string& each) { return each.starts_with(prefix); });
 }
 
 Status check_reset(ast::List<ast::Option> options) {

@@ -24,6 +24,13 @@ std::string stored_option_key(const ast::Option& option);
 bool option_is_on(const ast::Option& option);
 /// Fails with 22023 unless `text`, the value of the option `name`, is an integer from `min` to `max`.
 Status check_integer_option(std::string_view name, const std::string& text, int min, int max);
+/// Like check_integer_option(), but parses a bigint and returns it.
+Result<std::int64_t> bigint_option(std::string_view name, const std::string& text, std::int64_t min,
+                                   std::int64_t max);
+/// Returns the 22023 error for the value `text` of the option `name`. `valid` lists the permitted values.
+Error invalid_enum_option(std::string_view name, std::string_view text, std::string_view valid);
+/// Removes the entries with this name from a list of "name=value".
+void erase_option(std::vector<std::string>& options, std::string_view name);
 /// Fails with 42601 if an option of RESET (...) has a value.
 Status check_reset(ast::List<ast::Option> options);
 

@@ -150,7 +150,7 @@ Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
         TRY(context.catalog_changed());
     }
     TRY(context.save(changed));
-    const std::vector<ScanColumn> columns = table_columns(*table);
+    const std::vector<ScanColumn> columns = numbered_row(*table);
     Status rewritten =
         rewrite_table(table, context.catalog().relation(table->oid), context,
                       [&](const Chunk& rows) { return reshaper.convert(rows, columns); });

@@ -19,7 +19,7 @@
 namespace aerolith {
 
 void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table) {
-    const std::vector<ScanColumn> columns = table_columns(table);
+    const std::vector<ScanColumn> columns = numbered_row(table);
     rewrite(bound, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
         const auto found = std::ranges::find(columns, node->column(), &ScanColumn::id);
@@ -30,21 +30,9 @@ void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table) {
 }
 
 void name_not_null(ColumnDescriptor& column, std::string_view name) {
-    constexpr std::string_view kPrefix = "not_null_name=";
     column.not_null_name = name;
-    std::erase_if(column.options,
-                  [&](const std::string& kept) { return kept.starts_with(kPrefix); });
-    if (!name.empty()) column.options.push_back(std::string(kPrefix).append(name));
-}
-
-std::vector<ScanColumn> table_columns(const RelationDescriptor& table) {
-    std::vector<ScanColumn> columns;
-    for (const ColumnDescriptor& column : table.columns) {
-        if (!column.dropped)
-            columns.push_back(
-                {column.number, static_cast<ColumnId>(column.number), column.name, column.type});
-    }
-    return columns;
+    erase_option(column.options, "not_null_name");
+    if (!name.empty()) column.options.push_back(fmt::format("not_null_name={}", name));
 }
 
 namespace {
@@ -154,8 +142,7 @@ Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
 
 Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     if (!syntax.type) {  // a partition's column already exists
-        if (!table_.find_column(syntax.name))
-            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", syntax.name);
+        if (!table_.find_column(syntax.name)) return undefined_column(syntax.name);
         return add_column_constraints(*TRY(column_named(syntax.name, -1)), syntax.constraints);
     }
     ColumnDescriptor column;
@@ -184,66 +171,40 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
 
 Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                                             ast::List<ast::Constraint> constraints) {
+    const auto has = [&](ast::ConstraintKind kind) {
+        return std::ranges::count(constraints, kind, &ast::Constraint::kind) > 0;
+    };
     for (const ast::Constraint& constraint : constraints) {
+        const auto conflict = [&](std::string_view problem) -> Error {
+            return error(SqlState::kSyntaxError, "{} for column \"{}\" of table \"{}\"", problem,
+                         current.name, table_.name)
+                .at(constraint.location);
+        };
         switch (constraint.kind) {
             case ast::ConstraintKind::kNull:
-                if (current.not_null ||
-                    std::ranges::count(constraints, ast::ConstraintKind::kIdentity,
-                                       &ast::Constraint::kind) > 0) {
-                    return error(SqlState::kSyntaxError,
-                                 "conflicting NULL/NOT NULL declarations for column \"{}\" of "
-                                 "table \"{}\"",
-                                 current.name, table_.name)
-                        .at(constraint.location);
-                }
+                if (current.not_null || has(ast::ConstraintKind::kIdentity))
+                    return conflict("conflicting NULL/NOT NULL declarations");
                 break;
             case ast::ConstraintKind::kNotNull:
-                for (const ast::Constraint& other : constraints) {
-                    if (other.kind != ast::ConstraintKind::kNull) continue;
-                    return error(SqlState::kSyntaxError,
-                                 "conflicting NULL/NOT NULL declarations for column \"{}\" of "
-                                 "table \"{}\"",
-                                 current.name, table_.name)
-                        .at(constraint.location);
-                }
+                if (has(ast::ConstraintKind::kNull))
+                    return conflict("conflicting NULL/NOT NULL declarations");
                 current.not_null = true;
                 current.not_null_name = constraint.name;
                 break;
             case ast::ConstraintKind::kDefault:
-                if (current.default_value) {
-                    return error(SqlState::kSyntaxError,
-                                 "multiple default values specified for column \"{}\" of table "
-                                 "\"{}\"",
-                                 current.name, table_.name)
-                        .at(constraint.location);
-                }
+                if (current.default_value) return conflict("multiple default values specified");
                 TRY(set_default(current, *constraint.expr));
                 break;
             case ast::ConstraintKind::kIdentity:
-                if (current.identity)
-                    return error(
-                               SqlState::kSyntaxError,
-                               "multiple identity specifications for column \"{}\" of table \"{}\"",
-                               current.name, table_.name)
-                        .at(constraint.location);
+                if (current.identity) return conflict("multiple identity specifications");
                 TRY(add_identity(current, constraint));
                 break;
             case ast::ConstraintKind::kGenerated:
-                if (current.generated) {
-                    return error(SqlState::kSyntaxError,
-                                 "multiple generation clauses specified for column \"{}\" of "
-                                 "table \"{}\"",
-                                 current.name, table_.name)
-                        .at(constraint.location);
-                }
-                if (current.identity || current.default_value) {
-                    return error(SqlState::kSyntaxError,
-                                 "both {} and generation expression specified for column \"{}\" of "
-                                 "table \"{}\"",
-                                 current.identity ? "identity" : "default", current.name,
-                                 table_.name)
-                        .at(constraint.location);
-                }
+                if (current.generated) return conflict("multiple generation clauses specified");
+                if (current.identity)
+                    return conflict("both identity and generation expression specified");
+                if (current.default_value)
+                    return conflict("both default and generation expression specified");
                 current.generated = constraint.is_virtual ? 'v' : 's';
                 pending_generated_.push_back({&constraint, current.number});
                 break;
@@ -284,15 +245,18 @@ BindEnvironment TableBuilder::expression_environment() const {
     return environment;
 }
 
+Error default_type_mismatch(const ColumnDescriptor& column, Oid type) {
+    return error(SqlState::kDatatypeMismatch,
+                 "column \"{}\" is of type {} but default expression is of type {}", column.name,
+                 format_type({column.type.oid}), format_type({type}))
+        .hint("You will need to rewrite or cast the expression.");
+}
+
 Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr) {
     UtilityBinder binder(expression_environment());
     ExprPtr bound = TRY(binder.bind_table_expression(expr, nullptr, {}, ExprPlace::kDefault));
-    if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment)) {
-        return error(SqlState::kDatatypeMismatch,
-                     "column \"{}\" is of type {} but default expression is of type {}",
-                     column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
-            .hint("You will need to rewrite or cast the expression.");
-    }
+    if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment))
+        return default_type_mismatch(column, bound->type.oid);
     // A default that is too long for the column fails only when it is used.
     const Type type{column.type.oid,
                     column.type.oid == type_oid::kInterval ? column.type.typmod : -1};
@@ -323,7 +287,9 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     sequence.name = given_name.empty() ? choose_name(table_.name, column.name, "seq", table_.schema,
                                                      context_, own_names())
                                        : std::string(given_name);
-    report_implicit_sequence(sequence.name, column.name);
+    context_.notice(
+        Severity::kDebug, "{} will create implicit sequence \"{}\" for serial column \"{}.{}\"",
+        is_new() ? "CREATE TABLE" : "ALTER TABLE", sequence.name, table_.name, column.name);
     sequence.kind = RelationKind::kSequence;
     sequence.owner = table_.owner;
     sequence.temporary = table_.temporary;
@@ -339,12 +305,6 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     column.default_oid = TRY(context_.new_oid());
     sequences_.push_back(sequence);
     return std::make_shared<const RelationDescriptor>(std::move(sequence));
-}
-
-void TableBuilder::report_implicit_sequence(std::string_view sequence, std::string_view column) {
-    context_.notice(Severity::kDebug,
-                    "{} will create implicit sequence \"{}\" for serial column \"{}.{}\"",
-                    is_new() ? "CREATE TABLE" : "ALTER TABLE", sequence, table_.name, column);
 }
 
 /// Parses SEQUENCE NAME, which pg_dump emits. The sequence must be in the table's schema.
@@ -414,7 +374,7 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
 Status TableBuilder::add_check(const ast::Constraint& syntax) {
     UtilityBinder binder(expression_environment());
     const ExprPtr bound = TRY(binder.bind_table_expression(
-        *syntax.expr, &table_, table_columns(table_), ExprPlace::kCheck));
+        *syntax.expr, &table_, numbered_row(table_), ExprPlace::kCheck));
     ConstraintDescriptor constraint;
     constraint.oid = TRY(context_.new_oid());
     constraint.kind = 'c';

@@ -4,12 +4,15 @@
 #include "ddl/names.h"
 #include "parser/ast/create_index.h"
 #include "parser/ast/create_table.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "planner/logical/operators.h"
 
 namespace aerolith {
 
 inline constexpr std::size_t kMaxColumns = 1600;
 Error too_many_columns();
+/// Returns the error for a default or generation expression of `type` that cannot be assigned to `column`.
+Error default_type_mismatch(const ColumnDescriptor& column, Oid type);
 /// Resolves the COLLATE clause of a column or domain to the name that it stores. Without a clause, that is the collation
 /// of `type` if it is a domain. An empty string means the collation of the built-in base type.
 Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session);
@@ -71,7 +74,6 @@ class TableBuilder {
     void place_rows();
     /// Returns the numbers of the columns that were written with DEFAULT NULL.
     const std::vector<std::int16_t>& null_defaults() const { return null_defaults_; }
-    const std::vector<RelationDescriptor>& sequences() const { return sequences_; }
     /// Returns the names used so far by the table and its indexes, constraints and sequences.
     std::vector<std::string> own_names() const;
 
@@ -106,10 +108,10 @@ class TableBuilder {
     bool is_new() const { return !context_.catalog().relation(table_.oid); }
     /// Returns the environment for binding the table's own expressions, which are analyzed but not executed.
     BindEnvironment expression_environment() const;
-    /// Sends PostgreSQL's DEBUG message about an implicitly created index.
-    void report_implicit_index(std::string_view constraint, std::string_view index);
-    /// Sends PostgreSQL's DEBUG message about an implicitly created sequence.
-    void report_implicit_sequence(std::string_view sequence, std::string_view column);
+    /// Links a key or exclusion constraint to its index, reserves their name and adds both to the table. `words` names the
+    /// constraint in PostgreSQL's DEBUG message, such as "PRIMARY KEY".
+    Status add_with_index(ConstraintDescriptor constraint, IndexDescriptor index,
+                          std::string_view words);
 
     RelationDescriptor& table_;
     StatementContext& context_;
@@ -124,13 +126,11 @@ class TableBuilder {
     int own_columns_ = 0;  // number of columns added by place_column() so far
 };
 
-/// Returns the table's live columns for binding expressions outside a plan. Each column's id is its column number.
-std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
 /// Names the column's NOT NULL constraint, or with an empty `name` removes the name. Also sets the column option
 /// not_null_name, through which pg_dump keeps the name. Syntax that is valid in PostgreSQL 15 must not lead here, so that
 /// its dump is the same as there.
 void name_not_null(ColumnDescriptor& column, std::string_view name);
-/// Makes an expression that was bound over table_columns() read from chunks with those columns.
+/// Makes an expression that was bound over numbered_row() read from chunks with those columns.
 void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table);
 
 /// Returns the column whose NOT NULL constraint has this name, or null. A constraint that was given no name has

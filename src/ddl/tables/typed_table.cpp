@@ -93,7 +93,7 @@ Result<Oid> matching_table_type(const RelationDescriptor& table, const ast::Type
     const TypePtr type = TRY(composite_table_type(name, context));
     if (!table.parents.empty())
         return Error(SqlState::kWrongObjectType, "typed tables cannot inherit");
-    const std::vector<ScanColumn> columns = table_columns(table);
+    const std::vector<ScanColumn> columns = numbered_row(table);
     auto column = columns.begin();
     for (const ColumnDescriptor& attribute : type->attributes) {
         if (attribute.dropped) continue;

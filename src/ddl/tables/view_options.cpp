@@ -12,9 +12,7 @@ Result<std::string> view_option_value(const ast::Option& option) {
     if (option.name == "check_option") {
         for (const char* known : {"local", "cascaded"})
             if (equals_ignoring_case(value, known)) return std::string(known);
-        return error(SqlState::kInvalidParameterValue,
-                     "invalid value for enum option \"check_option\": {}", value)
-            .detail("Valid values are \"local\" and \"cascaded\".");
+        return invalid_enum_option("check_option", value, R"("local" and "cascaded")");
     }
     if (option.name != "security_barrier" && option.name != "security_invoker")
         return error(SqlState::kInvalidParameterValue, "unrecognized parameter \"{}\"",
@@ -30,10 +28,10 @@ Status change_view_options(RelationDescriptor& view, ast::List<ast::Option> opti
                            StatementContext& context) {
     if (resets) TRY(check_reset(options));
     for (const ast::Option& option : options) {
-        const std::string prefix = fmt::format("{}=", option.name);
-        std::erase_if(view.options,
-                      [&](const std::string& old) { return old.starts_with(prefix); });
-        if (!resets) view.options.push_back(prefix + TRY(view_option_value(option)));
+        erase_option(view.options, option.name);
+        if (!resets)
+            view.options.push_back(
+                fmt::format("{}={}", option.name, TRY(view_option_value(option))));
     }
     if (view.option("check_option").empty()) return {};
     const std::string_view obstacle =

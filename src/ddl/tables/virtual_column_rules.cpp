@@ -21,7 +21,7 @@ Status check_no_tableoid(const ColumnDescriptor& column, RelationDescriptor tabl
                          StatementContext& context) {
     table.oid = kInvalidOid;  // hides tableoid from the binder
     Result<ExprPtr> bound = UtilityBinder(context.bind_environment(BindPurpose::kDescribe))
-                                .bind_stored(*column.default_value, &table, table_columns(table));
+                                .bind_stored(*column.default_value, &table, numbered_row(table));
     if (bound.ok()) return {};
     return not_supported("tableoid in a virtual generated column");
 }

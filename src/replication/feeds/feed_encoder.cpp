@@ -89,7 +89,7 @@ Status FeedEncoder::describe(Layout& layout, const RelationDescriptor& leaf) {
     const RelationDescriptor& root =
         leaf.oid == selection.table ? leaf : *catalog_->relation(selection.table);
     layout.source = source_of(*layout.table, root, leaf);
-    layout.columns = table_columns(leaf);
+    layout.columns = numbered_row(leaf);
     const auto field_of = [&](const RelationDescriptor& table,
                               std::int16_t number) -> Result<FeedField> {
         const bool exists =

@@ -108,7 +108,7 @@ Status PublishedTable::add_filter(const PublicationDescriptor& publication,
     const StoredTree tree =
         target_ == table_ ? entry->filter : renumbered(entry->filter, *target_, *table_);
     ExprPtr condition = TRY(
-        Binder(environment, parameters).bind_stored(*tree, table_.get(), table_columns(*table_)));
+        Binder(environment, parameters).bind_stored(*tree, table_.get(), numbered_row(*table_)));
     rewrite(condition, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
         const ColumnDescriptor& column = table_->column(static_cast<std::int16_t>(node->column()));
