@@ -8,60 +8,71 @@ struct AlterAction {
     ast::AlterTableKind kind;
     std::string_view words;
     std::string_view targets;  ///< the RelationKind letters of the relations that it applies to
+    AlterPass pass = AlterPass::kOther;
+    RelationLockMode lock = RelationLockMode::kAccessExclusive;
 };
 
-constexpr AlterAction kAlterActions[] = {
-    {ast::AlterTableKind::kAddColumn, "ADD COLUMN", "rf"},
-    {ast::AlterTableKind::kDropColumn, "DROP COLUMN", "rf"},
-    {ast::AlterTableKind::kAlterColumnType, "ALTER COLUMN ... SET DATA TYPE", "rf"},
-    {ast::AlterTableKind::kSetDefault, "ALTER COLUMN ... SET DEFAULT", "rvf"},
-    {ast::AlterTableKind::kDropDefault, "ALTER COLUMN ... SET DEFAULT", "rvf"},
-    {ast::AlterTableKind::kSetNotNull, "ALTER COLUMN ... SET NOT NULL", "rf"},
-    {ast::AlterTableKind::kDropNotNull, "ALTER COLUMN ... DROP NOT NULL", "rf"},
-    {ast::AlterTableKind::kSetExpression, "ALTER COLUMN ... SET EXPRESSION", "rf"},
-    {ast::AlterTableKind::kDropExpression, "ALTER COLUMN ... DROP EXPRESSION", "rf"},
-    {ast::AlterTableKind::kAddIdentity, "ALTER COLUMN ... ADD IDENTITY", "rf"},
-    {ast::AlterTableKind::kSetIdentity, "ALTER COLUMN ... SET", "rf"},
-    {ast::AlterTableKind::kDropIdentity, "ALTER COLUMN ... DROP IDENTITY", "rf"},
-    {ast::AlterTableKind::kSetStatistics, "ALTER COLUMN ... SET STATISTICS", "rmif"},
-    {ast::AlterTableKind::kSetStorage, "ALTER COLUMN ... SET STORAGE", "rmf"},
-    {ast::AlterTableKind::kSetCompression, "ALTER COLUMN ... SET COMPRESSION", "rm"},
-    {ast::AlterTableKind::kSetColumnOptions, "ALTER COLUMN ... SET", "rmf"},
-    {ast::AlterTableKind::kResetColumnOptions, "ALTER COLUMN ... RESET", "rmf"},
-    {ast::AlterTableKind::kAddConstraint, "ADD CONSTRAINT", "rf"},
-    {ast::AlterTableKind::kDropConstraint, "DROP CONSTRAINT", "rf"},
-    {ast::AlterTableKind::kAlterConstraint, "ALTER CONSTRAINT", "r"},
-    {ast::AlterTableKind::kValidateConstraint, "VALIDATE CONSTRAINT", "rf"},
-    {ast::AlterTableKind::kChangeOwner, "OWNER TO", "rvmifS"},
-    {ast::AlterTableKind::kSetTablespace, "SET TABLESPACE", "rmi"},
-    {ast::AlterTableKind::kSetLogged, "SET LOGGED", "rS"},
-    {ast::AlterTableKind::kSetUnlogged, "SET UNLOGGED", "rS"},
-    {ast::AlterTableKind::kSetAccessMethod, "SET ACCESS METHOD", "rm"},
-    {ast::AlterTableKind::kSetOptions, "SET", "rvmi"},
-    {ast::AlterTableKind::kResetOptions, "RESET", "rvmi"},
-    {ast::AlterTableKind::kReplicaIdentity, "REPLICA IDENTITY", "rm"},
-    {ast::AlterTableKind::kClusterOn, "CLUSTER ON", "rm"},
-    {ast::AlterTableKind::kSetWithoutCluster, "SET WITHOUT CLUSTER", "rm"},
-    {ast::AlterTableKind::kSetWithoutOids, "SET WITHOUT OIDS", "rf"},
-    {ast::AlterTableKind::kInherit, "INHERIT", "rf"},
-    {ast::AlterTableKind::kNoInherit, "NO INHERIT", "rf"},
-    {ast::AlterTableKind::kOf, "OF", "r"},
-    {ast::AlterTableKind::kNotOf, "NOT OF", "r"},
-    {ast::AlterTableKind::kEnableTrigger, "ENABLE TRIGGER", "rf"},
-    {ast::AlterTableKind::kDisableTrigger, "DISABLE TRIGGER", "rf"},
-    {ast::AlterTableKind::kEnableRule, "ENABLE RULE", "r"},
-    {ast::AlterTableKind::kDisableRule, "DISABLE RULE", "r"},
-    {ast::AlterTableKind::kEnableRowSecurity, "ENABLE ROW SECURITY", "r"},
-    {ast::AlterTableKind::kDisableRowSecurity, "DISABLE ROW SECURITY", "r"},
-    {ast::AlterTableKind::kForceRowSecurity, "FORCE ROW SECURITY", "r"},
-    {ast::AlterTableKind::kNoForceRowSecurity, "NO FORCE ROW SECURITY", "r"},
-    {ast::AlterTableKind::kAttachPartition, "ATTACH PARTITION", "ri"},
-    {ast::AlterTableKind::kDetachPartition, "DETACH PARTITION", "r"},
-    {ast::AlterTableKind::kForeignOptions, "OPTIONS", "f"},
-    {ast::AlterTableKind::kSplitAt, "SPLIT AT", "r"},
-    {ast::AlterTableKind::kSplitInto, "SPLIT INTO", "r"},
-    {ast::AlterTableKind::kMergeInto, "MERGE INTO", "r"},
-};
+const AlterAction& action_of(ast::AlterTableKind kind) {
+    using enum ast::AlterTableKind;
+    using enum RelationLockMode;
+    using Pass = AlterPass;
+    static constexpr AlterAction kActions[] = {
+        {kAddColumn, "ADD COLUMN", "rf", Pass::kAddColumn},
+        {kDropColumn, "DROP COLUMN", "rf", Pass::kDrop},
+        {kAlterColumnType, "ALTER COLUMN ... SET DATA TYPE", "rf", Pass::kAlterType},
+        {kSetDefault, "ALTER COLUMN ... SET DEFAULT", "rvf", Pass::kAddConstraint},
+        {kDropDefault, "ALTER COLUMN ... SET DEFAULT", "rvf", Pass::kDrop},
+        {kSetNotNull, "ALTER COLUMN ... SET NOT NULL", "rf", Pass::kChangeColumn},
+        {kDropNotNull, "ALTER COLUMN ... DROP NOT NULL", "rf", Pass::kDrop},
+        {kSetExpression, "ALTER COLUMN ... SET EXPRESSION", "rf", Pass::kChangeColumn},
+        {kDropExpression, "ALTER COLUMN ... DROP EXPRESSION", "rf", Pass::kDrop},
+        {kAddIdentity, "ALTER COLUMN ... ADD IDENTITY", "rf", Pass::kAddConstraint},
+        {kSetIdentity, "ALTER COLUMN ... SET", "rf"},
+        {kDropIdentity, "ALTER COLUMN ... DROP IDENTITY", "rf", Pass::kDrop},
+        {kSetStatistics, "ALTER COLUMN ... SET STATISTICS", "rmif", Pass::kOther,
+         kShareUpdateExclusive},
+        {kSetStorage, "ALTER COLUMN ... SET STORAGE", "rmf"},
+        {kSetCompression, "ALTER COLUMN ... SET COMPRESSION", "rm"},
+        {kSetColumnOptions, "ALTER COLUMN ... SET", "rmf", Pass::kOther, kShareUpdateExclusive},
+        {kResetColumnOptions, "ALTER COLUMN ... RESET", "rmf", Pass::kOther, kShareUpdateExclusive},
+        {kAddConstraint, "ADD CONSTRAINT", "rf", Pass::kAddConstraint},
+        {kDropConstraint, "DROP CONSTRAINT", "rf", Pass::kDrop},
+        {kAlterConstraint, "ALTER CONSTRAINT", "r"},
+        {kValidateConstraint, "VALIDATE CONSTRAINT", "rf", Pass::kOther, kShareUpdateExclusive},
+        {kChangeOwner, "OWNER TO", "rvmifS"},
+        {kSetTablespace, "SET TABLESPACE", "rmi"},
+        {kSetLogged, "SET LOGGED", "rS"},
+        {kSetUnlogged, "SET UNLOGGED", "rS"},
+        {kSetAccessMethod, "SET ACCESS METHOD", "rm"},
+        {kSetOptions, "SET", "rvmi", Pass::kOther, kShareUpdateExclusive},
+        {kResetOptions, "RESET", "rvmi", Pass::kOther, kShareUpdateExclusive},
+        {kReplicaIdentity, "REPLICA IDENTITY", "rm"},
+        {kClusterOn, "CLUSTER ON", "rm", Pass::kOther, kShareUpdateExclusive},
+        {kSetWithoutCluster, "SET WITHOUT CLUSTER", "rm", Pass::kOther, kShareUpdateExclusive},
+        {kSetWithoutOids, "SET WITHOUT OIDS", "rf"},
+        {kInherit, "INHERIT", "rf"},
+        {kNoInherit, "NO INHERIT", "rf"},
+        {kOf, "OF", "r"},
+        {kNotOf, "NOT OF", "r"},
+        {kEnableTrigger, "ENABLE TRIGGER", "rf", Pass::kOther, kShareRowExclusive},
+        {kDisableTrigger, "DISABLE TRIGGER", "rf", Pass::kOther, kShareRowExclusive},
+        {kEnableRule, "ENABLE RULE", "r"},
+        {kDisableRule, "DISABLE RULE", "r"},
+        {kEnableRowSecurity, "ENABLE ROW SECURITY", "r"},
+        {kDisableRowSecurity, "DISABLE ROW SECURITY", "r"},
+        {kForceRowSecurity, "FORCE ROW SECURITY", "r"},
+        {kNoForceRowSecurity, "NO FORCE ROW SECURITY", "r"},
+        {kAttachPartition, "ATTACH PARTITION", "ri", Pass::kOther, kShareUpdateExclusive},
+        {kDetachPartition, "DETACH PARTITION", "r"},
+        {kForeignOptions, "OPTIONS", "f"},
+        {kSplitAt, "SPLIT AT", "r", Pass::kOther, kAccessShare},
+        {kSplitInto, "SPLIT INTO", "r", Pass::kOther, kAccessShare},
+        {kMergeInto, "MERGE INTO", "r", Pass::kOther, kAccessShare},
+    };
+    const AlterAction* action = std::ranges::find(kActions, kind, &AlterAction::kind);
+    ASSERT(action != std::end(kActions));
+    return *action;
+}
 
 Status check_named_kind(const ast::AlterTableStatement& statement, RelationKind kind) {
     // ALTER TABLE accepts every kind of relation.
@@ -89,18 +100,41 @@ Status check_foreign_table_constraints(const ast::AlterTableCommand& command) {
 
 }  // namespace
 
+AlterPass pass_of(const ast::AlterTableCommand& command) {
+    using enum ast::ConstraintKind;
+    if (command.kind == ast::AlterTableKind::kAddConstraint) {
+        const ast::ConstraintKind added = command.constraint->kind;
+        if (added == kPrimaryKey || added == kUnique || added == kExclusion)
+            return AlterPass::kAddKey;
+    }
+    return action_of(command.kind).pass;
+}
+
+RelationLockMode lock_of(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    if (command.kind == kDetachPartition && command.number != 0)
+        return RelationLockMode::kShareUpdateExclusive;
+    // The option `virtual` rewrites the table.
+    if (command.kind == kSetColumnOptions &&
+        std::ranges::count(command.options, "virtual", &ast::Option::name) > 0)
+        return RelationLockMode::kAccessExclusive;
+    if (command.kind == kAddConstraint &&
+        command.constraint->kind == ast::ConstraintKind::kForeignKey)
+        return RelationLockMode::kShareRowExclusive;
+    return action_of(command.kind).lock;
+}
+
 Status check_alter_target(const ast::AlterTableStatement& statement, RelationKind kind,
                           bool is_partitioned) {
     TRY(check_named_kind(statement, kind));
     for (const ast::AlterTableCommand& command : statement.commands) {
-        const auto action = std::ranges::find(kAlterActions, command.kind, &AlterAction::kind);
-        ASSERT(action != std::end(kAlterActions));
+        const AlterAction& action = action_of(command.kind);
         const bool is_column_options =
             command.kind == ast::AlterTableKind::kForeignOptions && !command.name.empty();
-        if (std::ranges::count(action->targets, static_cast<char>(kind)) == 0)
+        if (std::ranges::count(action.targets, static_cast<char>(kind)) == 0)
             return error(SqlState::kWrongObjectType,
                          "ALTER action {}{} cannot be performed on relation \"{}\"",
-                         is_column_options ? "ALTER COLUMN ... " : "", action->words,
+                         is_column_options ? "ALTER COLUMN ... " : "", action.words,
                          statement.relation.name)
                 .detail(fmt::format("This operation is not supported for {}{}{}.",
                                     is_partitioned ? "partitioned " : "", relation_kind_name(kind),
@@ -110,7 +144,7 @@ Status check_alter_target(const ast::AlterTableStatement& statement, RelationKin
         if (statement.commands.size() > 1 &&
             (is_attach || command.kind == ast::AlterTableKind::kDetachPartition))
             return error(SqlState::kSyntaxError, "{} cannot be combined with other changes",
-                         action->words);
+                         action.words);
         if (is_attach && kind == RelationKind::kIndex && command.bound)
             return error(SqlState::kInvalidObjectDefinition, "\"{}\" is not a partitioned table",
                          statement.relation.name);

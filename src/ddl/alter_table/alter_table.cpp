@@ -22,49 +22,6 @@
 namespace aerolith {
 namespace {
 
-/// Subcommands run in the order of these passes, regardless of their order in the statement.
-enum class Pass : std::uint8_t {
-    kDrop,
-    kAlterType,
-    kAddColumn,
-    kChangeColumn,
-    kAddKey,
-    kAddConstraint,
-    kOther
-};
-
-bool is_key(const ast::Constraint& constraint) {
-    return constraint.kind == ast::ConstraintKind::kPrimaryKey ||
-           constraint.kind == ast::ConstraintKind::kUnique ||
-           constraint.kind == ast::ConstraintKind::kExclusion;
-}
-
-Pass pass_of(const ast::AlterTableCommand& command) {
-    switch (command.kind) {
-        case ast::AlterTableKind::kDropColumn:
-        case ast::AlterTableKind::kDropConstraint:
-        case ast::AlterTableKind::kDropNotNull:
-        case ast::AlterTableKind::kDropIdentity:
-        case ast::AlterTableKind::kDropDefault:
-        case ast::AlterTableKind::kDropExpression:
-            return Pass::kDrop;
-        case ast::AlterTableKind::kAlterColumnType:
-            return Pass::kAlterType;
-        case ast::AlterTableKind::kAddColumn:
-            return Pass::kAddColumn;
-        case ast::AlterTableKind::kSetNotNull:
-        case ast::AlterTableKind::kSetExpression:
-            return Pass::kChangeColumn;
-        case ast::AlterTableKind::kSetDefault:
-        case ast::AlterTableKind::kAddIdentity:
-            return Pass::kAddConstraint;
-        case ast::AlterTableKind::kAddConstraint:
-            return is_key(*command.constraint) ? Pass::kAddKey : Pass::kAddConstraint;
-        default:
-            return Pass::kOther;
-    }
-}
-
 std::vector<const ast::AlterTableCommand*> in_order(const ast::AlterTableStatement& statement) {
     std::vector<const ast::AlterTableCommand*> commands;
     for (const ast::AlterTableCommand& command : statement.commands) commands.push_back(&command);
@@ -72,43 +29,8 @@ std::vector<const ast::AlterTableCommand*> in_order(const ast::AlterTableStateme
     return commands;
 }
 
-RelationLockMode lock_of(const ast::AlterTableCommand& command) {
-    switch (command.kind) {
-        case ast::AlterTableKind::kSplitAt:
-        case ast::AlterTableKind::kSplitInto:
-        case ast::AlterTableKind::kMergeInto:
-            return RelationLockMode::kAccessShare;
-        case ast::AlterTableKind::kDetachPartition:
-            return command.number == 0 ? RelationLockMode::kAccessExclusive
-                                       : RelationLockMode::kShareUpdateExclusive;
-        case ast::AlterTableKind::kSetColumnOptions:
-            // The option `virtual` rewrites the table.
-            return std::ranges::count(command.options, "virtual", &ast::Option::name) > 0
-                       ? RelationLockMode::kAccessExclusive
-                       : RelationLockMode::kShareUpdateExclusive;
-        case ast::AlterTableKind::kResetColumnOptions:
-        case ast::AlterTableKind::kClusterOn:
-        case ast::AlterTableKind::kSetWithoutCluster:
-        case ast::AlterTableKind::kAttachPartition:
-        case ast::AlterTableKind::kValidateConstraint:
-        case ast::AlterTableKind::kSetStatistics:
-        case ast::AlterTableKind::kSetOptions:
-        case ast::AlterTableKind::kResetOptions:
-            return RelationLockMode::kShareUpdateExclusive;
-        case ast::AlterTableKind::kEnableTrigger:
-        case ast::AlterTableKind::kDisableTrigger:
-            return RelationLockMode::kShareRowExclusive;
-        case ast::AlterTableKind::kAddConstraint:
-            return command.constraint->kind == ast::ConstraintKind::kForeignKey
-                       ? RelationLockMode::kShareRowExclusive
-                       : RelationLockMode::kAccessExclusive;
-        default:
-            return RelationLockMode::kAccessExclusive;
-    }
-}
-
 /// Returns the strongest lock mode that any subcommand needs.
-RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
+RelationLockMode strongest_lock(const ast::AlterTableStatement& statement) {
     RelationLockMode mode = RelationLockMode::kAccessShare;
     for (const ast::AlterTableCommand& command : statement.commands)
         mode = std::max(mode, lock_of(command));
@@ -140,7 +62,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
     if (std::ranges::any_of(statement.commands,
                             is_partitioned ? recurses_to_partitions : recurses_to_children)) {
         for (RelationPtr& table :
-             TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
+             TRY(lock_descendants(table_->oid, strongest_lock(statement), context_))) {
             // The parent's owner may enable or disable the triggers that partitions inherit.
             if (!std::ranges::all_of(statement.commands, switches_triggers))
                 TRY(require_owner(*table, context_));
@@ -154,7 +76,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
         return {};
     };
     for (const ast::AlterTableCommand* command : in_order(statement)) {
-        if (pass_of(*command) > Pass::kAlterType) TRY(finish_all_types());
+        if (pass_of(*command) > AlterPass::kAlterType) TRY(finish_all_types());
         if (changes_shards(*command)) TRY(rewrite_or_validate_rows());
         TRY(check_inherited(*command, statement.only));
         TRY(check_partitioning(*command, statement.only));
@@ -189,7 +111,7 @@ Status TableAlteration::define(const ast::AlterTableStatement& statement) {
                      "table \"{}\" gained a parent or child table while its rows were being copied",
                      table_->name);
     for (const ast::AlterTableCommand* command : in_order(statement)) {
-        if (pass_of(*command) > Pass::kAlterType) TRY(finish_types());
+        if (pass_of(*command) > AlterPass::kAlterType) TRY(finish_types());
         TRY(apply(*command));
     }
     return finish_types();
@@ -218,6 +140,55 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
     using Kind = ast::AlterTableKind;
     if (context_.role_restriction() != kCascadedDrop) TRY(check_keeps_table_type(*table_, command));
     if (command.kind == Kind::kAlterColumnType) TRY(check_row_type_unused());
+    using Handler = Status (TableAlteration::*)(const ast::AlterTableCommand&);
+    static constexpr std::pair<Kind, Handler> kHandlers[] = {
+        {Kind::kAlterColumnType, &TableAlteration::alter_type},
+        {Kind::kSetDefault, &TableAlteration::change_default},
+        {Kind::kDropDefault, &TableAlteration::change_default},
+        {Kind::kDropNotNull, &TableAlteration::drop_not_null},
+        {Kind::kSetNotNull, &TableAlteration::change_column},
+        {Kind::kSetStorage, &TableAlteration::change_column},
+        {Kind::kSetCompression, &TableAlteration::change_column},
+        {Kind::kAddIdentity, &TableAlteration::change_column},
+        {Kind::kSetIdentity, &TableAlteration::change_column},
+        {Kind::kDropIdentity, &TableAlteration::change_column},
+        {Kind::kAddConstraint, &TableAlteration::add_constraint},
+        {Kind::kAlterConstraint, &TableAlteration::alter_constraint},
+        {Kind::kDropExpression, &TableAlteration::drop_expression},
+        {Kind::kSetExpression, &TableAlteration::set_expression},
+        {Kind::kDropConstraint, &TableAlteration::drop_constraint},
+        {Kind::kValidateConstraint, &TableAlteration::validate_constraint},
+        {Kind::kChangeOwner, &TableAlteration::change_owner},
+        {Kind::kInherit, &TableAlteration::add_parent},
+        {Kind::kNoInherit, &TableAlteration::drop_parent},
+        {Kind::kDetachPartition, &TableAlteration::detach_partition},
+        {Kind::kClusterOn, &TableAlteration::set_clustered},
+        {Kind::kSetWithoutCluster, &TableAlteration::set_clustered},
+        {Kind::kSplitAt, &TableAlteration::split_at},
+        {Kind::kSplitInto, &TableAlteration::split_into},
+        {Kind::kMergeInto, &TableAlteration::merge_into},
+        {Kind::kSetStatistics, &TableAlteration::set_statistics},
+        {Kind::kSetColumnOptions, &TableAlteration::set_column_options},
+        {Kind::kResetColumnOptions, &TableAlteration::set_column_options},
+        {Kind::kEnableTrigger, &TableAlteration::enable_triggers},
+        {Kind::kDisableTrigger, &TableAlteration::enable_triggers},
+        {Kind::kEnableRule, &TableAlteration::enable_rule},
+        {Kind::kDisableRule, &TableAlteration::enable_rule},
+        {Kind::kEnableRowSecurity, &TableAlteration::set_row_security},
+        {Kind::kDisableRowSecurity, &TableAlteration::set_row_security},
+        {Kind::kForceRowSecurity, &TableAlteration::set_row_security},
+        {Kind::kNoForceRowSecurity, &TableAlteration::set_row_security},
+        {Kind::kReplicaIdentity, &TableAlteration::set_replica_identity},
+        {Kind::kOf, &TableAlteration::set_table_type},
+        {Kind::kNotOf, &TableAlteration::set_table_type},
+        {Kind::kForeignOptions, &TableAlteration::set_foreign_options},
+        {Kind::kSetTablespace, &TableAlteration::set_tablespace},
+        {Kind::kSetLogged, &TableAlteration::set_logged},
+        {Kind::kSetUnlogged, &TableAlteration::set_logged},
+        {Kind::kSetAccessMethod, &TableAlteration::set_access_method},
+    };
+    for (const auto& [kind, handler] : kHandlers)
+        if (kind == command.kind) return (this->*handler)(command);
     switch (command.kind) {
         case ast::AlterTableKind::kAddColumn:
         case ast::AlterTableKind::kDropColumn: {
@@ -225,55 +196,12 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             TRY(command.kind == Kind::kAddColumn ? add_column(command) : drop_column(command));
             return reshape_row_type(*had);
         }
-        case ast::AlterTableKind::kAlterColumnType:
-            return alter_type(command);
-        case ast::AlterTableKind::kSetDefault:
-        case ast::AlterTableKind::kDropDefault:
-            return change_default(command);
-        case ast::AlterTableKind::kDropNotNull:
-            return drop_not_null(command);
-        case ast::AlterTableKind::kSetNotNull:
-        case ast::AlterTableKind::kSetStorage:
-        case ast::AlterTableKind::kSetCompression:
-        case ast::AlterTableKind::kAddIdentity:
-        case ast::AlterTableKind::kSetIdentity:
-        case ast::AlterTableKind::kDropIdentity:
-            return change_column(command);
-        case ast::AlterTableKind::kAddConstraint:
-            return add_constraint(command);
-        case ast::AlterTableKind::kAlterConstraint:
-            return alter_constraint(command);
-        case ast::AlterTableKind::kDropExpression:
-            return drop_expression(command);
-        case ast::AlterTableKind::kSetExpression:
-            return set_expression(command);
-        case ast::AlterTableKind::kDropConstraint:
-            return drop_constraint(command);
-        case ast::AlterTableKind::kValidateConstraint:
-            return validate_constraint(command);
-        case ast::AlterTableKind::kChangeOwner:
-            return change_owner(command);
-        case ast::AlterTableKind::kInherit:
-            return add_parent(command);
-        case ast::AlterTableKind::kNoInherit:
-            return drop_parent(command);
         case ast::AlterTableKind::kAttachPartition: {
             const RelationPtr partition = TRY(lock_new_partition(command, context_));
             return attach_partition(partition, [&] {
                 return validate_partition_bound(*command.bound, partition->name, *table_, context_);
             });
         }
-        case ast::AlterTableKind::kDetachPartition:
-            return detach_partition(command);
-        case ast::AlterTableKind::kClusterOn:
-        case ast::AlterTableKind::kSetWithoutCluster:
-            return set_clustered(command);
-        case ast::AlterTableKind::kSplitAt:
-            return split_at(command);
-        case ast::AlterTableKind::kSplitInto:
-            return split_into(command);
-        case ast::AlterTableKind::kMergeInto:
-            return merge_into(command);
         case ast::AlterTableKind::kSetOptions:
         case ast::AlterTableKind::kResetOptions: {
             if (table_->kind != RelationKind::kView) return set_options(command);
@@ -282,42 +210,11 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
                                     context_));
             return save(view);
         }
-        case ast::AlterTableKind::kSetStatistics:
-            return set_statistics(command);
-        case ast::AlterTableKind::kSetColumnOptions:
-        case ast::AlterTableKind::kResetColumnOptions:
-            return set_column_options(command);
-        case ast::AlterTableKind::kEnableTrigger:
-        case ast::AlterTableKind::kDisableTrigger:
-            return enable_triggers(command);
-        case ast::AlterTableKind::kEnableRule:
-        case ast::AlterTableKind::kDisableRule:
-            return enable_rule(command);
-        case ast::AlterTableKind::kEnableRowSecurity:
-        case ast::AlterTableKind::kDisableRowSecurity:
-        case ast::AlterTableKind::kForceRowSecurity:
-        case ast::AlterTableKind::kNoForceRowSecurity:
-            return set_row_security(command);
-        case ast::AlterTableKind::kReplicaIdentity:
-            return set_replica_identity(command);
-        case ast::AlterTableKind::kOf:
-        case ast::AlterTableKind::kNotOf:
-            return set_table_type(command);
-        case ast::AlterTableKind::kForeignOptions:
-            return set_foreign_options(command);
-        case ast::AlterTableKind::kSetTablespace:
-            return set_tablespace(command);
-        case ast::AlterTableKind::kSetLogged:
-        case ast::AlterTableKind::kSetUnlogged:
-            return set_logged(command);
-        case ast::AlterTableKind::kSetAccessMethod:
-            return set_access_method(command);
         case ast::AlterTableKind::kSetWithoutOids:  // no table has OIDs
             return {};
         default:
-            break;
+            return not_supported("this form of ALTER TABLE", command.location);
     }
-    return not_supported("this form of ALTER TABLE", command.location);
 }
 
 Status TableAlteration::save(const RelationDescriptor& changed) {
@@ -422,7 +319,7 @@ Status alter_relation(const ast::AlterTableStatement& statement, RelationPtr rel
         locked = relation->oid;
         TRY(context.lock_latest(locked, relation->kind == RelationKind::kView
                                             ? RelationLockMode::kAccessExclusive
-                                            : lock_of(statement)));
+                                            : strongest_lock(statement)));
         relation = TRY(find_relation(statement.relation, context));
         TRY(check());
     }
