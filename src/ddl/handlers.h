@@ -1,12 +1,13 @@
 #pragma once
 
 #include "ddl/statement_context.h"
+#include "parser/ast/all.h"
 
 namespace aerolith {
 
 /// Declares the handlers of handlers.def. Each executes one kind of statement and returns its command tag.
 #define AEROLITH_HANDLER(kind, function, tag) \
-    Result<std::string> function(const ast::Statement& statement, StatementContext& context);
+    Result<std::string> function(const ast::kind##Statement& statement, StatementContext& context);
 #include "ddl/handlers.def"
 #undef AEROLITH_HANDLER
 

@@ -3,13 +3,14 @@
 namespace aerolith {
 namespace {
 
-struct UtilityEntry {
-    ast::StatementKind kind;
-    UtilityHandler handler;
-};
+template <class Node, Result<std::string> (*handler)(const Node&, StatementContext&)>
+Result<std::string> call_handler(const ast::Statement& statement, StatementContext& context) {
+    return handler(statement.as<Node>(), context);
+}
 
-constexpr UtilityEntry kUtilities[] = {
-#define AEROLITH_HANDLER(kind, function, tag) {ast::StatementKind::k##kind, function},
+constexpr std::pair<ast::StatementKind, UtilityHandler> kUtilities[] = {
+#define AEROLITH_HANDLER(kind, function, tag) \
+    {ast::StatementKind::k##kind, call_handler<ast::kind##Statement, function>},
 #include "ddl/handlers.def"
 #undef AEROLITH_HANDLER
 };
@@ -17,9 +18,8 @@ constexpr UtilityEntry kUtilities[] = {
 }  // namespace
 
 UtilityHandler find_utility(ast::StatementKind kind) {
-    for (const UtilityEntry& entry : kUtilities) {
-        if (entry.kind == kind) return entry.handler;
-    }
+    for (const auto& [each, handler] : kUtilities)
+        if (each == kind) return handler;
     return nullptr;
 }
 

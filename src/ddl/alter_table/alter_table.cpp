@@ -349,8 +349,8 @@ Status alter_relation_or_index(const ast::AlterTableStatement& statement,
 
 }  // namespace
 
-Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterTableStatement>();
+Result<std::string> execute_alter_table(const ast::AlterTableStatement& statement,
+                                        StatementContext& context) {
     TRY(statement.all_in_tablespace.empty() ? alter_relation_or_index(statement, context)
                                             : move_all_in_tablespace(statement, context));
     return alter_tag(statement.object_type);

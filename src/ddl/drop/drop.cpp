@@ -185,8 +185,7 @@ Status drop_objects(const ObjectKind& kind, const ast::DropStatement& statement,
 
 }  // namespace
 
-Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::DropStatement>();
+Result<std::string> execute_drop(const ast::DropStatement& statement, StatementContext& context) {
     const ast::ObjectType type = statement.object_type;
     if (type == ast::ObjectType::kIndex)
         TRY(drop_indexes(statement, context));

@@ -113,9 +113,8 @@ Status move_extension(std::string_view name, Oid schema, StatementContext& conte
     return {};
 }
 
-Result<std::string> execute_alter_extension(const ast::Statement& syntax,
+Result<std::string> execute_alter_extension(const ast::AlterExtensionStatement& statement,
                                             StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterExtensionStatement>();
     if (statement.action == ast::AlterExtensionStatement::Action::kUpdate)
         TRY(update_extension(statement.name, statement.version, context));
     else

@@ -25,8 +25,8 @@ Result<Oid> owned_dependent(const ast::AlterDependsStatement& statement,
 
 }  // namespace
 
-Result<std::string> execute_alter_depends(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterDependsStatement>();
+Result<std::string> execute_alter_depends(const ast::AlterDependsStatement& statement,
+                                          StatementContext& context) {
     const Oid object = TRY(owned_dependent(statement, context));
     if (statement.extension == kPlpgsqlName) return not_supported("DEPENDS ON EXTENSION plpgsql");
     const ExtensionDescriptor* found = find_extension(statement.extension, context);

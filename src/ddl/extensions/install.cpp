@@ -251,9 +251,8 @@ class ExtensionInstaller {
 
 }  // namespace
 
-Result<std::string> execute_create_extension(const ast::Statement& syntax,
+Result<std::string> execute_create_extension(const ast::CreateExtensionStatement& statement,
                                              StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateExtensionStatement>();
     if (has_extension(statement.name, context)) {
         TRY(context.skip_or_fail(statement.if_not_exists,
                                  duplicate_object("extension", statement.name)));

@@ -37,8 +37,8 @@ Status try_constant_conditions(const RelationDescriptor& table, const IndexDescr
 
 }  // namespace
 
-Result<std::string> execute_create_index(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateIndexStatement>();
+Result<std::string> execute_create_index(const ast::CreateIndexStatement& statement,
+                                         StatementContext& context) {
     if (statement.concurrently) TRY(outside_block("CREATE INDEX CONCURRENTLY", context));
     const RelationPtr table = TRY(lock_indexed(
         statement.relation,

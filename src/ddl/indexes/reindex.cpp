@@ -283,8 +283,9 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     return build_index(context.catalog().relation(table), built, context);
 }
 
-Result<std::string> execute_reindex(const ast::Statement& syntax, StatementContext& context) {
-    TRY(Reindexing(syntax.as<ast::ReindexStatement>(), context).run());
+Result<std::string> execute_reindex(const ast::ReindexStatement& statement,
+                                    StatementContext& context) {
+    TRY(Reindexing(statement, context).run());
     return std::string("REINDEX");
 }
 

@@ -138,8 +138,8 @@ Status cluster(const ast::ClusterStatement& statement, bool verbose, StatementCo
 
 }  // namespace
 
-Result<std::string> execute_cluster(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::ClusterStatement>();
+Result<std::string> execute_cluster(const ast::ClusterStatement& statement,
+                                    StatementContext& context) {
     bool verbose = false;
     for (const ast::Option& option : statement.options) {
         if (option.name != "verbose")

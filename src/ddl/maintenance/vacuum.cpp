@@ -342,8 +342,8 @@ Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
     return context.eval().check_interrupts();
 }
 
-Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::VacuumStatement>();
+Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
+                                   StatementContext& context) {
     VacuumOptions options = TRY(read_options(statement));
     std::string tag = statement.is_vacuum ? "VACUUM" : "ANALYZE";
     if (statement.is_vacuum) TRY(outside_block("VACUUM", context));
@@ -399,7 +399,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
     return tag;
 }
 
-Result<std::string> execute_checkpoint(const ast::Statement&, StatementContext& context) {
+Result<std::string> execute_checkpoint(const ast::CheckpointStatement&, StatementContext& context) {
     const AccessChecker authority = authority_of(context);
     const Oid role = context.current_role();
     if (!authority.is_superuser(role) && !authority.acts_as(role, kCheckpointRole))

@@ -65,9 +65,8 @@ Error unusable_index_method(std::string_view name, const Catalog& catalog) {
     return wrong_access_method(name, method || name == "heap", "INDEX");
 }
 
-Result<std::string> execute_create_access_method(const ast::Statement& syntax,
+Result<std::string> execute_create_access_method(const ast::CreateAccessMethodStatement& statement,
                                                  StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateAccessMethodStatement>();
     TRY(require_superuser("create", "access method", statement.name, context));
     AccessMethodDescriptor method;
     method.name = statement.name;

@@ -359,9 +359,8 @@ class AggregateMaker {
 
 }  // namespace
 
-Result<std::string> execute_create_aggregate(const ast::Statement& syntax,
+Result<std::string> execute_create_aggregate(const ast::CreateAggregateStatement& statement,
                                              StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateAggregateStatement>();
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
     FunctionDescriptor function = TRY(AggregateMaker(statement, context).make());
     function.schema = schema;

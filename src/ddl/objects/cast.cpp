@@ -120,8 +120,8 @@ Status require_owner_of_cast(const CastSpec& cast, StatementContext& context) {
                  display_type_name(cast.source, context), display_type_name(cast.target, context));
 }
 
-Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateCastStatement>();
+Result<std::string> execute_create_cast(const ast::CreateCastStatement& statement,
+                                        StatementContext& context) {
     const std::vector<Oid> types = TRY(types_named(statement.types.argument_types, context));
     for (Oid type : types) TRY(require_usage(type, context));
     const TypeInfo &source = type_info(types[0]), &target = type_info(types[1]);

@@ -118,9 +118,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<CollationDescriptor>) {
              find_in_schema<CollationDescriptor>, missing_collation, drop_missing_collation}};
 }
 
-Result<std::string> execute_create_collation(const ast::Statement& syntax,
+Result<std::string> execute_create_collation(const ast::CreateCollationStatement& statement,
                                              StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateCollationStatement>();
     CollationDescriptor collation;
     collation.schema = TRY(creation_schema(relation_name(statement.name), context));
     collation.name = statement.name.base();
@@ -146,10 +145,10 @@ Result<std::string> execute_create_collation(const ast::Statement& syntax,
     return std::string("CREATE COLLATION");
 }
 
-Result<std::string> execute_alter_collation(const ast::Statement& syntax,
+Result<std::string> execute_alter_collation(const ast::AlterCollationStatement& statement,
                                             StatementContext& context) {
-    auto changed = TRY(get_owned<CollationDescriptor>(
-        ast::ObjectType::kCollation, syntax.as<ast::AlterCollationStatement>().object, context));
+    auto changed =
+        TRY(get_owned<CollationDescriptor>(ast::ObjectType::kCollation, statement.object, context));
     refresh_version(changed.version, find_collation(changed.key()), context);
     TRY(context.save(changed));
     return alter_tag(ast::ObjectType::kCollation);

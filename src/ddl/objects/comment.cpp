@@ -188,15 +188,16 @@ Status set_comment(const ast::CommentStatement& statement, StatementContext& con
 
 }  // namespace
 
-Result<std::string> execute_comment(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CommentStatement>();
+Result<std::string> execute_comment(const ast::CommentStatement& statement,
+                                    StatementContext& context) {
     TRY(set_comment(statement, context));
     return std::string("COMMENT");
 }
 
 /// Fails as PostgreSQL does without a label provider. Providers are C libraries.
-Result<std::string> execute_security_label(const ast::Statement& syntax, StatementContext&) {
-    const std::string_view provider = syntax.as<ast::SecurityLabelStatement>().provider;
+Result<std::string> execute_security_label(const ast::SecurityLabelStatement& statement,
+                                           StatementContext&) {
+    const std::string_view provider = statement.provider;
     if (provider.empty())
         return Error(SqlState::kInvalidParameterValue,
                      "no security label providers have been loaded");

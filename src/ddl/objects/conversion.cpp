@@ -36,12 +36,11 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ConversionDescriptor>) {
              find_in_schema<ConversionDescriptor>}};
 }
 
-Result<std::string> execute_create_conversion(const ast::Statement& syntax,
+Result<std::string> execute_create_conversion(const ast::CreateConversionStatement& statement,
                                               StatementContext& context) {
     using namespace type_oid;
     constexpr Oid kCstringType = 2275, kInternalType = 2281;
     constexpr Oid kArguments[] = {kInt4, kInt4, kCstringType, kInternalType, kInt4, kBool};
-    const auto& statement = syntax.as<ast::CreateConversionStatement>();
     ConversionDescriptor conversion;
     conversion.schema = TRY(creation_schema(relation_name(statement.name), context));
     conversion.name = statement.name.base();

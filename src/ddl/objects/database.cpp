@@ -146,9 +146,8 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
 }
 
 /// OWNER TO and RENAME are separate statement kinds and are not handled here.
-Result<std::string> execute_alter_database(const ast::Statement& syntax,
+Result<std::string> execute_alter_database(const ast::AlterDatabaseStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterDatabaseStatement>();
     const DatabaseDescriptor* database = TRY(get_database(statement.name, context));
     if (!statement.set && statement.options.empty() && !statement.refresh_collation_version)
         return not_supported("this form of ALTER DATABASE");
@@ -171,8 +170,8 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
     return std::string("ALTER DATABASE");
 }
 
-Result<std::string> execute_drop_database(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::DropDatabaseStatement>();
+Result<std::string> execute_drop_database(const ast::DropDatabaseStatement& statement,
+                                          StatementContext& context) {
     TRY(outside_block("DROP DATABASE", context));
     const DatabaseDescriptor* database = context.catalog().find_database(statement.name);
     if (!database) {

@@ -46,9 +46,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<EventTriggerDescriptor>) {
              find_in_database<EventTriggerDescriptor>}};
 }
 
-Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
+Result<std::string> execute_create_event_trigger(const ast::CreateEventTriggerStatement& statement,
                                                  StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateEventTriggerStatement>();
     TRY(require_superuser("create", "event trigger", statement.name, context));
     EventTriggerDescriptor trigger;
     trigger.name = statement.name;
@@ -73,9 +72,8 @@ Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
     return std::string("CREATE EVENT TRIGGER");
 }
 
-Result<std::string> execute_alter_event_trigger(const ast::Statement& syntax,
+Result<std::string> execute_alter_event_trigger(const ast::AlterEventTriggerStatement& statement,
                                                 StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterEventTriggerStatement>();
     auto changed = TRY(get_owned<EventTriggerDescriptor>(ast::ObjectType::kEventTrigger,
                                                          statement.trigger, context));
     changed.enabled = statement.enabled;

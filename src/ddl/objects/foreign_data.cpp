@@ -76,9 +76,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ForeignServerDescriptor>) {
              .check_new_owner = check_server_owner}};
 }
 
-Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
-                                                   StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateForeignWrapperStatement>();
+Result<std::string> execute_create_foreign_wrapper(
+    const ast::CreateForeignWrapperStatement& statement, StatementContext& context) {
     TRY(require_superuser("create", "foreign-data wrapper", statement.name, context));
     ForeignWrapperDescriptor wrapper;
     wrapper.name = statement.name;
@@ -91,9 +90,8 @@ Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
     return std::string("CREATE FOREIGN DATA WRAPPER");
 }
 
-Result<std::string> execute_create_foreign_server(const ast::Statement& syntax,
-                                                  StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateForeignServerStatement>();
+Result<std::string> execute_create_foreign_server(
+    const ast::CreateForeignServerStatement& statement, StatementContext& context) {
     ForeignServerDescriptor server;
     server.name = statement.name;
     server.owner = context.current_role();
@@ -109,10 +107,9 @@ Result<std::string> execute_create_foreign_server(const ast::Statement& syntax,
     return std::string("CREATE SERVER");
 }
 
-Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
-                                                  StatementContext& context) {
+Result<std::string> execute_alter_foreign_wrapper(
+    const ast::AlterForeignDataWrapperStatement& statement, StatementContext& context) {
     constexpr auto kType = ast::ObjectType::kForeignDataWrapper;
-    const auto& statement = syntax.as<ast::AlterForeignDataWrapperStatement>();
     TRY(require_superuser("alter", "foreign-data wrapper", statement.wrapper.name.base(), context));
     const Oid oid = TRY(get_object(kType, statement.wrapper, context)).head.oid;
     ForeignWrapperDescriptor changed =
@@ -135,9 +132,9 @@ Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
     return alter_tag(kType);
 }
 
-Result<std::string> execute_alter_server(const ast::Statement& syntax, StatementContext& context) {
+Result<std::string> execute_alter_server(const ast::AlterServerStatement& statement,
+                                         StatementContext& context) {
     constexpr auto kType = ast::ObjectType::kForeignServer;
-    const auto& statement = syntax.as<ast::AlterServerStatement>();
     auto changed = TRY(get_owned<ForeignServerDescriptor>(kType, statement.server, context));
     if (statement.sets_version) changed.version = statement.version;
     TRY(change_foreign_options(changed.options, statement.options));
@@ -173,9 +170,8 @@ Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableState
     return validate_foreign_options(table, context);
 }
 
-Result<std::string> execute_import_foreign_schema(const ast::Statement& syntax,
-                                                  StatementContext& context) {
-    const auto& statement = syntax.as<ast::ImportForeignSchemaStatement>();
+Result<std::string> execute_import_foreign_schema(
+    const ast::ImportForeignSchemaStatement& statement, StatementContext& context) {
     const Oid server =
         TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
     TRY(creation_schema({{}, statement.local_schema, {}}, context));

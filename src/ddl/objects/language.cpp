@@ -48,9 +48,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<LanguageDescriptor>) {
              .check_new_name = check_language_name}};
 }
 
-Result<std::string> execute_create_language(const ast::Statement& syntax,
+Result<std::string> execute_create_language(const ast::CreateLanguageStatement& statement,
                                             StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateLanguageStatement>();
     TRY(require_superuser("create custom procedural language", context));
     LanguageDescriptor language;
     language.name = statement.name;

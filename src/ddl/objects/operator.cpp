@@ -186,9 +186,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<OperatorDescriptor>) {
              missing_operator, drop_missing_operator}};
 }
 
-Result<std::string> execute_create_operator(const ast::Statement& syntax,
+Result<std::string> execute_create_operator(const ast::CreateOperatorStatement& statement,
                                             StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateOperatorStatement>();
     OperatorDescriptor op;
     op.schema = TRY(creation_schema(relation_name(statement.name), context));
     op.name = statement.name.base();
@@ -239,9 +238,8 @@ Result<std::string> execute_create_operator(const ast::Statement& syntax,
     return std::string("CREATE OPERATOR");
 }
 
-Result<std::string> execute_alter_operator(const ast::Statement& syntax,
+Result<std::string> execute_alter_operator(const ast::AlterOperatorStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterOperatorStatement>();
     const SchemaObject object =
         TRY(get_object(ast::ObjectType::kOperator, statement.object, context));
     OperatorDescriptor op = context.catalog().operators().find(object.head.oid)->descriptor;

@@ -282,17 +282,15 @@ Result<Oid> operator_family_named(const ast::ObjectName& name, std::string_view 
     return TRY(get_object(ast::ObjectType::kOperatorFamily, reference, context)).head.oid;
 }
 
-Result<std::string> execute_create_operator_family(const ast::Statement& syntax,
-                                                   StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateOperatorFamilyStatement>();
+Result<std::string> execute_create_operator_family(
+    const ast::CreateOperatorFamilyStatement& statement, StatementContext& context) {
     auto family = TRY(new_class_or_family<OperatorFamilyDescriptor>(statement.name, context));
     TRY(put_class_or_family(family, context));
     return std::string("CREATE OPERATOR FAMILY");
 }
 
-Result<std::string> execute_create_operator_class(const ast::Statement& syntax,
-                                                  StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateOperatorClassStatement>();
+Result<std::string> execute_create_operator_class(
+    const ast::CreateOperatorClassStatement& statement, StatementContext& context) {
     auto made = TRY(new_class_or_family<OperatorClassDescriptor>(statement.name, context));
     const ast::TypeName* const names[] = {statement.type, statement.storage};
     const std::vector<Oid> types = TRY(types_named(names, context));
@@ -321,9 +319,8 @@ Result<std::string> execute_create_operator_class(const ast::Statement& syntax,
     return std::string("CREATE OPERATOR CLASS");
 }
 
-Result<std::string> execute_alter_operator_family(const ast::Statement& syntax,
-                                                  StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterOperatorFamilyStatement>();
+Result<std::string> execute_alter_operator_family(
+    const ast::AlterOperatorFamilyStatement& statement, StatementContext& context) {
     OperatorFamilyDescriptor family = TRY(family_named(statement.family, context));
     TRY(require_superuser("alter an operator family", context));
     for (const ast::FamilyItem& item : statement.items) {

@@ -164,8 +164,8 @@ Status rename_schema(const ast::RenameStatement& statement, StatementContext& co
 
 }  // namespace
 
-Result<std::string> execute_rename(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::RenameStatement>();
+Result<std::string> execute_rename(const ast::RenameStatement& statement,
+                                   StatementContext& context) {
     if (statement.object_type == ast::ObjectType::kSchema) {
         TRY(rename_with_conflict_functions([&] { return rename_schema(statement, context); },
                                            context));
@@ -245,9 +245,8 @@ Status move_relation(Oid relation, Oid target, StatementContext& context) {
 }
 
 /// ALTER ... SET SCHEMA
-Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
+Result<std::string> execute_alter_object_schema(const ast::AlterObjectSchemaStatement& statement,
                                                 StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterObjectSchemaStatement>();
     if (statement.if_exists && !statement.relation.name.empty() &&
         !TRY(lock_owned(statement.relation, true, context)))
         return alter_tag(statement.object_type);

@@ -436,9 +436,8 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
     return context.save(function);
 }
 
-Result<std::string> execute_create_routine(const ast::Statement& syntax,
+Result<std::string> execute_create_routine(const ast::CreateRoutineStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateRoutineStatement>();
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
     FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
     function.schema = schema;
@@ -463,8 +462,8 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
 }
 
-Result<std::string> execute_alter_routine(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterRoutineStatement>();
+Result<std::string> execute_alter_routine(const ast::AlterRoutineStatement& statement,
+                                          StatementContext& context) {
     const RoutinePtr routine = TRY(find_routine(statement.routine, statement.object_type, context));
     TRY(require_owner_of(routine->descriptor, "function", context));
     if (routine->descriptor.aggregate)

@@ -63,8 +63,8 @@ Status make_elements(ast::List<const ast::Statement*> elements, const SchemaDesc
 
 }  // namespace
 
-Result<std::string> execute_create_schema(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateSchemaStatement>();
+Result<std::string> execute_create_schema(const ast::CreateSchemaStatement& statement,
+                                          StatementContext& context) {
     if (statement.if_not_exists && !statement.elements.empty())
         return Error(SqlState::kFeatureNotSupported,
                      "CREATE SCHEMA IF NOT EXISTS cannot include schema elements");

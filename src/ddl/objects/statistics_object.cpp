@@ -133,10 +133,9 @@ std::vector<ObjectKind> kinds_of(std::type_identity<StatisticsDescriptor>) {
              .before_drop = erase_group_statistics}};
 }
 
-Result<std::string> execute_create_statistics(const ast::Statement& syntax,
+Result<std::string> execute_create_statistics(const ast::CreateStatisticsStatement& statement,
                                               StatementContext& context) {
     constexpr std::size_t kMaxKeys = 8;
-    const auto& statement = syntax.as<ast::CreateStatisticsStatement>();
     const RelationPtr table = TRY(lock_statistics_table(statement.table, context));
     StatisticsDescriptor object;
     object.schema = statement.name.empty()
@@ -168,10 +167,9 @@ Result<std::string> execute_create_statistics(const ast::Statement& syntax,
     return std::string("CREATE STATISTICS");
 }
 
-Result<std::string> execute_alter_statistics(const ast::Statement& syntax,
+Result<std::string> execute_alter_statistics(const ast::AlterStatisticsStatement& statement,
                                              StatementContext& context) {
     constexpr auto kType = ast::ObjectType::kStatistics;
-    const auto& statement = syntax.as<ast::AlterStatisticsStatement>();
     const std::int16_t target = TRY(checked_statistics_target(statement.target, context));
     if (const auto object = TRY(find_object(kType, statement.object, context))) {
         TRY(require_owner(*object, context));

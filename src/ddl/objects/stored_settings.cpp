@@ -98,9 +98,8 @@ Status remove_role_settings(Oid database, StatementContext& context) {
     return {};
 }
 
-Result<std::string> execute_alter_role_set(const ast::Statement& syntax,
+Result<std::string> execute_alter_role_set(const ast::AlterRoleSetStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterRoleSetStatement>();
     TRY(statement.all_roles ? set_for_all(statement, context) : set_for_role(statement, context));
     return std::string("ALTER ROLE");
 }

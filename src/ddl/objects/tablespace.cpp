@@ -107,9 +107,8 @@ Result<Oid> initial_tablespace(std::string_view name, bool is_partitioned,
     return choose_tablespace(name, context);
 }
 
-Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
+Result<std::string> execute_create_tablespace(const ast::CreateTablespaceStatement& statement,
                                               StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateTablespaceStatement>();
     TRY(outside_block("CREATE TABLESPACE", context));
     TRY(require_superuser("create", "tablespace", statement.name, context));
     TablespaceDescriptor tablespace;
@@ -131,9 +130,8 @@ Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
     return std::string("CREATE TABLESPACE");
 }
 
-Result<std::string> execute_alter_tablespace(const ast::Statement& syntax,
+Result<std::string> execute_alter_tablespace(const ast::AlterTablespaceStatement& statement,
                                              StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterTablespaceStatement>();
     auto changed = TRY(get_owned<TablespaceDescriptor>(ast::ObjectType::kTablespace,
                                                        statement.tablespace, context));
     for (const ast::Option& option : statement.options) erase_option(changed.options, option.name);

@@ -219,8 +219,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ConfigurationDescriptor>) {
              ConfigurationDescriptor::kWords, find_user_text_search}};
 }
 
-Result<std::string> execute_text_search(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::TextSearchStatement>();
+Result<std::string> execute_text_search(const ast::TextSearchStatement& statement,
+                                        StatementContext& context) {
     if (statement.change != TextSearchChange::kCreate)
         TRY(alter_text_search(statement, context));
     else if (statement.object_type == ast::ObjectType::kTextSearchParser)

@@ -102,9 +102,8 @@ Status require_owner_of_transform(const TransformDescriptor& transform, Statemen
                  display_type_name(transform.type, context));
 }
 
-Result<std::string> execute_create_transform(const ast::Statement& syntax,
+Result<std::string> execute_create_transform(const ast::CreateTransformStatement& statement,
                                              StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateTransformStatement>();
     const std::string_view language = statement.object.name.base();
     const std::vector<Oid> types = TRY(types_named(statement.object.argument_types, context));
     TransformDescriptor transform;

@@ -61,9 +61,8 @@ SchemaObject object_of(const UserMappingDescriptor& mapping, StatementContext& c
             mapping.name};
 }
 
-Result<std::string> execute_create_user_mapping(const ast::Statement& syntax,
+Result<std::string> execute_create_user_mapping(const ast::CreateUserMappingStatement& statement,
                                                 StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateUserMappingStatement>();
     UserMappingDescriptor mapping =
         TRY(named_user_mapping(statement.role, statement.server, context));
     mapping.options.clear();
@@ -82,9 +81,8 @@ Result<std::string> execute_create_user_mapping(const ast::Statement& syntax,
     return std::string("CREATE USER MAPPING");
 }
 
-Result<std::string> execute_alter_user_mapping(const ast::Statement& syntax,
+Result<std::string> execute_alter_user_mapping(const ast::AlterUserMappingStatement& statement,
                                                StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterUserMappingStatement>();
     UserMappingDescriptor mapping =
         TRY(named_user_mapping(statement.role, statement.server, context));
     if (mapping.oid == kInvalidOid)
@@ -94,9 +92,8 @@ Result<std::string> execute_alter_user_mapping(const ast::Statement& syntax,
     return std::string("ALTER USER MAPPING");
 }
 
-Result<std::string> execute_drop_user_mapping(const ast::Statement& syntax,
+Result<std::string> execute_drop_user_mapping(const ast::DropUserMappingStatement& statement,
                                               StatementContext& context) {
-    const auto& statement = syntax.as<ast::DropUserMappingStatement>();
     Result<UserMappingDescriptor> mapping =
         named_user_mapping(statement.role, statement.server, context);
     if (mapping.ok() && mapping->oid != kInvalidOid) {

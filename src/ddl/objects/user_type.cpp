@@ -363,8 +363,8 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
 
 }  // namespace
 
-Result<std::string> execute_create_type(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateTypeStatement>();
+Result<std::string> execute_create_type(const ast::CreateTypeStatement& statement,
+                                        StatementContext& context) {
     if (statement.form == ast::UserTypeForm::kBase) {
         if (!statement.options.empty()) return define_base_type(statement, context);
         return put_new_type(TRY(make_shell_type(context)), statement.name, "CREATE TYPE", context);
@@ -395,8 +395,8 @@ Result<std::string> execute_create_type(const ast::Statement& syntax, StatementC
     return put_new_type(std::move(type), statement.name, "CREATE TYPE", context);
 }
 
-Result<std::string> execute_create_domain(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateDomainStatement>();
+Result<std::string> execute_create_domain(const ast::CreateDomainStatement& statement,
+                                          StatementContext& context) {
     TypeDescriptor domain;
     domain.name = statement.name.base();
     domain.kind = 'd';
@@ -414,8 +414,8 @@ Result<std::string> execute_create_domain(const ast::Statement& syntax, Statemen
     return put_new_type(std::move(domain), statement.name, "CREATE DOMAIN", context);
 }
 
-Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterTypeStatement>();
+Result<std::string> execute_alter_type(const ast::AlterTypeStatement& statement,
+                                       StatementContext& context) {
     ast::ObjectReference reference;
     reference.name = statement.name;
     const ast::ObjectType kind =

@@ -104,9 +104,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<PublicationDescriptor>) {
              .check_new_owner = check_publication_owner}};
 }
 
-Result<std::string> execute_create_publication(const ast::Statement& syntax,
+Result<std::string> execute_create_publication(const ast::CreatePublicationStatement& statement,
                                                StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreatePublicationStatement>();
     TRY(require_create_in_database(context));
     if (statement.all_tables) TRY(require_superuser("create FOR ALL TABLES publication", context));
     if (!statement.objects.schemas.empty())
@@ -124,9 +123,8 @@ Result<std::string> execute_create_publication(const ast::Statement& syntax,
     return std::string("CREATE PUBLICATION");
 }
 
-Result<std::string> execute_alter_publication(const ast::Statement& syntax,
+Result<std::string> execute_alter_publication(const ast::AlterPublicationStatement& statement,
                                               StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterPublicationStatement>();
     auto publication = TRY(get_owned<PublicationDescriptor>(ast::ObjectType::kPublication,
                                                             statement.publication, context));
     TRY(set_publication_options(publication, statement.options));

@@ -31,8 +31,8 @@ Status change_built_in_owner(const BuiltInObject& object, const ast::RoleSpec& r
 }  // namespace
 
 /// Does not handle relations, whose owner is changed by ALTER TABLE.
-Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterOwnerStatement>();
+Result<std::string> execute_alter_owner(const ast::AlterOwnerStatement& statement,
+                                        StatementContext& context) {
     std::string_view name = statement.object.name.base();
     const Oid wanted = TRY(role_of(*statement.owner, context))->oid;
     auto change = [&](const auto& object, const auto& require_creator) -> Status {

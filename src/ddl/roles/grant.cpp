@@ -413,8 +413,7 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ParameterAclDescriptor>) {
     return {};
 }
 
-Result<std::string> execute_grant(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::GrantStatement>();
+Result<std::string> execute_grant(const ast::GrantStatement& statement, StatementContext& context) {
     TRY(Grant(statement, context).run());
     if (statement.target == ast::GrantTarget::kDefaults)
         return std::string("ALTER DEFAULT PRIVILEGES");
@@ -434,8 +433,8 @@ bool set_membership_options(Membership& membership, const ast::GrantRoleStatemen
 
 }  // namespace
 
-Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::GrantRoleStatement>();
+Result<std::string> execute_grant_role(const ast::GrantRoleStatement& statement,
+                                       StatementContext& context) {
     const Oid grantor = statement.granted_by && statement.is_grant
                             ? TRY(role_of(*statement.granted_by, context))->oid
                             : context.current_role();

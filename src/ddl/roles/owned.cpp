@@ -252,8 +252,7 @@ class Owned {
 
 }  // namespace
 
-Result<std::string> execute_owned(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::OwnedStatement>();
+Result<std::string> execute_owned(const ast::OwnedStatement& statement, StatementContext& context) {
     auto allowed = [&](const ast::RoleSpec& spec) -> Result<const RoleDescriptor*> {
         const RoleDescriptor* role = TRY(role_of(spec, context));
         if (acts_as_owner(role->oid, context)) return role;

@@ -188,8 +188,8 @@ Status erase_role(const RoleDescriptor& role, StatementContext& context) {
 
 }  // namespace
 
-Result<std::string> execute_create_role(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateRoleStatement>();
+Result<std::string> execute_create_role(const ast::CreateRoleStatement& statement,
+                                        StatementContext& context) {
     TRY(check_may_create(statement.options, context));
     TRY(check_not_reserved(statement.name));
     RoleDescriptor role;
@@ -207,8 +207,8 @@ Result<std::string> execute_create_role(const ast::Statement& syntax, StatementC
     return std::string("CREATE ROLE");
 }
 
-Result<std::string> execute_alter_role(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterRoleStatement>();
+Result<std::string> execute_alter_role(const ast::AlterRoleStatement& statement,
+                                       StatementContext& context) {
     RoleDescriptor changed = *TRY(role_named(statement.role, context));
     TRY(check_may_alter(changed, statement.options, context));
     for (const ast::RoleOption& option : statement.options)
@@ -241,8 +241,8 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
     return context.save(role);
 }
 
-Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::DropRoleStatement>();
+Result<std::string> execute_drop_role(const ast::DropRoleStatement& statement,
+                                      StatementContext& context) {
     TRY(require_role_creator(context, "drop"));
     for (const ast::RoleSpec& spec : statement.roles) {
         if (spec.type != ast::RoleSpec::Type::kName)

@@ -141,9 +141,8 @@ Status administer(const ast::AdministrationStatement& statement, ClusterNode& cl
 
 }  // namespace
 
-Result<std::string> execute_administration(const ast::Statement& syntax,
+Result<std::string> execute_administration(const ast::AdministrationStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::AdministrationStatement>();
     const std::string_view tag = tag_of(statement.verb);
     ClusterNode* cluster = TRY(cluster_to_administer(tag, context));
     TRY(administer(statement, *cluster, context));

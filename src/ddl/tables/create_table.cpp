@@ -87,8 +87,8 @@ Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_n
 
 }  // namespace
 
-Result<std::string> execute_create_table(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateTableStatement>();
+Result<std::string> execute_create_table(const ast::CreateTableStatement& statement,
+                                         StatementContext& context) {
     const bool is_foreign = !statement.server.empty();
     const std::string tag = is_foreign ? "CREATE FOREIGN TABLE" : "CREATE TABLE";
     TRY(refuse_unsupported(statement));
@@ -157,9 +157,8 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     return tag;
 }
 
-Result<std::string> execute_create_table_as(const ast::Statement& syntax,
+Result<std::string> execute_create_table_as(const ast::CreateTableAsStatement& statement,
                                             StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateTableAsStatement>();
     // The session replaces EXECUTE with the prepared query, but only at the top level.
     if (statement.query->kind != ast::StatementKind::kSelect)
         return not_supported("EXECUTE in this statement");

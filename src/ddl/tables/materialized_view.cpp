@@ -129,8 +129,8 @@ Status make_materialized_view(RelationDescriptor& table,
 }
 
 /// Writes the rows to new storage, so that older snapshots still see the old rows.
-Result<std::string> execute_refresh(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::RefreshMaterializedViewStatement>();
+Result<std::string> execute_refresh(const ast::RefreshMaterializedViewStatement& statement,
+                                    StatementContext& context) {
     const RelationPtr view = TRY(lock_view(
         statement.relation,
         statement.concurrently ? RelationLockMode::kExclusive : RelationLockMode::kAccessExclusive,

@@ -79,8 +79,8 @@ Status recognize_mask(const ast::PolicyStatement& statement, const RelationDescr
 
 }  // namespace
 
-Result<std::string> execute_policy(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::PolicyStatement>();
+Result<std::string> execute_policy(const ast::PolicyStatement& statement,
+                                   StatementContext& context) {
     const RelationPtr relation = TRY(find_relation(statement.table, context));
     TRY(require_owner(*relation, context));
     const RelationPtr table =

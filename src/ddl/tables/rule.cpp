@@ -37,9 +37,9 @@ Status TableAlteration::enable_rule(const ast::AlterTableCommand& command) {
     return save(changed);
 }
 
-Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementContext& context) {
+Result<std::string> execute_create_rule(const ast::CreateRuleStatement& statement,
+                                        StatementContext& context) {
     using Kind = ast::StatementKind;
-    const auto& statement = syntax.as<ast::CreateRuleStatement>();
     if (statement.event == Kind::kSelect) {
         if (Status made = convert_to_view(statement, context); !made.ok())
             return without_position(made.take_error());

@@ -53,10 +53,8 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
 
 }  // namespace
 
-Result<std::string> execute_create_sequence(const ast::Statement& syntax,
+Result<std::string> execute_create_sequence(const ast::CreateSequenceStatement& statement,
                                             StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateSequenceStatement>();
-
     RelationDescriptor sequence;
     sequence.schema = TRY(creation_schema(statement.sequence, statement.persistence, context));
     sequence.temporary =
@@ -81,9 +79,8 @@ Result<std::string> execute_create_sequence(const ast::Statement& syntax,
     return std::string("CREATE SEQUENCE");
 }
 
-Result<std::string> execute_alter_sequence(const ast::Statement& syntax,
+Result<std::string> execute_alter_sequence(const ast::AlterSequenceStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::AlterSequenceStatement>();
     RelationPtr sequence = TRY(find_relation(statement.sequence, context, statement.if_exists));
     if (!sequence) {
         skip_notice("relation", statement.sequence.name, context);

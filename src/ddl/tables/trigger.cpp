@@ -155,9 +155,8 @@ Status drop_replaced_triggers(Oid table, std::string_view name, StatementContext
 
 }  // namespace
 
-Result<std::string> execute_create_trigger(const ast::Statement& syntax,
+Result<std::string> execute_create_trigger(const ast::CreateTriggerStatement& statement,
                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateTriggerStatement>();
     const RelationPtr relation = TRY(find_relation(statement.table, context));
     TRY(check_form(statement, *relation));
     TRY(require_privilege(*relation, privilege::kTrigger, context));

@@ -104,8 +104,8 @@ Status fire_triggers(const std::vector<RelationPtr>& tables,
 }  // namespace
 
 /// Gives the table and its indexes new storage. The old rows remain readable for older snapshots and are removed later.
-Result<std::string> execute_truncate(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::TruncateStatement>();
+Result<std::string> execute_truncate(const ast::TruncateStatement& statement,
+                                     StatementContext& context) {
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
     std::vector<RelationAccess> accesses;
     for (const RelationPtr& table : tables)

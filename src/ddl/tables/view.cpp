@@ -84,8 +84,8 @@ Result<std::string> create_recursive_view(ast::CreateViewStatement statement,
 
 }  // namespace
 
-Result<std::string> execute_create_view(const ast::Statement& syntax, StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateViewStatement>();
+Result<std::string> execute_create_view(const ast::CreateViewStatement& statement,
+                                        StatementContext& context) {
     if (statement.recursive) return create_recursive_view(statement, context);
 
     if (statement.query->as<ast::SelectStatement>().into)
