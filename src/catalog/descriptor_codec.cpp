@@ -420,21 +420,6 @@ class DescriptorMapper {
 #undef LIST
 #undef KIND
 
-/// Generated code writes fields in the order of their numbers, and the message has neither maps nor
-/// unknown fields, so the bytes depend on the descriptor only. A unit test pins them.
-///
-/// Generated code is not exception-safe: a oneof records its case before it allocates the member. Both directions
-/// therefore run under vital(), where cancellation does not throw.
-template <class D>
-std::string encode(const D& descriptor) {
-    return vital([&] {
-        catalog_proto::StoredDescriptor message;
-        DescriptorMapper(DescriptorMapper::Direction::kEncode)
-            .map(const_cast<D&>(descriptor), message);
-        return message.SerializeAsString();
-    });
-}
-
 template <class D>
 Result<D> decode(std::string_view bytes) {
     D descriptor;
@@ -452,24 +437,19 @@ Result<D> decode(std::string_view bytes) {
 
 }  // namespace
 
-std::string encode_descriptor(const DatabaseDescriptor& database) {
-    return encode(database);
-}
-std::string encode_descriptor(const SchemaDescriptor& schema) {
-    return encode(schema);
-}
-std::string encode_descriptor(const RoleDescriptor& role) {
-    return encode(role);
-}
-std::string encode_descriptor(const RelationDescriptor& relation) {
-    return encode(relation);
-}
-std::string encode_descriptor(const LargeObjectDescriptor& object) {
-    return encode(object);
-}
-template <ObjectDescriptor Descriptor>
-std::string encode_descriptor(const Descriptor& object) {
-    return encode(object);
+/// Generated code writes fields in the order of their numbers, and the message has neither maps nor
+/// unknown fields, so the bytes depend on the descriptor only. A unit test pins them.
+///
+/// Generated code is not exception-safe: a oneof records its case before it allocates the member. Both directions
+/// therefore run under vital(), where cancellation does not throw.
+template <class D>
+std::string encode_descriptor(const D& descriptor) {
+    return vital([&] {
+        catalog_proto::StoredDescriptor message;
+        DescriptorMapper(DescriptorMapper::Direction::kEncode)
+            .map(const_cast<D&>(descriptor), message);
+        return message.SerializeAsString();
+    });
 }
 
 Result<DatabaseDescriptor> decode_database(std::string_view bytes) {
@@ -492,6 +472,11 @@ Result<Descriptor> decode_object(std::string_view bytes) {
     return decode<Descriptor>(bytes);
 }
 
+template std::string encode_descriptor(const DatabaseDescriptor&);
+template std::string encode_descriptor(const SchemaDescriptor&);
+template std::string encode_descriptor(const RoleDescriptor&);
+template std::string encode_descriptor(const RelationDescriptor&);
+template std::string encode_descriptor(const LargeObjectDescriptor&);
 #define OBJECT_KIND(Object, Descriptor, stored)                \
     template std::string encode_descriptor(const Descriptor&); \
     template Result<Descriptor> decode_object(std::string_view);

@@ -11,12 +11,7 @@ namespace aerolith {
 
 /// Returns the stored form of a descriptor: a StoredDescriptor of descriptors.proto. Equal
 /// descriptors have equal bytes, so callers may compare or digest them. Thread-safe.
-std::string encode_descriptor(const DatabaseDescriptor& database);
-std::string encode_descriptor(const SchemaDescriptor& schema);
-std::string encode_descriptor(const RoleDescriptor& role);
-std::string encode_descriptor(const RelationDescriptor& relation);
-std::string encode_descriptor(const LargeObjectDescriptor& object);
-template <ObjectDescriptor Descriptor>
+template <class Descriptor>
 std::string encode_descriptor(const Descriptor& object);
 
 /// Decodes the result of encode_descriptor(), ignoring unknown fields. XX001: the bytes are

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "catalog/native_code.h"
 #include "functions/function.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -89,5 +90,13 @@ std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,
                                            std::string_view implementation);
 /// Returns the definition of an extension's base type, or null for any other type.
 const NativeType* native_type_of(const TypeInfo& type);
+
+/// The native functions that construct values of any user-defined range or multirange type.
+struct RangeConstructors {
+    NativeFunction of_bounds, of_bounds_and_flags, of_no_range, of_one_range, of_ranges;
+};
+
+/// Returns the constructors. Thread-safe.
+const RangeConstructors& range_constructors();
 
 }  // namespace aerolith

@@ -14,4 +14,8 @@ Status check_mask_invariants(std::span<const Oid> changed, const Catalog& before
 /// Replaces the value of the mask `policy` of `table` by NULL, so that it depends only on its column. Locks the table.
 Status reset_mask_to_null(Oid table, Oid policy, StatementContext& context);
 
+/// Copies into `table`, which is losing a parent, the masks of the tables that will no longer be its ancestors.
+/// REQUIRES: the catalog still has the table with that parent.
+Status keep_inherited_masks(RelationDescriptor& table, StatementContext& context);
+
 }  // namespace aerolith

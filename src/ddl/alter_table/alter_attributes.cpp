@@ -3,7 +3,6 @@
 #include "ddl/objects/access_method.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/tablespace.h"
-#include "ddl/objects/wrapper_functions.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/typed_table.h"
 

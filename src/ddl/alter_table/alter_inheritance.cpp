@@ -1,6 +1,6 @@
 // ALTER TABLE support for table inheritance.
 #include "catalog/inheritance.h"
-#include "ddl/access/inherited_masks.h"
+#include "ddl/access/mask_invariants.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"

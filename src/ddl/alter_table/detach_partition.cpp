@@ -1,7 +1,7 @@
 // ALTER TABLE ... DETACH PARTITION [CONCURRENTLY | FINALIZE]
 #include "catalog/ledger_options.h"
 #include "catalog/partitions.h"
-#include "ddl/access/inherited_masks.h"
+#include "ddl/access/mask_invariants.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/names.h"
 #include "ddl/tables/parents.h"

@@ -3,7 +3,6 @@
 #include "ddl/command_tag.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/extensions/extension.h"
-#include "ddl/extensions/install.h"
 #include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"

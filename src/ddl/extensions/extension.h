@@ -39,4 +39,7 @@ Status move_extension(std::string_view name, Oid schema, StatementContext& conte
 /// Executes COMMENT ON EXTENSION.
 Status comment_on_extension(std::string_view name, std::string text, StatementContext& context);
 
+/// Executes ALTER EXTENSION ... UPDATE. An empty `version` selects the default version.
+Status update_extension(std::string_view name, std::string_view version, StatementContext& context);
+
 }  // namespace aerolith

@@ -1,7 +1,6 @@
 #include "ddl/indexes/built_in_methods.h"
 
 #include "ddl/indexes/inverted_build.h"
-#include "ddl/indexes/inverted_check.h"
 #include "ddl/indexes/vector_index.h"
 #include "executor/bitmap/index_search_result.h"
 #include "executor/inverted/inverted_writer.h"

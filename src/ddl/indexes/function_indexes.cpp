@@ -1,5 +1,3 @@
-#include "ddl/indexes/function_indexes.h"
-
 #include <set>
 
 #include "ddl/access/authorize.h"

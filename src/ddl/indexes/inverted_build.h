@@ -19,4 +19,10 @@ Result<bool> step_inverted_build(const RelationPtr& table, const IndexDescriptor
 /// unavailable under `policy`, or if the index is dropped or invalid.
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context);
 
+/// Verifies a valid inverted index against the current rows of its table, without blocking writers. Fails with XX002 if
+/// the index lacks a term of a row, or has a stale term that readers would trust without a recheck. REQUIRES: the table
+/// is locked and `table` is its latest descriptor.
+Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                      StatementContext& context);
+
 }  // namespace aerolith

@@ -2,7 +2,6 @@
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/definitions.h"
-#include "ddl/objects/encoding_option.h"
 #include "ddl/objects/locales.h"
 #include "ddl/objects/object_kind.h"
 #include "types/text/database_encoding.h"

@@ -2,7 +2,7 @@
 
 #include "catalog/built_in_classes.h"
 #include "catalog/class_order.h"
-#include "catalog/range_constructors.h"
+#include "catalog/native_code.h"
 #include "common/clip_text.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"

@@ -10,13 +10,13 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
-#include "ddl/indexes/function_indexes.h"
+#include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
 #include "ddl/objects/base_type.h"
 #include "ddl/objects/declared_type.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/handler_objects.h"
 #include "ddl/objects/objects.h"
-#include "ddl/objects/planner_support.h"
 #include "ddl/objects/stored_settings.h"
 #include "ddl/objects/transform.h"
 #include "ddl/tables/stored_expressions.h"
@@ -29,6 +29,29 @@
 /// CREATE and ALTER of functions and procedures.
 namespace aerolith {
 namespace {
+
+/// Resolves the SUPPORT clause of a function. The planner never calls the result, which could only improve plans.
+/// `schema` may be empty. Fails with 42883 if no such function takes `internal`, with 42P17 unless it also returns
+/// `internal`, and with 42501 unless the current role is a superuser.
+Result<Oid> planner_support_function(std::string_view schema, std::string_view name,
+                                     StatementContext& context) {
+    const QualifiedName written{std::string(schema), std::string(name)};
+    Oid function = kInvalidOid, result = kInvalidOid;
+    if (const TypeFunction* built_in = built_in_handler(written);
+        built_in && built_in->arguments == std::to_string(kInternalPseudoType)) {
+        function = built_in->oid;
+        result = built_in->result;
+    } else {
+        const ScalarFunction* alias = TRY(exact_function(written, {kInternalPseudoType}, context));
+        function = alias->spec->oid;
+        result = alias->signature.result;
+    }
+    if (result != kInternalPseudoType)
+        return error(SqlState::kInvalidObjectDefinition,
+                     "support function {} must return type internal", written.text());
+    TRY(require_superuser("specify a support function", context));
+    return function;
+}
 
 using OptionKind = ast::RoutineOptionKind;
 

@@ -1,16 +1,160 @@
-#include "ddl/objects/text_search.h"
-
 #include "catalog/text_search.h"
 #include "ddl/access/authorize.h"
 #include "ddl/command_tag.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/handler_objects.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/objects/objects.h"
+#include "functions/full_text/dictionaries/templates.h"
+#include "parser/ast/text_search.h"
 #include "planner/deparse/catalog_names.h"
+#include "runtime/disk.h"
+#include "types/oid/object_names.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
+
+/// Debian's postgresql-common also installs Hunspell dictionaries into this directory.
+constexpr std::string_view kSharedDictionaries = "/usr/share/postgresql/15/tsearch_data";
+
+Result<fts::DictionaryFile> read_dictionary_file(const std::string& base,
+                                                 const fts::TemplateOption& option,
+                                                 StatementContext& context) {
+    if (base.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != base.npos)
+        return error(SqlState::kInvalidParameterValue,
+                     "invalid text search configuration file name \"{}\"", base);
+    fts::DictionaryFile file{fmt::format("{}.{}", base, option.extension)};
+    std::string path = fmt::format("{}/tsearch_data/{}", context.data_directory(), file.name);
+    if (!TRY(system_disk().exists(path))) {
+        if (option.extension == "stop") file.content = fts::built_in_stop_words(base);
+        if (!file.content.empty()) return file;
+        path = fmt::format("{}/{}", kSharedDictionaries, file.name);
+    }
+    if (!TRY(system_disk().exists(path)))
+        return error(SqlState::kConfigFileError,
+                     "could not open {} file \"{}\": No such file or directory", option.file_kind,
+                     path)
+            .hint(
+                "Copy the file to that path, or to the tsearch_data subdirectory of the node's "
+                "data directory.");
+    file.content = TRY(system_disk().read_file(path));
+    TRY(check_utf8(file.content));
+    return file;
+}
+
+/// Resolves the value of the TEMPLATE option. Fails with 42704 for an unknown template.
+Result<Oid> dictionary_template(const ast::Option& option, StatementContext& context) {
+    const QualifiedName name = TRY(option_name(option));
+    const auto& extensions = context.catalog().databases().at(context.database())->extensions;
+    for (const fts::Template* kind : fts::templates()) {
+        const bool is_there =
+            kind->extension.empty()
+                ? name.schema.empty() || name.schema == "pg_catalog"
+                : std::ranges::count(extensions, kind->extension, &ExtensionDescriptor::name) > 0;
+        if (kind->name == name.name && is_there) return kind->oid;
+    }
+    return undefined_object("text search template", name.text());
+}
+
+/// Adds `options` to a dictionary's definition and rereads its files. If `replaces` is true, each option overrides its
+/// old value, and an option without a value is removed. Fails if the dictionary cannot be built.
+Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast::Option> options,
+                              bool replaces, StatementContext& context) {
+    using Type = ast::Option::Type;
+    for (const ast::Option& option : options) {
+        if (replaces)
+            std::erase_if(source.options, [&](const auto& old) { return old.name == option.name; });
+        if (replaces && option.type == Type::kNone) continue;
+        source.options.push_back({std::string(option.name), TRY(option_value(option)),
+                                  option.type == Type::kInteger || option.type == Type::kNumeric});
+    }
+    const fts::Template& kind =
+        **std::ranges::find(fts::templates(), source.kind, &fts::Template::oid);
+    TRY(kind.check(source.options));
+    source.files.clear();
+    fts::DictionaryPtr inner;
+    for (const fts::DictionaryOption& option : source.options) {
+        if (const fts::TemplateOption* known = kind.find_option(option.name);
+            !known->extension.empty() &&
+            (option.value.empty() || option.value != known->built_in_file))
+            source.files.push_back(TRY(read_dictionary_file(option.value, *known, context)));
+        if (option.name != "dictionary") continue;
+        source.inner =
+            TRY(ObjectNames::of(context.eval().format())->find(fts::kRegdictionary, option.value));
+        inner = TRY(load_dictionary(source.inner, context.catalog(), context.eval()));
+    }
+    TRY(fts::make_dictionary({source, inner, context.eval()}));
+    return {};
+}
+
+using TextSearchMethods = std::map<std::string_view, const TypeFunction*>;
+
+/// Fills in the head of a new parser or template, and resolves the functions that its options name. Fails with 42501
+/// unless the current role is a superuser.
+Result<TextSearchMethods> read_text_search_methods(ObjectHead& head, std::string_view kind,
+                                                   std::initializer_list<std::string_view> required,
+                                                   std::string_view optional,
+                                                   const ast::TextSearchStatement& statement,
+                                                   StatementContext& context) {
+    TRY(require_superuser(fmt::format("create {}s", kind), context));
+    head.schema = TRY(creation_schema(relation_name(statement.object.name), context));
+    head.name = statement.object.name.base();
+    head.owner = kBootstrapRole;
+    TextSearchMethods methods;
+    for (const ast::Option& option : statement.options) {
+        if (option.name != optional && std::ranges::count(required, option.name) == 0)
+            return error(SqlState::kSyntaxError, "{} parameter \"{}\" not recognized", kind,
+                         option.name);
+        const QualifiedName name = TRY(option_name(option));
+        const TypeFunction* function = built_in_handler(name);
+        if (!function)
+            return not_supported(fmt::format("a {} with the function {}", kind, name.text()));
+        methods[option.name] = function;
+    }
+    for (const std::string_view method : required)
+        if (!methods.contains(method))
+            return error(SqlState::kInvalidObjectDefinition, "{} {} method is required", kind,
+                         method);
+    return methods;
+}
+
+Status create_text_parser(const ast::TextSearchStatement& statement, StatementContext& context) {
+    const std::map<std::string_view, std::string_view> built_in{{"start", "prsd_start"},
+                                                                {"gettoken", "prsd_nexttoken"},
+                                                                {"end", "prsd_end"},
+                                                                {"lextypes", "prsd_lextype"},
+                                                                {"headline", "prsd_headline"}};
+    TextParserDescriptor parser;
+    const TextSearchMethods methods = TRY(
+        read_text_search_methods(parser, parser.kWords, {"start", "gettoken", "end", "lextypes"},
+                                 "headline", statement, context));
+    for (const auto& [method, function] : methods)
+        if (function->name != built_in.at(method))
+            return error(SqlState::kInvalidObjectDefinition,
+                         "function {} is not the {} method of a text search parser", function->name,
+                         method);
+    parser.has_headline = methods.contains("headline");
+    return put_handler_object(parser, context);
+}
+
+Status create_text_template(const ast::TextSearchStatement& statement, StatementContext& context) {
+    TextTemplateDescriptor made;
+    const TextSearchMethods methods =
+        TRY(read_text_search_methods(made, made.kWords, {"lexize"}, "init", statement, context));
+    made.has_init = methods.contains("init");
+    for (const fts::Template* kind : fts::templates())
+        if (kind->extension.empty() && kind->lexize == methods.at("lexize")->oid &&
+            (!made.has_init || kind->init == methods.at("init")->oid))
+            made.kind = kind->oid;
+    if (made.kind == kInvalidOid)
+        return Error(
+            SqlState::kInvalidObjectDefinition,
+            "the methods of a text search template must be those of one built-in template");
+    return put_handler_object(made, context);
+}
 
 using TextSearchChange = ast::TextSearchStatement::Change;
 
@@ -217,6 +361,17 @@ std::vector<ObjectKind> kinds_of(std::type_identity<DictionaryDescriptor>) {
 std::vector<ObjectKind> kinds_of(std::type_identity<ConfigurationDescriptor>) {
     return {{ast::ObjectType::kTextSearchConfiguration, "TEXT SEARCH CONFIGURATION",
              ConfigurationDescriptor::kWords, find_user_text_search}};
+}
+
+std::vector<ObjectKind> kinds_of(std::type_identity<TextParserDescriptor>) {
+    return {{ast::ObjectType::kTextSearchParser, "TEXT SEARCH PARSER", TextParserDescriptor::kWords,
+             find_in_schema<TextParserDescriptor>, missing_or_built_in<TextParserDescriptor>}};
+}
+
+std::vector<ObjectKind> kinds_of(std::type_identity<TextTemplateDescriptor>) {
+    return {{ast::ObjectType::kTextSearchTemplate, "TEXT SEARCH TEMPLATE",
+             TextTemplateDescriptor::kWords, find_in_schema<TextTemplateDescriptor>,
+             missing_or_built_in<TextTemplateDescriptor>}};
 }
 
 Result<std::string> execute_text_search(const ast::TextSearchStatement& statement,

@@ -3,7 +3,6 @@
 #include "ddl/handlers.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/object_kind.h"
-#include "ddl/objects/wrapper_functions.h"
 #include "parser/ast/foreign.h"
 
 namespace aerolith {

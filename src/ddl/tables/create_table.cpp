@@ -14,7 +14,6 @@
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/filled_table.h"
 #include "ddl/tables/incremental_options.h"
-#include "ddl/tables/materialized_view.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/relation_oids.h"
@@ -23,6 +22,7 @@
 #include "ddl/tables/table_like.h"
 #include "ddl/tables/typed_table.h"
 #include "planner/bind/collation/keys.h"
+#include "planner/bind/stored/define.h"
 #include "planner/bind/variables.h"
 #include "types/type_info.h"
 
@@ -67,6 +67,29 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     if (table.temporary) context.store().make_private(table.oid);
     table.storage = TRY(new_storage_id(table, context));
     return table;
+}
+
+/// Turns `table`, whose columns are already defined, into a materialized view. `bound` is the statement's bound query.
+Status make_materialized_view(RelationDescriptor& table,
+                              const ast::CreateTableAsStatement& statement,
+                              const BoundStatement& bound, StatementContext& context) {
+    if (statement.into->persistence == ast::Persistence::kUnlogged)
+        return Error(SqlState::kFeatureNotSupported, "materialized views cannot be unlogged");
+    if (const ast::WithClause* with = statement.query->as<ast::SelectStatement>().with) {
+        for (const ast::CommonTableExpr& item : with->expressions) {
+            if (item.query->kind == ast::StatementKind::kSelect) continue;
+            return Error(SqlState::kFeatureNotSupported,
+                         "materialized views must not use data-modifying statements in WITH");
+        }
+    }
+    if (std::ranges::any_of(bound.tables, [](const TableUse& use) { return use.table->temporary; }))
+        return Error(SqlState::kFeatureNotSupported,
+                     "materialized views must not use temporary tables or views");
+    table.kind = RelationKind::kMaterializedView;
+    table.query =
+        TRY(define_query(statement.query->as<ast::SelectStatement>(), context.bind_environment()));
+    table.populated = statement.into->with_data;
+    return {};
 }
 
 /// Returns true if the relation exists and IF NOT EXISTS was specified.

@@ -1,5 +1,3 @@
-#include "ddl/tables/materialized_view.h"
-
 #include "catalog/descriptor_codec.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/maintenance_access.h"
@@ -20,22 +18,6 @@
 
 namespace aerolith {
 namespace {
-
-Status check_query(const ast::CreateTableAsStatement& statement, const BoundStatement& bound) {
-    if (statement.into->persistence == ast::Persistence::kUnlogged)
-        return Error(SqlState::kFeatureNotSupported, "materialized views cannot be unlogged");
-    if (const ast::WithClause* with = statement.query->as<ast::SelectStatement>().with) {
-        for (const ast::CommonTableExpr& item : with->expressions) {
-            if (item.query->kind == ast::StatementKind::kSelect) continue;
-            return Error(SqlState::kFeatureNotSupported,
-                         "materialized views must not use data-modifying statements in WITH");
-        }
-    }
-    if (std::ranges::any_of(bound.tables, [](const TableUse& use) { return use.table->temporary; }))
-        return Error(SqlState::kFeatureNotSupported,
-                     "materialized views must not use temporary tables or views");
-    return {};
-}
 
 Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mode,
                               StatementContext& context) {
@@ -116,17 +98,6 @@ Status refresh_concurrently(const RelationPtr& view, bool with_data, StatementCo
 }
 
 }  // namespace
-
-Status make_materialized_view(RelationDescriptor& table,
-                              const ast::CreateTableAsStatement& statement,
-                              const BoundStatement& bound, StatementContext& context) {
-    TRY(check_query(statement, bound));
-    table.kind = RelationKind::kMaterializedView;
-    table.query =
-        TRY(define_query(statement.query->as<ast::SelectStatement>(), context.bind_environment()));
-    table.populated = statement.into->with_data;
-    return {};
-}
 
 /// Writes the rows to new storage, so that older snapshots still see the old rows.
 Result<std::string> execute_refresh(const ast::RefreshMaterializedViewStatement& statement,

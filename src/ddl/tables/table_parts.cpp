@@ -3,7 +3,6 @@
 #include "catalog/table_objects.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/drop/drop_plan.h"
-#include "ddl/tables/select_rule.h"
 #include "functions/text/text_functions.h"
 
 namespace aerolith {
@@ -135,6 +134,15 @@ Status erase_table_object(const SchemaObject& object, StatementContext& context)
     });
     TRY(context.save(changed));
     return TableAlteration::propagate_to_partitions(changed, kMode, context);
+}
+
+Status check_rule_name(const RelationDescriptor& table, std::string_view name) {
+    if (name != "_RETURN") return {};
+    if (table.has_query())
+        return error(SqlState::kDuplicateObject,
+                     "rule \"_RETURN\" for relation \"{}\" already exists", table.name);
+    return error(SqlState::kInvalidObjectDefinition,
+                 "non-view rule for \"{}\" must not be named \"_RETURN\"", table.name);
 }
 
 }  // namespace aerolith

@@ -21,4 +21,7 @@ Status rename_table_object(const SchemaObject& object, std::string_view name,
 /// Fails with 2BP01 if the object is inherited from a partitioned table.
 Status erase_table_object(const SchemaObject& object, StatementContext& context);
 
+/// Fails if `name` is "_RETURN", which is reserved for the ON SELECT rule of a view.
+Status check_rule_name(const RelationDescriptor& table, std::string_view name);
+
 }  // namespace aerolith
