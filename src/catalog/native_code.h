@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "catalog/native_code.h"
 #include "functions/function.h"
 #include "types/user_defined/user_defined_type.h"
 

@@ -136,10 +136,11 @@ class StatementContext : public CatalogView {
             severity == Severity::kWarning ? SqlState::kWarning : SqlState::kSuccessfulCompletion;
         notice({.severity = severity, .state = state, .message = std::move(message)});
     }
-    template <class... Args>
-    requires(sizeof...(Args) > 0) void notice(Severity severity, fmt::format_string<Args...> text,
-                                              Args&&... args) {
-        notice(severity, fmt::format(text, std::forward<Args>(args)...));
+    template <class First, class... Rest>
+    void notice(Severity severity, fmt::format_string<First, Rest...> text, First&& first,
+                Rest&&... rest) {
+        notice(severity,
+               fmt::format(text, std::forward<First>(first), std::forward<Rest>(rest)...));
     }
     /// Implements IF EXISTS and IF NOT EXISTS: returns `failure` or, if `skips` is true, sends its message as a notice.
     Status skip_or_fail(bool skips, Error failure) {

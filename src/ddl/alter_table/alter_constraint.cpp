@@ -158,7 +158,6 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
     if (name != index->name)
         context_.notice(
             Severity::kNotice,
-
             "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"{}\" to \"{}\"",
             index->name, name);
     if (syntax.kind == ast::ConstraintKind::kUnique && !syntax.deferrable) {

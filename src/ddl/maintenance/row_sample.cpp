@@ -4,6 +4,7 @@
 
 #include "catalog/generated_columns.h"
 #include "catalog/operator_classes/common_terms.h"
+#include "catalog/value_bytes.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/maintenance/group_sample.h"
@@ -131,27 +132,6 @@ struct SampleProgress {
     void fields(auto& archive) { archive(table, position, seen, rows); }
 };
 
-std::string sampled_bytes(const Value& value) {
-    return dispatch_physical(type_info(value.type().oid).physical, [&]<class T>() {
-        const T plain = value.as<T>();
-        if constexpr (std::is_same_v<T, std::string_view>)
-            return std::string(plain);
-        else
-            return std::string(reinterpret_cast<const char*>(&plain), sizeof plain);
-    });
-}
-
-Value sampled_value(Type type, std::string_view bytes) {
-    return dispatch_physical(type_info(type.oid).physical, [&]<class T>() {
-        T plain{};
-        if constexpr (std::is_same_v<T, std::string_view>)
-            plain = bytes;
-        else
-            bytes.copy(reinterpret_cast<char*>(&plain), sizeof plain);
-        return Value::of<T>(type, plain);
-    });
-}
-
 }  // namespace
 
 RowSample::RowSample(RelationPtr table, const Catalog& catalog, EvalContext& eval, Job* job)
@@ -189,7 +169,7 @@ Status RowSample::make_resumable(DurableJob& job) {
         std::vector<SampledValue>& row = rows_.emplace_back();
         for (const auto& [width, bytes] : fields)
             row.push_back(
-                {bytes ? sampled_value(table_->column(live_[row.size()]).type, *bytes) : Value(),
+                {bytes ? value_from_bytes(table_->column(live_[row.size()]).type, *bytes) : Value(),
                  width});
     }
     return {};
@@ -205,7 +185,7 @@ Status RowSample::checkpoint(std::string position) {
         auto& fields = progress.rows.emplace_back();
         for (const auto& [value, width] : row) {
             fields.push_back({static_cast<std::uint32_t>(width)});
-            if (!value.is_null()) fields.back().bytes = sampled_bytes(value);
+            if (!value.is_null()) fields.back().bytes = value_bytes(value);
             bytes += kBytesOfField + (value.is_null() ? 0 : width);
         }
         if (bytes > kMaxBytes) return {};

@@ -62,7 +62,6 @@ void warn_of_unused_classes(const IndexDescriptor& index, StatementContext& cont
         if (is_opaque(column))
             return context.notice(
                 Severity::kWarning,
-
                 "queries will not search the index {}because of a user-defined operator class",
                 &column == index.columns.data() ? "" : "by all of its columns ");
         if (const auto chosen = operator_class_by_oid(column.user_class, context.catalog()))

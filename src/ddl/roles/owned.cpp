@@ -98,7 +98,6 @@ class Owned {
                     role && std::ranges::count(policy.roles, oid) > 0)
                     context_.notice(
                         Severity::kWarning,
-
                         "role \"{}\" could not be removed from policy \"{}\" for table \"{}\"",
                         role->name, policy.name, table.name);
     }

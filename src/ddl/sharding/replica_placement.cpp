@@ -44,7 +44,6 @@ void warn_of_few_copies(const RelationDescriptor& table, std::size_t copies,
         return;
     context.notice(
         Severity::kWarning,
-
         "table \"{}\" cannot tolerate a Byzantine node: at least four replicas are required",
         table.name);
 }

@@ -12,7 +12,6 @@ inline void warn_of_version_columns(const BoundTree& condition, StatementContext
             !reads_system_column(&condition, column))
             continue;
         context.notice(Severity::kWarning,
-
                        "system column \"{}\" is {}, and does not identify a transaction or command",
                        column.name, column.number == kXminColumn ? "a checksum of the row" : "0");
     }
