@@ -2,6 +2,11 @@
 
 #include "ddl/statement_context.h"
 #include "parser/ast/all.h"
+#include "parser/ast/collation.h"
+#include "parser/ast/operator_class.h"
+#include "parser/ast/publication.h"
+#include "parser/ast/statistics.h"
+#include "parser/ast/tablespace.h"
 
 namespace aerolith {
 
