@@ -25,7 +25,7 @@ struct FilteredSource {
     /// The 1-based positions of the columns with the object's OID and name; 0 if there is none.
     std::int16_t oid_column = 0, name_column = 0;
     /// Returns a reader of the session's current catalog. The reader does not see later DDL.
-    Reader (*open)(SystemViewContext& context) = nullptr;
+    std::function<Reader(SystemViewContext& context)> open;
 
     /// Registers the source of a table. REQUIRES: no session has started, and the table has a `version`.
     static void install(Oid table, FilteredSource source);

@@ -29,7 +29,7 @@ struct VirtualTable {
     std::vector<Column> columns;
     /// Receives one row, with one value per column. `produce` calls it for each row and stops at the first error.
     using Emit = std::function<Status(std::vector<Value>)>;
-    Status (*produce)(SystemViewContext& context, const Emit& emit) = nullptr;
+    std::function<Status(SystemViewContext& context, const Emit& emit)> produce;
     /// Returns a cache key: equal strings guarantee that `produce` returns the same rows, even in another session. Null
     /// if the rows can change at any time.
     std::string (*version)(SystemViewContext& context) = nullptr;

@@ -1,9 +1,9 @@
 #include "sysviews/fixed_rows.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
+#include <span>
 
 #include "catalog/index_methods.h"
 #include "sysviews/row_builder.h"
@@ -28,18 +28,15 @@ constexpr FixedLine kFixedLines[] = {
 #undef FIXED_ROW
 };
 
-constexpr std::size_t kTables = static_cast<std::size_t>(
-    std::ranges::count_if(kFixedLines, [](const FixedLine& line) { return !line.table.empty(); }));
-
-/// The index in kFixedLines at which each table begins.
-constexpr auto kStarts = [] {
-    std::array<std::size_t, kTables> starts{};
-    std::size_t next = 0;
-    for (std::size_t at = 0; at < std::size(kFixedLines); ++at) {
-        if (!kFixedLines[at].table.empty()) starts[next++] = at;
-    }
-    return starts;
-}();
+/// Returns the lines that have the rows of a table.
+std::span<const FixedLine> fixed_lines(std::string_view schema, std::string_view table) {
+    const auto* head = std::ranges::find_if(kFixedLines, [&](const FixedLine& line) {
+        return line.table == table && line.schema == schema;
+    });
+    if (head == std::end(kFixedLines)) return {};
+    const auto is_head = [](const FixedLine& line) { return !line.table.empty(); };
+    return std::span(head + 1, std::find_if(head + 1, std::end(kFixedLines), is_head));
+}
 
 std::vector<std::string_view> fields_of(std::string_view line) {
     std::vector<std::string_view> fields;
@@ -59,12 +56,7 @@ Oid oid_in(std::string_view text) {
 
 template <class Visit>
 void visit_rows(std::string_view table, Visit&& visit) {
-    for (std::size_t start : kStarts) {
-        if (kFixedLines[start].table != table) continue;
-        for (std::size_t at = start + 1;
-             at < std::size(kFixedLines) && kFixedLines[at].table.empty(); ++at)
-            visit(fields_of(kFixedLines[at].row));
-    }
+    for (const FixedLine& line : fixed_lines("pg_catalog", table)) visit(fields_of(line.row));
 }
 
 /// The columns that hold a type OID.
@@ -78,7 +70,8 @@ bool names_missing_type(std::string_view column, std::string_view text) {
 }
 
 /// Returns false if the row refers to a type that is not implemented.
-bool fill(RowBuilder& row, const VirtualTable& table, std::string_view line) {
+bool fill(RowBuilder& row, std::string_view line) {
+    const VirtualTable& table = row.table();
     const std::vector<std::string_view> fields = fields_of(line);
     for (std::size_t i = 0; i < fields.size(); ++i) {
         if (names_missing_type(table.columns[i].name, fields[i])) return false;
@@ -87,23 +80,6 @@ bool fill(RowBuilder& row, const VirtualTable& table, std::string_view line) {
         if (fields[i] != "\\N") row.set(table.columns[i].name, fields[i]);
     }
     return true;
-}
-
-template <std::size_t table>
-Status produce_fixed(SystemViewContext&, const VirtualTable::Emit& emit) {
-    const FixedLine& head = kFixedLines[kStarts[table]];
-    const VirtualTable& shape = *VirtualTables::find(head.schema, head.table);
-    RowBuilder row(head.schema, head.table, emit);
-    for (std::size_t at = kStarts[table] + 1;
-         at < std::size(kFixedLines) && kFixedLines[at].table.empty(); ++at) {
-        if (fill(row, shape, kFixedLines[at].row)) TRY(row.emit());
-    }
-    return {};
-}
-
-template <std::size_t... tables>
-constexpr std::array<ViewProducer, kTables> producers(std::index_sequence<tables...>) {
-    return {produce_fixed<tables>...};
 }
 
 }  // namespace
@@ -149,13 +125,14 @@ Oid operator_class_named(Oid method, std::string_view name) {
     return found;
 }
 
-ViewProducer fixed_rows_of(std::string_view schema, std::string_view table) {
-    static constexpr auto kProducers = producers(std::make_index_sequence<kTables>());
-    for (std::size_t i = 0; i < kTables; ++i) {
-        const FixedLine& head = kFixedLines[kStarts[i]];
-        if (head.schema == schema && head.table == table) return kProducers[i];
-    }
-    return nullptr;
+bool has_fixed_rows(const VirtualTable& table) {
+    return !fixed_lines(table.schema, table.name).empty();
+}
+
+Status emit_fixed_rows(RowBuilder& row) {
+    for (const FixedLine& line : fixed_lines(row.table().schema, row.table().name))
+        if (fill(row, line.row)) TRY(row.emit());
+    return {};
 }
 
 }  // namespace aerolith

@@ -4,11 +4,12 @@
 
 namespace aerolith {
 
-/// A function that emits the rows of a system table.
-using ViewProducer = Status (*)(SystemViewContext& context, const VirtualTable::Emit& emit);
-/// Returns the producer of a table whose rows are the same in every database (see cmake/postgresql), or nullptr for any
-/// other table.
-ViewProducer fixed_rows_of(std::string_view schema, std::string_view table);
+class RowBuilder;
+
+/// Returns whether the table has rows that are the same in every database (see cmake/postgresql).
+bool has_fixed_rows(const VirtualTable& table);
+/// Emits those rows of the builder's table.
+Status emit_fixed_rows(RowBuilder& row);
 
 /// Returns PostgreSQL's OID for the named access method, or kInvalidOid if it is unknown.
 Oid access_method(std::string_view name);

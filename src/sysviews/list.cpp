@@ -5,19 +5,58 @@
 
 #include "catalog/catalog.h"
 #include "catalog/system_row_types.h"
+#include "session/system_view_context.h"
 #include "sysviews/facts.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/fixed_rows.h"
+#include "sysviews/row_builder.h"
 #include "sysviews/row_versions.h"
 #include "sysviews/sources.h"
 
 namespace aerolith {
 namespace {
 
+/// Associates a system table with the function that produces its rows. The tables are defined in facts/tables.def. A
+/// table without a source or fixed rows is empty.
+struct TableSource {
+    std::string_view schema, table;
+    Status (*produce)(SystemViewContext& context, RowBuilder& row);
+};
+
 constexpr TableSource kTableSources[] = {
 #define SOURCE(schema, table) {#schema, #table, produce_##table},
 #include "sysviews/facts/sources.def"
 #undef SOURCE
+};
+
+/// A TableSource that can skip objects.
+struct FilteredTableSource {
+    std::string_view schema, table, oid_column, name_column;
+    Status (*produce)(SystemViewContext& context, const ObjectFilter& filter, RowBuilder& row);
+
+    Status operator()(SystemViewContext& context, const ObjectFilter& filter,
+                      const VirtualTable::Emit& emit) const {
+        RowBuilder row(schema, table, emit);
+        return produce(context, filter, row);
+    }
+};
+
+constexpr FilteredTableSource kFilteredSources[] = {
+#define FILTERED_SOURCE(schema, table, oid_column, name_column) \
+    {#schema, #table, oid_column, name_column, produce_##table},
+#include "sysviews/facts/filtered_sources.def"
+#undef FILTERED_SOURCE
+};
+
+/// A system view that is defined by a query over other system tables.
+struct ViewSource {
+    std::string_view schema, view, sql;
+};
+
+constexpr ViewSource kViews[] = {
+#define VIEW(schema, view, sql) {schema, view, sql},
+#include "postgresql/views.def"
+#include "sysviews/facts/views.def"
+#undef VIEW
 };
 
 struct KeyFact {
@@ -76,14 +115,52 @@ Status produce_nothing(SystemViewContext&, const VirtualTable::Emit&) {
     return {};
 }
 
-void attach_source(VirtualTable& table) {
-    const ViewProducer fixed = fixed_rows_of(table.schema, table.name);
-    table.produce = fixed ? fixed : produce_nothing;
+void attach_producer(VirtualTable& table, const TableSource& source) {
+    table.produce = [source](SystemViewContext& context, const VirtualTable::Emit& emit) {
+        RowBuilder row(source.schema, source.table, emit);
+        return source.produce(context, row);
+    };
+}
+
+std::int16_t system_column_number(const VirtualTable& table, std::string_view name) {
+    const auto found = std::ranges::find(table.columns, name, &VirtualTable::Column::name);
+    return static_cast<std::int16_t>(
+        found == table.columns.end() ? 0 : found - table.columns.begin() + 1);
+}
+
+void attach_producer(VirtualTable& table, const FilteredTableSource& source) {
+    table.produce = [&source](SystemViewContext& context, const VirtualTable::Emit& emit) {
+        return source(context, {}, emit);
+    };
+    const auto open = [&source](SystemViewContext& context) -> FilteredSource::Reader {
+        SessionCatalog& state = context.session.catalog_state();
+        return [&source, &context, &state, catalog = state.current(), path = state.search_path()](
+                   const ObjectFilter& filter, const VirtualTable::Emit& emit) {
+            const auto current_catalog = state.replaced_by(catalog);
+            const auto current_path = state.with_search_path(path);
+            return source(context, filter, emit);
+        };
+    };
+    FilteredSource::install(table.oid, {system_column_number(table, source.oid_column),
+                                        system_column_number(table, source.name_column), open});
+}
+
+void attach_source(VirtualTable& table, const SystemTableDef& fact) {
+    const auto produce_fixed = [](SystemViewContext&, RowBuilder& row) {
+        return emit_fixed_rows(row);
+    };
+    table.produce = produce_nothing;
+    if (has_fixed_rows(table))
+        attach_producer(table, TableSource{fact.schema, fact.name, produce_fixed});
     for (const TableSource& source : kTableSources) {
         if (source.table == table.name && source.schema == table.schema)
-            table.produce = source.produce;
+            attach_producer(table, source);
     }
-    for (const ViewSource& source : view_sources()) {
+    for (const FilteredTableSource& source : kFilteredSources) {
+        if (source.table == table.name && source.schema == table.schema)
+            attach_producer(table, source);
+    }
+    for (const ViewSource& source : kViews) {
         if (source.view == table.name && source.schema == table.schema) table.view_sql = source.sql;
     }
 }
@@ -100,8 +177,7 @@ void install_system_views() {
         for (const SystemColumnDef& column : fact.columns)
             table.columns.push_back({std::string(column.name), column.type});
         table.is_view = fact.kind == 'v';
-        attach_source(table);
-        attach_filtered_source(table);
+        attach_source(table, fact);
         attach_row_version(table);
         tables.push_back(std::move(table));
     }

@@ -2,6 +2,7 @@
 
 #include "common/assert.h"
 #include "sysviews/facts.h"
+#include "types/datetime/epoch.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -20,23 +21,10 @@ Value read_value(const Type& type, std::string_view text) {
 
 Value zero_of(const Type& type) {
     const TypeInfo& info = type_info(type.oid);
-    switch (info.physical) {
-        case Physical::kBool:
-            return Value::of<bool>(type, false);
-        case Physical::kInt16:
-            return Value::of<std::int16_t>(type, 0);
-        case Physical::kInt32:
-            return Value::of<std::int32_t>(type, 0);
-        case Physical::kInt64:
-            return Value::of<std::int64_t>(type, 0);
-        case Physical::kFloat32:
-            return Value::of<float>(type, 0);
-        case Physical::kFloat64:
-            return Value::of<double>(type, 0);
-        default:
-            return info.category == 'A' && info.name.starts_with('_') ? read_value(type, "{}")
-                                                                      : read_value(type, "");
-    }
+    return dispatch_physical(info.physical, [&]<class T>() {
+        if constexpr (std::is_arithmetic_v<T>) return Value::of<T>(type, 0);
+        return read_value(type, info.category == 'A' && info.name.starts_with('_') ? "{}" : "");
+    });
 }
 
 bool is_text(Oid oid) {
@@ -72,52 +60,18 @@ RowBuilder& RowBuilder::set(std::string_view column, std::string_view text) {
     return *this;
 }
 
-RowBuilder& RowBuilder::set(std::string_view column, bool truth) {
-    std::size_t at = position(column);
-    row_[at] = Value::of<bool>(table_.columns[at].type, truth);
-    return *this;
-}
-
-RowBuilder& RowBuilder::set(std::string_view column, float number) {
-    std::size_t at = position(column);
-    row_[at] = Value::of<float>(table_.columns[at].type, number);
-    return *this;
-}
-
-RowBuilder& RowBuilder::set(std::string_view column, double number) {
-    std::size_t at = position(column);
-    row_[at] = Value::of<double>(table_.columns[at].type, number);
-    return *this;
+RowBuilder& RowBuilder::set_time(std::string_view column, std::int64_t unix_micros) {
+    return unix_micros == 0 ? *this : set(column, unix_micros - kUnixMicrosAt2000);
 }
 
 RowBuilder& RowBuilder::set_number(std::string_view column, std::int64_t number) {
     std::size_t at = position(column);
     const Type& type = table_.columns[at].type;
-    switch (physical_of_type(type.oid)) {
-        case Physical::kInt16:
-            row_[at] = Value::of(type, static_cast<std::int16_t>(number));
-            break;
-        case Physical::kInt32:
-            row_[at] = Value::of(type, static_cast<std::int32_t>(number));
-            break;
-        case Physical::kInt64:
-            row_[at] = Value::of(type, number);
-            break;
-        case Physical::kFloat32:
-            row_[at] = Value::of(type, static_cast<float>(number));
-            break;
-        case Physical::kFloat64:
-            row_[at] = Value::of(type, static_cast<double>(number));
-            break;
-        default:
-            row_[at] = read_value(type, std::to_string(number));
-    }
-    return *this;
-}
-
-RowBuilder& RowBuilder::null(std::string_view column) {
-    std::size_t at = position(column);
-    row_[at] = Value::null(table_.columns[at].type);
+    row_[at] = dispatch_physical(physical_of_type(type.oid), [&]<class T>() {
+        if constexpr (std::is_arithmetic_v<T> && !std::is_same_v<T, bool>)
+            return Value::of(type, static_cast<T>(number));
+        return read_value(type, std::to_string(number));
+    });
     return *this;
 }
 

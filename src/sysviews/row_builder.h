@@ -1,5 +1,6 @@
 #pragma once
 
+#include <fmt/ranges.h>
 #include <concepts>
 #include <string>
 #include <string_view>
@@ -23,19 +24,32 @@ class RowBuilder {
     RowBuilder& set(std::string_view column, char letter) {
         return set(column, std::string_view(&letter, 1));
     }
-    RowBuilder& set(std::string_view column, bool truth);
+    RowBuilder& set(std::string_view column, bool truth) { return set_scalar(column, truth); }
     template <std::integral Number>
     RowBuilder& set(std::string_view column, Number number) {
         return set_number(column, static_cast<std::int64_t>(number));
     }
-    RowBuilder& set(std::string_view column, float number);
-    RowBuilder& set(std::string_view column, double number);
-    RowBuilder& null(std::string_view column);
+    RowBuilder& set(std::string_view column, float number) { return set_scalar(column, number); }
+    RowBuilder& set(std::string_view column, double number) { return set_scalar(column, number); }
+    /// Sets a bytea column.
+    RowBuilder& set_bytes(std::string_view column, std::string_view bytes) {
+        return set_scalar(column, bytes);
+    }
+    /// Sets a timestamptz column from microseconds since the Unix epoch. Leaves it unset for 0, an unknown time.
+    RowBuilder& set_time(std::string_view column, std::int64_t unix_micros);
 
     /// Emits the current row and resets all columns for the next one.
     Status emit();
 
+    const VirtualTable& table() const { return table_; }
+
   private:
+    template <class T>
+    RowBuilder& set_scalar(std::string_view column, T scalar) {
+        const std::size_t at = position(column);
+        row_[at] = Value::of(table_.columns[at].type, scalar);
+        return *this;
+    }
     RowBuilder& set_number(std::string_view column, std::int64_t number);
     std::size_t position(std::string_view column);
 
@@ -48,6 +62,10 @@ class RowBuilder {
 
 /// Formats `elements` as an array literal, such as {"a","b"}.
 std::string array_text(const std::vector<std::string>& elements);
+template <std::integral Number>
+std::string array_text(const std::vector<Number>& numbers) {
+    return fmt::format("{{{}}}", fmt::join(numbers, ","));
+}
 /// Formats `numbers` as an int2vector or oidvector literal, such as "1 2".
 template <class Numbers>
 std::string vector_text(const Numbers& numbers) {

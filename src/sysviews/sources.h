@@ -1,27 +1,12 @@
 #pragma once
 
-#include <span>
-#include <string_view>
-
+#include "catalog/filtered_source.h"
 #include "catalog/virtual_table.h"
 
 namespace aerolith {
 
 class CatalogView;
-
-/// Associates a system table with the function that produces its rows. The tables are defined in facts/tables.def. A
-/// table without a TableSource is empty.
-struct TableSource {
-    std::string_view schema, table;
-    Status (*produce)(SystemViewContext& context, const VirtualTable::Emit& emit);
-};
-
-/// A system view that is defined by a query over other system tables.
-struct ViewSource {
-    std::string_view schema, view, sql;
-};
-
-std::span<const ViewSource> view_sources();
+class RowBuilder;
 
 /// The OID of the extension that owns the schema `aerolith` and its functions, in pg_extension and pg_depend, when
 /// plpgsql is not installed.
@@ -31,8 +16,12 @@ inline constexpr Oid kAerolithExtension = 13099;
 Oid extension_of_server(CatalogView& session);
 
 // Declares the produce_<table>() functions. Each is defined in the file of its table.
-#define SOURCE(schema, table) Status produce_##table(SystemViewContext&, const VirtualTable::Emit&);
+#define SOURCE(schema, table) Status produce_##table(SystemViewContext&, RowBuilder&);
+#define FILTERED_SOURCE(schema, table, oid_column, name_column) \
+    Status produce_##table(SystemViewContext&, const ObjectFilter&, RowBuilder&);
+#include "sysviews/facts/filtered_sources.def"
 #include "sysviews/facts/sources.def"
+#undef FILTERED_SOURCE
 #undef SOURCE
 
 }  // namespace aerolith

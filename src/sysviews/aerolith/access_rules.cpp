@@ -7,8 +7,7 @@
 namespace aerolith {
 
 /// Lists every built-in function, system table and setting with its initial access rule.
-Status produce_access_rules(SystemViewContext&, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "access_rules", emit);
+Status produce_access_rules(SystemViewContext&, RowBuilder& row) {
     const auto add = [&](std::string_view kind, std::string_view name, BuiltInRule rule) {
         if (rule != BuiltInRule::kUndeclared) row.set("rule", rule_name(rule));
         return row.set("kind", kind).set("name", name).emit();

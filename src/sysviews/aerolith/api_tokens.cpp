@@ -7,8 +7,7 @@
 namespace aerolith {
 
 /// Shows the API tokens that the current role may revoke.
-Status produce_api_tokens(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "api_tokens", emit);
+Status produce_api_tokens(SystemViewContext& context, RowBuilder& row) {
     const CatalogPtr catalog =
         context.session.catalog_state().current();  // The query may revoke tokens.
     for (const auto& [oid, role] : catalog->roles()) {

@@ -42,8 +42,7 @@ std::string_view state_word(const ClusterMembership& membership, RaftNode node, 
 
 }  // namespace
 
-Status produce_nodes(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "nodes", emit);
+Status produce_nodes(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) {
         return row.set("node", 1)
@@ -77,10 +76,9 @@ Status produce_nodes(SystemViewContext& context, const VirtualTable::Emit& emit)
 }
 
 /// Lists the Raft groups as this node sees them. Empty on a standalone server.
-Status produce_raft_groups(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_raft_groups(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
-    RowBuilder row("aerolith", "raft_groups", emit);
     for (const auto& replica : cluster->groups().all()) {
         const RaftStatus status = replica->status();
         row.set("consensus_group", replica->group()).set("term", status.term);
@@ -95,10 +93,9 @@ Status produce_raft_groups(SystemViewContext& context, const VirtualTable::Emit&
 }
 
 /// Lists the members of each Raft group.
-Status produce_replicas(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_replicas(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
-    RowBuilder row("aerolith", "replicas", emit);
     for (const auto& replica : cluster->groups().all()) {
         const RaftStatus status = replica->status();
         for (const RaftMember& member : status.configuration) {
@@ -116,31 +113,26 @@ Status produce_replicas(SystemViewContext& context, const VirtualTable::Emit& em
 }
 
 /// Shows the last log index that this node knows to be certified, and the nodes that signed it.
-Status produce_certificates(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_certificates(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
     const RaftReplica& replica = cluster->replica();
-    RowBuilder row("aerolith", "certificates", emit);
     row.set("consensus_group", kSystemGroup).set("replication", name_of(replica.replication()));
     if (replica.replication() == ReplicationMode::kUnsigned) return row.emit();
     const CertificateStatus certificate = replica.certificate();
-    std::string signers;
-    for (const RaftNode signer : certificate.signers)
-        signers += (signers.empty() ? "" : ",") + std::to_string(signer);
     return row.set("index", certificate.index)
         .set("term", certificate.term)
         .set("head", to_hex(bytes_of(certificate.head)))
-        .set("signers", signers)
+        .set("signers", fmt::to_string(fmt::join(certificate.signers, ",")))
         .set("rejected", certificate.refused)
         .emit();
 }
 
 /// Lists the nodes that are proven to be Byzantine. The other nodes ignore their messages.
-Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_evidence(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
     const RaftReplica& replica = cluster->replica();
-    RowBuilder row("aerolith", "evidence", emit);
     for (const auto& [node, evidence] : replica.evidence()) {
         const auto offence = contradiction(replica.gate().context(), evidence);
         if (context.session.roles().is_superuser())  // the proof may quote log entries

@@ -8,27 +8,10 @@
 namespace aerolith {
 namespace {
 
-std::string_view scrub_word(ScrubProgress::State state) {
-    switch (state) {
-        case ScrubProgress::State::kNever:
-            return "never run";
-        case ScrubProgress::State::kFiles:
-            return "reading files";
-        case ScrubProgress::State::kDigests:
-            return "waiting for digests";
-        case ScrubProgress::State::kRows:
-            return "comparing rows";
-        case ScrubProgress::State::kDone:
-            return "done";
-        case ScrubProgress::State::kCancelled:
-            return "cancelled";
-        case ScrubProgress::State::kFailed:
-            return "failed";
-        case ScrubProgress::State::kIncomplete:
-            return "incomplete";
-    }
-    return "";
-}
+/// Indexed by ScrubProgress::State.
+constexpr std::string_view kScrubWords[] = {
+    "never run", "reading files", "waiting for digests", "comparing rows", "done",
+    "cancelled", "failed",        "incomplete"};
 
 /// Sets the digest and whether it equals the quorum's. `agrees` stays NULL if no quorum agrees on a digest. Only
 /// superusers see the digest, because it could be used to confirm a guess of the rows.
@@ -55,8 +38,7 @@ std::optional<Digest> combine_buckets(
 }  // namespace
 
 /// Lists each node's digest of each shard, as recorded in the replicated state.
-Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "digests", emit);
+Status produce_digests(SystemViewContext& context, RowBuilder& row) {
     NodeStorage& storage = context.session.storage();
     const DigestQuorum jury = storage.digests().jury();
     // NodeDigests::shards omits the rows of commit groups.
@@ -88,8 +70,7 @@ Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emi
 
 /// Lists the digests per key range. `bucket` numbers the ranges of a shard from 1, and `relation` is that of the
 /// range's first key.
-Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "digest_buckets", emit);
+Status produce_digest_buckets(SystemViewContext& context, RowBuilder& row) {
     NodeStorage& storage = context.session.storage();
     const DigestQuorum jury = storage.digests().jury();
     const ShownKeys keys(context.session);
@@ -117,14 +98,10 @@ Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Em
 }
 
 /// Shows this node's running or most recent scrub.
-Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_scrub_progress(SystemViewContext& context, RowBuilder& row) {
     const ScrubProgress progress = context.session.storage().scrub().progress();
-    RowBuilder row("aerolith", "scrub_progress", emit);
-    row.set("state", scrub_word(progress.state));
-    if (progress.started_micros != 0)
-        row.set("started", progress.started_micros - kUnixMicrosAt2000);
-    if (progress.finished_micros != 0)
-        row.set("finished", progress.finished_micros - kUnixMicrosAt2000);
+    row.set("state", kScrubWords[static_cast<std::size_t>(progress.state)]);
+    row.set_time("started", progress.started_micros).set_time("finished", progress.finished_micros);
     row.set("files", progress.files)
         .set("files_checked", progress.files_checked)
         .set("bytes", progress.bytes)

@@ -16,10 +16,9 @@ std::string_view encryption_state(const Keyring& keyring) {
 }  // namespace
 
 /// Shows this node's encryption at rest.
-Status produce_encryption(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_encryption(SystemViewContext& context, RowBuilder& row) {
     const EncryptionStatus status = context.session.storage().encryption().status();
     const Keyring& keyring = status.keyring;
-    RowBuilder row("aerolith", "encryption", emit);
     row.set("state", encryption_state(keyring));
     if (keyring.newest_key == 0) return row.emit();
     row.set("data_key", keyring.newest_key)

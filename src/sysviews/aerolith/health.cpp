@@ -22,10 +22,9 @@ static void set_group_state(RowBuilder& row, const GroupHealth& group) {
     if (!group.is_down()) row.set("fault_tolerance", group.fault_tolerance());
 }
 
-Status produce_group_health(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_group_health(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
-    RowBuilder row("aerolith", "group_health", emit);
     const ClusterHealth health = TRY(cluster->membership().health());
     for (const GroupHealth& group : health.groups) {
         set_group_state(row, group);
@@ -58,7 +57,7 @@ static std::set<std::uint64_t> groups_of_keys(const KeySpan& keys, const std::ve
     return ids;
 }
 
-Status produce_relation_groups(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_relation_groups(SystemViewContext& context, RowBuilder& row) {
     NodeStorage& storage = context.session.storage();
     ClusterNode* cluster = storage.cluster();
     if (!cluster) return {};
@@ -69,7 +68,6 @@ Status produce_relation_groups(SystemViewContext& context, const VirtualTable::E
         if (data_keys().contains(prefix))
             groups_of[relation].merge(groups_of_keys(KeySpan::of_prefix(prefix), *shards, health,
                                                      cluster->transactions().groups()));
-    RowBuilder row("aerolith", "relation_groups", emit);
     for (const auto& [relation, ids] : groups_of) {
         for (const std::uint64_t id : ids) {
             const GroupHealth* group = health.find(id);
@@ -97,8 +95,7 @@ static Result<bool> may_be_rewritten_after(Oid oid, Timestamp since, SystemViewC
     return TRY(decode_relation(descriptor.view())).storage != table->storage;
 }
 
-Status produce_repaired_relations(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "repaired_relations", emit);
+Status produce_repaired_relations(SystemViewContext& context, RowBuilder& row) {
     const std::map<std::string, Oid> relations = relations_and_ledgers_by_prefix(context.session);
     for (const GroupRepair& repair : TRY(read_group_repairs(context.session.storage().store()))) {
         std::map<Oid, bool> has_lost_ranges;

@@ -6,8 +6,7 @@
 
 namespace aerolith {
 
-Status produce_masks(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "masks", emit);
+Status produce_masks(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, table] : catalog.relations()) {
         for (const PolicyDescriptor& policy : table->policies) {

@@ -20,25 +20,13 @@ std::string_view isolation_word(IsolationLevel level) {
     }
 }
 
-std::string_view class_word(LockClass lock_class) {
-    switch (lock_class) {
-        case LockClass::kRow:
-            return "row";
-        case LockClass::kRelation:
-            return "relation";
-        case LockClass::kObject:
-            return "object";
-        case LockClass::kAdvisory:
-            return "advisory";
-    }
-    return "";
-}
+/// Indexed by LockClass.
+constexpr std::string_view kLockClassWords[] = {"row", "relation", "object", "advisory"};
 
 }  // namespace
 
-Status produce_log(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_log(SystemViewContext& context, RowBuilder& row) {
     NodeStorage::Statistics statistics = context.session.storage().statistics();
-    RowBuilder row("aerolith", "log", emit);
     row.set("bytes", statistics.log_bytes)
         .set("segments", statistics.log_segments)
         .set("syncs", statistics.log_syncs);
@@ -47,8 +35,7 @@ Status produce_log(SystemViewContext& context, const VirtualTable::Emit& emit) {
         .emit();
 }
 
-Status produce_transactions(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "transactions", emit);
+Status produce_transactions(SystemViewContext& context, RowBuilder& row) {
     const auto all =
         context.session.parts().cluster_sessions.all_transactions(context.session.cancel_token());
     for (const TransactionInfo& transaction : all | std::views::values | std::views::join) {
@@ -64,11 +51,10 @@ Status produce_transactions(SystemViewContext& context, const VirtualTable::Emit
     return {};
 }
 
-Status produce_locks(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "locks", emit);
+Status produce_locks(SystemViewContext& context, RowBuilder& row) {
     for (const LockInfo& lock : context.session.storage().transactions().locks()) {
         bool is_row = lock.lock_class == LockClass::kRow;
-        row.set("class", class_word(lock.lock_class));
+        row.set("class", kLockClassWords[static_cast<std::size_t>(lock.lock_class)]);
         if (lock.lock_class == LockClass::kRelation) row.set("relation", lock.low);
         // The hash could be used to confirm a guess of the key.
         if (is_row && context.session.roles().is_superuser()) row.set("key_hash", lock.low);

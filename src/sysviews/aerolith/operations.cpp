@@ -9,12 +9,11 @@ namespace aerolith {
 
 /// An error may quote rows, so only superusers see it. A target that is the location of a backup is
 /// hidden like the setting aerolith.backup_to.
-Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_jobs(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     const AccessChecker authority(session.catalog(), session.database());
     const bool all = authority.is_superuser(session.current_role());
     const bool sees_targets = authority.acts_as(session.current_role(), kReadAllSettingsRole);
-    RowBuilder row("aerolith", "jobs", emit);
     for (const auto& [node, jobs] :
          context.session.parts().cluster_sessions.all_jobs(session.cancel_token())) {
         for (const JobRecord& job : jobs) {
@@ -23,7 +22,7 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
                 row.set("target", job.target);
             row.set("state", name_of(job.state));
             row.set("started", job.started - kUnixMicrosAt2000);
-            if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosAt2000);
+            row.set_time("finished", job.finished);
             row.set("done", job.done);
             if (job.total != 0) row.set("total", job.total);
             if (!job.error.empty() && all) row.set("error", job.error);
@@ -33,9 +32,8 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
     return {};
 }
 
-Status produce_node_metrics(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_node_metrics(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
-    RowBuilder row("aerolith", "node_metrics", emit);
     for (const auto& [node, metrics] :
          context.session.parts().cluster_sessions.all_metrics(session.cancel_token())) {
         for (const NodeMetric& metric : metrics) {

@@ -19,10 +19,9 @@ static std::vector<KeySpan> spans_of_relations(const KeySpan& keys,
 }
 
 /// Lists the key ranges that are not replicated to every node, with one row for each node that stores a range.
-Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_row_places(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
-    RowBuilder row("aerolith", "row_places", emit);
     const ShownKeys keys(context.session);
     const std::vector<SliceReplicas> ranges =
         TRY(list_slice_replicas(cluster->transactions().groups()));

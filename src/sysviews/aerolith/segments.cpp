@@ -8,8 +8,7 @@
 namespace aerolith {
 
 /// Lists this node's columnar segments for the tables of the session's database, in key order.
-Status produce_segments(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "segments", emit);
+Status produce_segments(SystemViewContext& context, RowBuilder& row) {
     const auto relations = relations_by_prefix(context.session.catalog());
     for (const SegmentStore::Line& line : context.session.storage().store().segments().list()) {
         const auto relation = relations.find(line.span.start.substr(0, sizeof(IndexId)));

@@ -33,8 +33,7 @@ static std::map<ShardId, std::uint64_t> measure_remote_shards(const std::vector<
 }
 
 /// A shard's `relation` is the table, TOAST table or index that contains its start key, if any.
-Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "shards", emit);
+Status produce_shards(SystemViewContext& context, RowBuilder& row) {
     NodeStorage& storage = context.session.storage();
     const ShownKeys keys(context.session);
     std::map<std::string, Oid> toast_tables;

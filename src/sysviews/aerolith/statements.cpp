@@ -22,8 +22,7 @@ void set_durations(RowBuilder& row, const DurationColumns& columns,
 
 }  // namespace
 
-Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "statements", emit);
+Status produce_statements(SystemViewContext& context, RowBuilder& row) {
     const StatisticsPrivileges rights(context.session);
     // These numbers distinguish statements whose queryid is hidden, without revealing anything about them.
     std::map<std::uint64_t, std::size_t> numbers;
@@ -50,8 +49,7 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
     return {};
 }
 
-Status produce_session_history(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "session_history", emit);
+Status produce_session_history(SystemViewContext& context, RowBuilder& row) {
     const StatisticsPrivileges rights(context.session);
     for (const auto& [node, samples] :
          context.session.parts().cluster_sessions.all_history(context.session.cancel_token())) {

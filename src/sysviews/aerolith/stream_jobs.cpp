@@ -24,10 +24,9 @@ Result<std::vector<StoredJob>> unfinished_jobs_of(std::string_view kind, Catalog
 }  // namespace
 
 /// An error may quote rows or name the sink, so only the owner sees either.
-Status produce_changefeeds(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_changefeeds(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     const AccessChecker authority(session.catalog(), session.database());
-    RowBuilder row("aerolith", "changefeeds", emit);
     for (const StoredJob& job : TRY(unfinished_jobs_of(kChangefeedJob, session))) {
         const auto feed = TRY(decode_stored_fields<FeedDefinition>(job.task));
         const auto progress = TRY(decode_stored_fields<FeedProgress>(job.progress));
@@ -52,14 +51,13 @@ Status produce_changefeeds(SystemViewContext& context, const VirtualTable::Emit&
 }
 
 /// The headers are read at the statement's snapshot, so that they describe the rows that the statement sees.
-Status produce_incremental_views(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_incremental_views(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     const CatalogPtr catalog = context.session.catalog_state().current();
     const AccessChecker authority(*catalog, session.database());
     const Snapshot snapshot =
         context.session.frame().snapshot.value_or(session.transaction().snapshot());
     const std::vector<StoredJob> stored = TRY(unfinished_jobs_of(kIncrementalViewJob, session));
-    RowBuilder row("aerolith", "incremental_views", emit);
     for (const auto& [oid, view] : catalog->relations()) {
         if (view_state_storage(*view) == 0) continue;
         const ViewHeader header = TRY(read_view_header(*view, session.transaction(), snapshot));

@@ -5,7 +5,6 @@
 #include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -98,9 +97,7 @@ void set_identity(RowBuilder& row, const Catalog& catalog, Oid table,
 
 }  // namespace
 
-Status produce_columns(SystemViewContext& context, const ObjectFilter& filter,
-                       const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "columns", emit);
+Status produce_columns(SystemViewContext& context, const ObjectFilter& filter, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
     const VisibilityFilter role(context.session);
@@ -146,8 +143,7 @@ Status produce_columns(SystemViewContext& context, const ObjectFilter& filter,
     return {};
 }
 
-Status produce_sequences(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "sequences", emit);
+Status produce_sequences(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {

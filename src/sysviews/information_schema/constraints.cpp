@@ -1,7 +1,6 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "session/state/stored_text.h"
 #include "session/system_view_context.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
@@ -60,8 +59,7 @@ const char* constraint_word(char kind) {
 }  // namespace
 
 Status produce_table_constraints(SystemViewContext& context, const ObjectFilter& filter,
-                                 const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "table_constraints", emit);
+                                 RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
     const VisibilityFilter role(context.session);
@@ -94,8 +92,7 @@ Status produce_table_constraints(SystemViewContext& context, const ObjectFilter&
     return {};
 }
 
-Status produce_check_constraints(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "check_constraints", emit);
+Status produce_check_constraints(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
     auto emit_one = [&](const std::string& schema, const std::string& name,
@@ -136,8 +133,7 @@ Status produce_check_constraints(SystemViewContext& context, const VirtualTable:
 }
 
 Status produce_key_column_usage(SystemViewContext& context, const ObjectFilter& filter,
-                                const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "key_column_usage", emit);
+                                RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
     const VisibilityFilter role(context.session);
@@ -161,8 +157,7 @@ Status produce_key_column_usage(SystemViewContext& context, const ObjectFilter& 
     return visit_constraints(context.session.catalog(), emit_columns, filter);
 }
 
-Status produce_constraint_column_usage(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "constraint_column_usage", emit);
+Status produce_constraint_column_usage(SystemViewContext& context, RowBuilder& row) {
     std::string database = context.session.database_name();
     const VisibilityFilter role(context.session);
     const Catalog& catalog = context.session.catalog();

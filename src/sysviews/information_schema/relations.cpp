@@ -2,7 +2,6 @@
 #include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -29,8 +28,7 @@ Status emit_table(RowBuilder& row, const std::string& database, std::string_view
 
 }  // namespace
 
-Status produce_schemata(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "schemata", emit);
+Status produce_schemata(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     const VisibilityFilter role(context.session);
     for (const auto& [oid, schema] : catalog.schemas()) {
@@ -43,9 +41,7 @@ Status produce_schemata(SystemViewContext& context, const VirtualTable::Emit& em
     return {};
 }
 
-Status produce_tables(SystemViewContext& context, const ObjectFilter& filter,
-                      const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "tables", emit);
+Status produce_tables(SystemViewContext& context, const ObjectFilter& filter, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
@@ -67,8 +63,7 @@ Status produce_tables(SystemViewContext& context, const ObjectFilter& filter,
     return {};
 }
 
-Status produce_views(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("information_schema", "views", emit);
+Status produce_views(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {

@@ -18,8 +18,8 @@ class DependencyRows {
         std::int16_t column = 0;
     };
 
-    DependencyRows(CatalogView& view, const VirtualTable::Emit& emit)
-        : session(view), catalog(view.catalog()), row_("pg_catalog", "pg_depend", emit) {}
+    DependencyRows(CatalogView& view, RowBuilder& row)
+        : session(view), catalog(view.catalog()), row_(row) {}
 
     /// Emits a row for the dependency of `dependent` on `on`. `kind` is the value of pg_depend.deptype.
     Status add(End dependent, End on, char kind = 'n');
@@ -36,10 +36,12 @@ class DependencyRows {
   private:
     Oid class_of(const ObjectUse& use) const;
 
-    RowBuilder row_;
+    RowBuilder& row_;
 };
 
 /// Emits the dependencies of a relation and of its columns, constraints, indexes, triggers, rules and policies.
 Status add_dependencies(DependencyRows& rows, const RelationPtr& relation);
+/// Emits the dependencies of the rows of pg_amop and pg_amproc that belong to user-defined operator families.
+Status add_family_members(DependencyRows& rows);
 
 }  // namespace aerolith

@@ -19,24 +19,20 @@ std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(SystemViewC
 
 }  // namespace
 
-Status produce_memory(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "memory", emit);
+Status produce_memory(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [area, bytes] : shared_areas(context))
         TRY(row.set("area", area).set("bytes", bytes).emit());
     return {};
 }
 
-Status produce_pg_shmem_allocations(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_shmem_allocations", emit);
+Status produce_pg_shmem_allocations(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [area, bytes] : shared_areas(context))
         TRY(row.set("name", area).set("size", bytes).set("allocated_size", bytes).emit());
     return {};
 }
 
 /// Reports the memory that is tracked per session: its transaction's write set and its statement's allocations.
-Status produce_pg_backend_memory_contexts(SystemViewContext& context,
-                                          const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_backend_memory_contexts", emit);
+Status produce_pg_backend_memory_contexts(SystemViewContext& context, RowBuilder& row) {
     auto set_bytes = [&](std::int64_t bytes) -> RowBuilder& {
         return row.set("total_bytes", bytes).set("used_bytes", bytes).set("free_bytes", 0);
     };

@@ -36,8 +36,7 @@ Status emit_aggregate(RowBuilder& row, Oid oid, const AggregateDefinition& aggre
 
 }  // namespace
 
-Status produce_pg_aggregate(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_aggregate", emit);
+Status produce_pg_aggregate(SystemViewContext& context, RowBuilder& row) {
     for (const AggregateFunction& function : Registry::instance().all_aggregates())
         TRY(emit_aggregate(row, function.spec->oid, {}));
     for (const auto& [oid, routine] : context.session.catalog().routines())

@@ -7,9 +7,8 @@
 
 namespace aerolith {
 
-Status produce_pg_am(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_am")(context, emit));
-    RowBuilder row("pg_catalog", "pg_am", emit);
+Status produce_pg_am(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const IndexMethod& method : index_methods()) {
         if (method.extension.empty() || !find_extension(method.extension, context.session))
             continue;

@@ -1,8 +1,7 @@
-#include "sysviews/pg_catalog/pg_amop.h"
-
 #include "catalog/object_parts.h"
 #include "catalog/user_index_methods.h"
 #include "sysviews/fixed_rows.h"
+#include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/sources.h"
 
@@ -31,9 +30,8 @@ std::vector<ListedMember> listed_members(const Catalog& catalog) {
 
 }  // namespace
 
-Status produce_pg_amop(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_amop")(context, emit));
-    RowBuilder row("pg_catalog", "pg_amop", emit);
+Status produce_pg_amop(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const auto& [member, family, operator_class, method] :
          listed_members(context.session.catalog())) {
         if (member.is_function) continue;
@@ -49,9 +47,8 @@ Status produce_pg_amop(SystemViewContext& context, const VirtualTable::Emit& emi
     return {};
 }
 
-Status produce_pg_amproc(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_amproc")(context, emit));
-    RowBuilder row("pg_catalog", "pg_amproc", emit);
+Status produce_pg_amproc(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const auto& [member, family, operator_class, method] :
          listed_members(context.session.catalog())) {
         if (!member.is_function) continue;

@@ -10,7 +10,6 @@
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
@@ -120,22 +119,18 @@ Status emit_index_columns(RowBuilder& row, const RelationDescriptor& table,
 }
 
 Status emit_sequence_columns(RowBuilder& row, Oid sequence) {
-    TRY(attribute_part(row, sequence, 1, "last_value", {type_oid::kInt8})
-            .set("attnotnull", true)
-            .emit());
-    TRY(attribute_part(row, sequence, 2, "log_cnt", {type_oid::kInt8})
-            .set("attnotnull", true)
-            .emit());
-    return attribute_part(row, sequence, 3, "is_called", {type_oid::kBool})
-        .set("attnotnull", true)
-        .emit();
+    const auto emit = [&](int number, std::string_view name, Oid type) {
+        return attribute_part(row, sequence, number, name, {type}).set("attnotnull", true).emit();
+    };
+    TRY(emit(1, "last_value", type_oid::kInt8));
+    TRY(emit(2, "log_cnt", type_oid::kInt8));
+    return emit(3, "is_called", type_oid::kBool);
 }
 
 }  // namespace
 
 Status produce_pg_attribute(SystemViewContext& context, const ObjectFilter& filter,
-                            const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_attribute", emit);
+                            RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (filter.accepts(oid, relation->name)) {
             if (relation->sequence) TRY(emit_sequence_columns(row, oid));
@@ -177,8 +172,7 @@ Status produce_pg_attribute(SystemViewContext& context, const ObjectFilter& filt
     return {};
 }
 
-Status produce_pg_attrdef(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_attrdef", emit);
+Status produce_pg_attrdef(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !column.default_value || column.identity) continue;

@@ -12,7 +12,6 @@
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
@@ -133,8 +132,7 @@ Status emit_system_class(RowBuilder& row, CatalogView& session, const SystemTabl
 
 }  // namespace
 
-Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_inherits", emit);
+Status produce_pg_inherits(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, table] : context.session.catalog().relations()) {
         std::int64_t position = 0;
         for (Oid parent : table->parents)
@@ -153,10 +151,8 @@ Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit&
     return {};
 }
 
-Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
-                        const VirtualTable::Emit& emit) {
+Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
-    RowBuilder row("pg_catalog", "pg_class", emit);
     std::set<Oid> referenced;
     for (const auto& [oid, relation] : catalog.relations()) {
         for (const ConstraintDescriptor& constraint : relation->constraints)

@@ -4,8 +4,7 @@
 
 namespace aerolith {
 
-Status produce_pg_collation(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_collation", emit);
+Status produce_pg_collation(SystemViewContext& context, RowBuilder& row) {
     const auto add = [&](const ObjectHead& head, const LocaleOptions& options) {
         row.set("oid", head.oid).set("collname", head.name);
         row.set("collnamespace", head.schema).set("collowner", head.owner);

@@ -5,7 +5,6 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/system_view_context.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -14,13 +13,6 @@ namespace aerolith {
 
 namespace {
 
-std::vector<std::string> texts(const std::vector<std::int16_t>& numbers) {
-    std::vector<std::string> all;
-    all.reserve(numbers.size());
-    for (std::int16_t number : numbers) all.push_back(std::to_string(number));
-    return all;
-}
-
 RowBuilder& set_no_foreign_key(RowBuilder& row) {
     return row.set("conislocal", true)
         .set("confupdtype", ' ')
@@ -28,26 +20,26 @@ RowBuilder& set_no_foreign_key(RowBuilder& row) {
         .set("confmatchtype", ' ');
 }
 
-/// Returns the operator's OID as text, or "0" if the session cannot resolve the operator.
-std::string operator_between(std::string_view name, Type left, Type right, CatalogView& session) {
+/// Returns the operator's OID, or kInvalidOid if the session cannot resolve the operator.
+Oid operator_between(std::string_view name, Type left, Type right, CatalogView& session) {
     BindEnvironment environment = session.bind_environment();
     ParameterTypes parameters;
     const Binder binder(environment, parameters);
     const Result<ResolvedScalar> found =
         resolve_operator(name, left.oid, right.oid, binder.coercer(), -1);
-    return std::to_string(found.ok() && found->op ? found->op->oid : kInvalidOid);
+    return found.ok() && found->op ? found->op->oid : kInvalidOid;
 }
 
 void set_exclusion_operators(RowBuilder& row, const ConstraintDescriptor& constraint,
                              const IndexDescriptor& index, CatalogView& session) {
-    std::vector<std::string> oids;
+    std::vector<Oid> oids;
     oids.reserve(index.columns.size());
     for (const IndexColumn& column : index.columns) {
         const std::string name =
             constraint.operators.empty() ? "=" : constraint.operators[oids.size()];
         if (name.starts_with(kClassStrategy)) {
             const auto op = strategy_operator(name, column, session.catalog());
-            oids.push_back(std::to_string(op.ok() ? (*op)->oid : kInvalidOid));
+            oids.push_back(op.ok() ? (*op)->oid : kInvalidOid);
         } else {
             oids.push_back(operator_between(name, column.type, column.type, session));
         }
@@ -58,13 +50,12 @@ void set_exclusion_operators(RowBuilder& row, const ConstraintDescriptor& constr
 void set_key_operators(RowBuilder& row, const ConstraintDescriptor& key,
                        const RelationDescriptor& table, const RelationDescriptor& referenced,
                        CatalogView& session) {
-    std::vector<std::string> across, of_referenced, of_own;
+    std::vector<Oid> across, of_referenced, of_own;
     for (std::size_t i = 0; i < key.columns.size(); ++i) {
         const IndexColumn* opaque = opaque_key_column(key, i, referenced);
         if (const OperatorSpec* equals =
                 opaque ? class_equality(*opaque, session.catalog()) : nullptr) {
-            for (auto* list : {&across, &of_referenced, &of_own})
-                list->push_back(std::to_string(equals->oid));
+            for (auto* list : {&across, &of_referenced, &of_own}) list->push_back(equals->oid);
             continue;
         }
         const Type own = table.column(key.columns[i]).type,
@@ -94,8 +85,7 @@ Oid referenced_index(const RelationDescriptor& referenced, const ConstraintDescr
 }
 
 Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& filter,
-                             const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_constraint", emit);
+                             RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (!filter.accepts(oid, relation->name)) continue;
         for (const ConstraintDescriptor& constraint : relation->constraints) {
@@ -122,7 +112,7 @@ Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& fil
                 .set("condeferred", constraint.deferred)
                 .set("confrelid", constraint.referenced_table);
             if (foreign) {
-                row.set("confkey", array_text(texts(constraint.referenced_columns)));
+                row.set("confkey", array_text(constraint.referenced_columns));
                 const RelationPtr referenced =
                     context.session.catalog().relation(constraint.referenced_table);
                 row.set("conindid",
@@ -130,16 +120,15 @@ Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& fil
                 if (referenced)
                     set_key_operators(row, constraint, *relation, *referenced, context.session);
                 if (!constraint.set_columns.empty())
-                    row.set("confdelsetcols", array_text(texts(constraint.set_columns)));
+                    row.set("confdelsetcols", array_text(constraint.set_columns));
             }
-            std::vector<std::string> columns;
             // An exclusion constraint may include expressions, which are listed as column 0.
             const IndexDescriptor* index =
                 kind == 'x' ? relation->find_index(constraint.index) : nullptr;
+            std::vector<std::int16_t> columns =
+                index ? std::vector<std::int16_t>() : constraint.columns;
             for (std::size_t i = 0; index && i < index->columns.size(); ++i)
-                columns.push_back(std::to_string(index->columns[i].number));
-            for (std::size_t i = 0; !index && i < constraint.columns.size(); ++i)
-                columns.push_back(std::to_string(constraint.columns[i]));
+                columns.push_back(index->columns[i].number);
             if (index) set_exclusion_operators(row, constraint, *index, context.session);
             if (!columns.empty()) row.set("conkey", array_text(columns));
             if (constraint.check)

@@ -5,9 +5,8 @@
 
 namespace aerolith {
 
-Status produce_pg_conversion(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_conversion")(context, emit));
-    RowBuilder row("pg_catalog", "pg_conversion", emit);
+Status produce_pg_conversion(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const auto& [oid, conversion] :
          context.session.catalog().objects<ConversionDescriptor>()) {
         row.set("oid", oid)

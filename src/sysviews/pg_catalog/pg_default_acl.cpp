@@ -6,8 +6,7 @@
 
 namespace aerolith {
 
-Status produce_pg_default_acl(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_default_acl", emit);
+Status produce_pg_default_acl(SystemViewContext& context, RowBuilder& row) {
     for (const DefaultAcl& entry : default_acls(context.session)) {
         // pg_dump before version 18 fails if it finds an entry for large objects.
         if (entry.object_type == 'L') continue;

@@ -8,7 +8,6 @@
 #include "functions/registry.h"
 #include "sysviews/facts.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
-#include "sysviews/pg_catalog/pg_amop.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
@@ -157,8 +156,8 @@ Status add_system_calls(DependencyRows& rows) {
 
 }  // namespace
 
-Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    DependencyRows rows(context.session, emit);
+Status produce_pg_depend(SystemViewContext& context, RowBuilder& row) {
+    DependencyRows rows(context.session, row);
     const Catalog& catalog = rows.catalog;
     TRY(add_system_calls(rows));
     TRY(add_plpgsql_members(rows));

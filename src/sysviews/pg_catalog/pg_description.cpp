@@ -7,8 +7,7 @@
 
 namespace aerolith {
 
-Status produce_pg_description(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_description", emit);
+Status produce_pg_description(SystemViewContext& context, RowBuilder& row) {
     for (const CommentRow& comment :
          comments_in(context.session.catalog(), context.session.database(), false)) {
         row.set("objoid", comment.object)
@@ -32,8 +31,7 @@ Status produce_pg_description(SystemViewContext& context, const VirtualTable::Em
         });
 }
 
-Status produce_pg_shdescription(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_shdescription", emit);
+Status produce_pg_shdescription(SystemViewContext& context, RowBuilder& row) {
     for (const CommentRow& comment :
          comments_in(context.session.catalog(), context.session.database(), true)) {
         row.set("objoid", comment.object).set("classoid", comment.class_oid);

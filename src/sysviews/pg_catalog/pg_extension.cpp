@@ -21,8 +21,7 @@ std::string installed_version(const ExtensionPackage& package, CatalogView& sess
 
 }  // namespace
 
-Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_extension", emit);
+Status produce_pg_extension(SystemViewContext& context, RowBuilder& row) {
     const bool plpgsql = has_plpgsql(context.session);
     row.set("oid", extension_of_server(context.session))
         .set("extname", plpgsql ? "plpgsql" : "aerolith")
@@ -46,8 +45,7 @@ Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit
     return {};
 }
 
-Status produce_pg_available_extensions(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_available_extensions", emit);
+Status produce_pg_available_extensions(SystemViewContext& context, RowBuilder& row) {
     for (const ExtensionPackage& package : TRY(session_packages(context.session))) {
         const std::pair<std::string_view, std::string> columns[] = {
             {"name", package.name},
@@ -61,9 +59,7 @@ Status produce_pg_available_extensions(SystemViewContext& context, const Virtual
     return {};
 }
 
-Status produce_pg_available_extension_versions(SystemViewContext& context,
-                                               const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_available_extension_versions", emit);
+Status produce_pg_available_extension_versions(SystemViewContext& context, RowBuilder& row) {
     for (const ExtensionPackage& package : TRY(session_packages(context.session))) {
         std::set<std::string> versions;
         for (const auto& [from, targets] : package.scripts)

@@ -5,8 +5,7 @@
 
 namespace aerolith {
 
-Status produce_pg_foreign_data_wrapper(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_foreign_data_wrapper", emit);
+Status produce_pg_foreign_data_wrapper(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, wrapper] :
          context.session.catalog().objects<ForeignWrapperDescriptor>()) {
         if (wrapper->acl) row.set("fdwacl", acl_array(context.session, *wrapper->acl));
@@ -21,8 +20,7 @@ Status produce_pg_foreign_data_wrapper(SystemViewContext& context, const Virtual
     return {};
 }
 
-Status produce_pg_foreign_server(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_foreign_server", emit);
+Status produce_pg_foreign_server(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, server] : context.session.catalog().objects<ForeignServerDescriptor>()) {
         row.set("oid", oid).set("srvname", server->name).set("srvowner", server->owner);
         if (server->acl) row.set("srvacl", acl_array(context.session, *server->acl));
@@ -35,8 +33,7 @@ Status produce_pg_foreign_server(SystemViewContext& context, const VirtualTable:
 }
 
 /// Only superusers may read this table, because the options can contain passwords.
-Status produce_pg_user_mapping(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_user_mapping", emit);
+Status produce_pg_user_mapping(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, mapping] : context.session.catalog().objects<UserMappingDescriptor>()) {
         if (!mapping->options.empty()) row.set("umoptions", array_text(mapping->options));
         TRY(row.set("oid", oid)
@@ -47,8 +44,7 @@ Status produce_pg_user_mapping(SystemViewContext& context, const VirtualTable::E
     return {};
 }
 
-Status produce_pg_foreign_table(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_foreign_table", emit);
+Status produce_pg_foreign_table(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, table] : context.session.catalog().relations()) {
         if (table->kind != RelationKind::kForeignTable) continue;
         if (!table->options.empty()) row.set("ftoptions", array_text(table->options));

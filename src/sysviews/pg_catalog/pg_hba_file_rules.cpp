@@ -3,10 +3,9 @@
 
 namespace aerolith {
 
-Status produce_pg_hba_file_rules(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_hba_file_rules(SystemViewContext& context, RowBuilder& row) {
     const auto& access_rules = context.session.parts().options.access_rules;
     if (!access_rules) return {};
-    RowBuilder row("pg_catalog", "pg_hba_file_rules", emit);
     for (const AccessRule& rule : TRY(access_rules())) {
         row.set("line_number", rule.line);
         if (rule.error.empty()) {

@@ -1,7 +1,6 @@
 #include "catalog/toast_tables.h"
 #include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -50,9 +49,7 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
 
 }  // namespace
 
-Status produce_pg_index(SystemViewContext& context, const ObjectFilter& filter,
-                        const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_index", emit);
+Status produce_pg_index(SystemViewContext& context, const ObjectFilter& filter, RowBuilder& row) {
     for (const Catalog* catalog : {&context.session.catalog(), &VirtualTables::keys()}) {
         for (const auto& [oid, relation] : catalog->relations())
             if (filter.accepts(oid, relation->name))

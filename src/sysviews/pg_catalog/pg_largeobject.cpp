@@ -6,17 +6,14 @@
 
 namespace aerolith {
 
-Status produce_pg_largeobject(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_largeobject(SystemViewContext& context, RowBuilder& row) {
     return LargeObjectStore(context.session)
         .for_each_page([&](Oid object, std::int32_t page, std::string_view bytes) {
-            return emit({Value::of<std::int32_t>({type_oid::kOid}, static_cast<int>(object)),
-                         Value::int4(page),
-                         Value::of<std::string_view>({type_oid::kBytea}, bytes)});
+            return row.set("loid", object).set("pageno", page).set_bytes("data", bytes).emit();
         });
 }
 
-Status produce_pg_largeobject_metadata(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_largeobject_metadata", emit);
+Status produce_pg_largeobject_metadata(SystemViewContext& context, RowBuilder& row) {
     return LargeObjectStore(context.session).for_each([&](const LargeObjectDescriptor& object) {
         row.set("oid", object.oid).set("lomowner", object.owner);
         if (object.acl) row.set("lomacl", acl_array(context.session, *object.acl));

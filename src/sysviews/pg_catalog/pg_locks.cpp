@@ -20,7 +20,7 @@ Holder holder_of(const LockInfo& lock) {
 /// transaction ID instead. aerolith.locks lists the row locks themselves.
 class LockRows {
   public:
-    explicit LockRows(const VirtualTable::Emit& emit) : row_("pg_catalog", "pg_locks", emit) {}
+    explicit LockRows(RowBuilder& row) : row_(row) {}
 
     Status relation_or_object(const LockInfo& lock, Oid database) {
         if (lock.lock_class == LockClass::kRelation) {
@@ -68,7 +68,7 @@ class LockRows {
         return row_.set("granted", granted).set("fastpath", fast_path).emit();
     }
 
-    RowBuilder row_;
+    RowBuilder& row_;
 };
 
 /// Returns all locks, with those of the session's own transaction under its pg_current_xact_id(). A transaction whose
@@ -90,9 +90,9 @@ Result<std::vector<LockInfo>> locks_with_shown_ids(CatalogView& session,
 
 }  // namespace
 
-Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_locks(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
-    LockRows rows(emit);
+    LockRows rows(row);
     std::set<Holder> holders;
     std::multimap<std::uint64_t, Holder> row_holders;
     std::vector<const LockInfo*> waiting;
@@ -117,11 +117,10 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     for (const Holder& holder : holders) TRY(rows.own(holder));
     // System tables are read without locks, but tools expect the lock that PostgreSQL takes on pg_locks itself.
     const Holder own = *holders.lower_bound({context.session.process().id, 0});
-    TRY(rows.relation_or_object(
-        {LockClass::kRelation, 0, VirtualTables::find("pg_catalog", "pg_locks")->oid,
-         static_cast<std::uint8_t>(RelationLockMode::kAccessShare), true, true, own.first,
-         own.second},
-        session.database()));
+    TRY(rows.relation_or_object({LockClass::kRelation, 0, row.table().oid,
+                                 static_cast<std::uint8_t>(RelationLockMode::kAccessShare), true,
+                                 true, own.first, own.second},
+                                session.database()));
     for (const LockInfo* lock : waiting) {
         const auto [first, last] = row_holders.equal_range(lock->low);
         const auto other = std::find_if(

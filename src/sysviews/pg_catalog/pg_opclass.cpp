@@ -39,9 +39,8 @@ Oid listed_class(const IndexColumn& column, std::string_view method) {
     return default_operator_class(access_method(method), column.type.oid);
 }
 
-Status produce_pg_opclass(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_opclass")(context, emit));
-    RowBuilder row("pg_catalog", "pg_opclass", emit);
+Status produce_pg_opclass(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const auto& [oid, each] : context.session.catalog().objects<OperatorClassDescriptor>()) {
         row.set("oid", oid)
             .set("opcmethod", listed_method(each->method, context.session.catalog()))
@@ -69,9 +68,8 @@ Status produce_pg_opclass(SystemViewContext& context, const VirtualTable::Emit& 
     return {};
 }
 
-Status produce_pg_opfamily(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_opfamily")(context, emit));
-    RowBuilder row("pg_catalog", "pg_opfamily", emit);
+Status produce_pg_opfamily(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const auto& [oid, each] : context.session.catalog().objects<OperatorFamilyDescriptor>()) {
         if (oid < kFirstUserOid) continue;
         row.set("oid", oid)

@@ -47,8 +47,7 @@ Status emit_cast(RowBuilder& row, Oid oid, const CastSpec& spec) {
 
 }  // namespace
 
-Status produce_pg_operator(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_operator", emit);
+Status produce_pg_operator(SystemViewContext& context, RowBuilder& row) {
     for (const OperatorSpec& spec : Registry::instance().all_operators()) {
         const bool is_equality = spec.kind == OperatorSpec::Kind::kEqual;
         set_operator(row, spec)
@@ -71,8 +70,7 @@ Status produce_pg_operator(SystemViewContext& context, const VirtualTable::Emit&
     return {};
 }
 
-Status produce_pg_cast(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_cast", emit);
+Status produce_pg_cast(SystemViewContext& context, RowBuilder& row) {
     Oid number = 10000;
     for (const CastSpec& spec : Registry::instance().all_casts())
         TRY(emit_cast(row, ++number, spec));

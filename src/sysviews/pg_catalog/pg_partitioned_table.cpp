@@ -9,9 +9,8 @@
 
 namespace aerolith {
 
-Status produce_pg_partitioned_table(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_partitioned_table(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
-    RowBuilder row("pg_catalog", "pg_partitioned_table", emit);
     for (const auto& [oid, table] : catalog.relations()) {
         if (!table->partition_key) continue;
         const PartitionKey& key = *table->partition_key;

@@ -6,14 +6,11 @@
 
 namespace aerolith {
 
-Status produce_pg_policy(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_policy", emit);
+Status produce_pg_policy(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         for (const PolicyDescriptor& policy : relation->policies) {
-            std::vector<std::string> roles;
-            roles.reserve(policy.roles.size());
-            for (Oid role : policy.roles) roles.push_back(std::to_string(role));
-            if (roles.empty()) roles.emplace_back("0");  // PUBLIC
+            std::vector<Oid> roles = policy.roles;
+            if (roles.empty()) roles.push_back(kInvalidOid);  // PUBLIC
             row.set("oid", policy.oid).set("polname", policy.name).set("polrelid", oid);
             row.set("polcmd", policy.command == kMaskCommand ? 'r' : policy.command)
                 .set("polpermissive", policy.permissive)

@@ -8,10 +8,9 @@
 namespace aerolith {
 
 /// Lists the cluster's current prepared transactions, regardless of the statement's snapshot.
-Status produce_pg_prepared_xacts(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_prepared_xacts(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     TRY(session.storage().transactions().catch_up(session.cancel_token()));
-    RowBuilder row("pg_catalog", "pg_prepared_xacts", emit);
     for (const PreparedTransaction& prepared :
          TRY(read_prepared_transactions(session.storage().store()))) {
         row.set("transaction", prepared.hold.transaction_id).set("gid", prepared.hold.id);

@@ -9,7 +9,6 @@
 #include "session/names.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
-#include "sysviews/filtered_sources.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -128,32 +127,25 @@ Status emit_type_function(RowBuilder& row, const TypeFunction& function) {
 
 }  // namespace
 
-Status produce_pg_proc(SystemViewContext& context, const ObjectFilter& filter,
-                       const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_proc", emit);
+Status produce_pg_proc(SystemViewContext& context, const ObjectFilter& filter, RowBuilder& row) {
     const Registry& registry = Registry::instance();
-    for (const ScalarFunction& function : registry.all_scalars()) {
-        const FunctionSpec& spec = *function.spec;
-        TRY(emit_procedure(row, context.session, filter,
-                           {spec.oid, &function.signature, 'f', spec.volatility,
-                            spec.nulls == Nulls::kReturnNull}));
-    }
-    for (const AggregateFunction& function : registry.all_aggregates()) {
-        TRY(emit_procedure(
+    const auto emit_function = [&](const auto& function) {
+        const auto& spec = *function.spec;
+        return emit_procedure(row, context.session, filter,
+                              {spec.oid, &function.signature, 'f', spec.volatility,
+                               spec.nulls == Nulls::kReturnNull});
+    };
+    const auto emit_aggregate = [&](const auto& function, char kind) {
+        return emit_procedure(
             row, context.session, filter,
-            {function.spec->oid, &function.signature, 'a', Volatility::kImmutable, false}));
-    }
-    for (const WindowFunction& function : registry.all_windows()) {
-        TRY(emit_procedure(
-            row, context.session, filter,
-            {function.spec->oid, &function.signature, 'w', Volatility::kImmutable, false}));
-    }
-    for (const SetFunction& function : registry.all_sets()) {
-        const SetFunctionSpec& spec = *function.spec;
-        TRY(emit_procedure(row, context.session, filter,
-                           {spec.oid, &function.signature, 'f', spec.volatility,
-                            spec.nulls == Nulls::kReturnNull}));
-    }
+            {function.spec->oid, &function.signature, kind, Volatility::kImmutable, false});
+    };
+    for (const ScalarFunction& function : registry.all_scalars()) TRY(emit_function(function));
+    for (const AggregateFunction& function : registry.all_aggregates())
+        TRY(emit_aggregate(function, 'a'));
+    for (const WindowFunction& function : registry.all_windows())
+        TRY(emit_aggregate(function, 'w'));
+    for (const SetFunction& function : registry.all_sets()) TRY(emit_function(function));
     for (const TypeFunction& function : type_functions())
         if (filter.accepts(function.oid, function.name)) TRY(emit_type_function(row, function));
     for (const auto& [oid, routine] : context.session.catalog().routines())

@@ -7,8 +7,7 @@
 
 namespace aerolith {
 
-Status produce_pg_publication(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_publication", emit);
+Status produce_pg_publication(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, publication] :
          context.session.catalog().objects<PublicationDescriptor>()) {
         const std::uint8_t events = publication->events;
@@ -23,8 +22,7 @@ Status produce_pg_publication(SystemViewContext& context, const VirtualTable::Em
     return {};
 }
 
-Status produce_pg_publication_rel(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_publication_rel", emit);
+Status produce_pg_publication_rel(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, entry] :
          context.session.catalog().objects<PublicationTableDescriptor>()) {
         if (entry->filter) row.set("prqual", TreeAddress{oid}.text());
@@ -37,9 +35,7 @@ Status produce_pg_publication_rel(SystemViewContext& context, const VirtualTable
     return {};
 }
 
-Status produce_pg_publication_namespace(SystemViewContext& context,
-                                        const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_publication_namespace", emit);
+Status produce_pg_publication_namespace(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, entry] :
          context.session.catalog().objects<PublicationSchemaDescriptor>())
         TRY(row.set("oid", oid)
@@ -49,8 +45,7 @@ Status produce_pg_publication_namespace(SystemViewContext& context,
     return {};
 }
 
-Status produce_pg_publication_tables(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_publication_tables", emit);
+Status produce_pg_publication_tables(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>()) {
         for (const RelationPtr& table : published_tables(*publication, catalog)) {

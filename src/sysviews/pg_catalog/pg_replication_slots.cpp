@@ -7,11 +7,10 @@
 namespace aerolith {
 
 /// Lists the cluster's current slots, regardless of the statement's snapshot.
-Status produce_pg_replication_slots(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_replication_slots(SystemViewContext& context, RowBuilder& row) {
     const std::int64_t megabytes =
         context.session.process().node.setting_files->integer("max_slot_wal_keep_size");
     const auto& databases = context.session.catalog().databases();
-    RowBuilder row("pg_catalog", "pg_replication_slots", emit);
     for (const SlotStatus& status : TRY(change_stream(context.session).slots())) {
         const SlotState& state = status.state;
         const SlotDefinition& slot = state.definition;
@@ -36,9 +35,7 @@ Status produce_pg_replication_slots(SystemViewContext& context, const VirtualTab
 }
 
 /// Transactions are stored in commit order, so decoding neither spills them nor streams them before their commit.
-Status produce_pg_stat_replication_slots(SystemViewContext& context,
-                                         const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stat_replication_slots", emit);
+Status produce_pg_stat_replication_slots(SystemViewContext& context, RowBuilder& row) {
     for (const SlotStatus& status : TRY(change_stream(context.session).slots())) {
         const SlotState& state = status.state;
         row.set("slot_name", state.definition.name);
@@ -46,7 +43,7 @@ Status produce_pg_stat_replication_slots(SystemViewContext& context,
                                    "stream_count", "stream_bytes"})
             row.set(column, 0);
         row.set("total_txns", state.total_transactions).set("total_bytes", state.total_bytes);
-        if (state.reset_micros != 0) row.set("stats_reset", state.reset_micros - kUnixMicrosAt2000);
+        row.set_time("stats_reset", state.reset_micros);
         TRY(row.emit());
     }
     return {};

@@ -57,8 +57,7 @@ Status emit_rule(RowBuilder& row, Oid view, std::string_view query) {
 }  // namespace
 
 /// PostgreSQL represents a view as a rule, and records the view's dependencies on that rule.
-Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_rewrite", emit);
+Status produce_pg_rewrite(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (relation->has_query())
             TRY(emit_rule(row, oid, target_tree(*relation, context.session)));

@@ -4,8 +4,7 @@
 
 namespace aerolith {
 
-Status produce_pg_sequence(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_sequence", emit);
+Status produce_pg_sequence(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (!relation->sequence) continue;
         const SequenceDescriptor& sequence = *relation->sequence;

@@ -1,3 +1,5 @@
+#include <boost/algorithm/string/split.hpp>
+
 #include "session/settings/setting_values.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -8,40 +10,10 @@ namespace {
 constexpr std::string_view kSources[] = {"default", "configuration file", "global", "database",
                                          "user",    "database user",      "client", "session"};
 
-std::string_view type_word(SettingType type) {
-    switch (type) {
-        case SettingType::kBool:
-            return "bool";
-        case SettingType::kInteger:
-        case SettingType::kMode:
-            return "integer";
-        case SettingType::kReal:
-            return "real";
-        case SettingType::kString:
-            return "string";
-        case SettingType::kEnum:
-            return "enum";
-    }
-    UNREACHABLE();
-}
-
-std::string_view context_word(SettingContext context) {
-    switch (context) {
-        case SettingContext::kUser:
-            return "user";
-        case SettingContext::kSuperuser:
-            return "superuser";
-        case SettingContext::kConnection:
-            return "backend";
-        case SettingContext::kReload:
-            return "sighup";
-        case SettingContext::kServer:
-            return "postmaster";
-        case SettingContext::kInternal:
-            return "internal";
-    }
-    UNREACHABLE();
-}
+/// Indexed by SettingType and by SettingContext.
+constexpr std::string_view kTypeWords[] = {"bool", "integer", "integer", "real", "string", "enum"};
+constexpr std::string_view kContextWords[] = {"user",   "superuser",  "backend",
+                                              "sighup", "postmaster", "internal"};
 
 std::string limit_text(const SettingSpec& spec, double limit) {
     return spec.type == SettingType::kReal ? fmt::format("{:g}", limit)
@@ -49,21 +21,14 @@ std::string limit_text(const SettingSpec& spec, double limit) {
 }
 
 std::string choices_array(std::string_view choices) {
-    std::vector<std::string> words(1);
-    for (char c : choices) {
-        if (c == ',') {
-            words.emplace_back();
-        } else {
-            words.back() += c;
-        }
-    }
+    std::vector<std::string> words;
+    boost::split(words, choices, [](char c) { return c == ','; });
     return array_text(words);
 }
 
 }  // namespace
 
-Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_settings", emit);
+Status produce_pg_settings(SystemViewContext& context, RowBuilder& row) {
     const Settings& settings = context.session.settings();
     const bool sees_files = context.session.roles().may_see(*find_setting("config_file"));
     for (const SettingSpec& spec : all_settings()) {
@@ -74,12 +39,14 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
             .set("category", spec.category)
             .set("short_desc", spec.summary);
         if (!spec.unit.empty()) row.set("unit", spec.unit);
-        row.set("context", context_word(spec.context)).set("vartype", type_word(spec.type));
+        const std::string_view type = kTypeWords[static_cast<std::size_t>(spec.type)];
+        row.set("context", kContextWords[static_cast<std::size_t>(spec.context)])
+            .set("vartype", type);
         row.set("source", kSources[static_cast<std::size_t>(settings.source(spec))]);
         if (settings.source(spec) == SettingSource::kFile && sees_files)
             if (const auto line = context.session.parts().setting_files->source_of(spec.name))
                 row.set("sourcefile", line->file).set("sourceline", line->line);
-        if (type_word(spec.type) == "integer" || spec.type == SettingType::kReal) {
+        if (type == "integer" || spec.type == SettingType::kReal) {
             row.set("min_val", limit_text(spec, spec.minimum))
                 .set("max_val", limit_text(spec, spec.maximum));
         }
@@ -91,8 +58,7 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
     return {};
 }
 
-Status produce_pg_file_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_file_settings", emit);
+Status produce_pg_file_settings(SystemViewContext& context, RowBuilder& row) {
     int number = 0;
     for (const FileSetting& setting : TRY(context.session.parts().setting_files->read())) {
         row.set("sourcefile", setting.file).set("sourceline", setting.line).set("seqno", ++number);

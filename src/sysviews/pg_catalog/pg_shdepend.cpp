@@ -37,8 +37,7 @@ Status emit_roles(RowBuilder& row, const SharedObject& object, Oid owner,
 
 }  // namespace
 
-Status produce_pg_shdepend(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_shdepend", emit);
+Status produce_pg_shdepend(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     const Oid here = context.session.database();
     for (const auto& [oid, database] : catalog.databases())

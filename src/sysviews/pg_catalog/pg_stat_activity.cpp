@@ -7,10 +7,6 @@
 namespace aerolith {
 namespace {
 
-void set_time(RowBuilder& row, std::string_view column, std::int64_t unix_micros) {
-    if (unix_micros != 0) row.set(column, unix_micros - kUnixMicrosAt2000);
-}
-
 /// Unless `is_shown` is set, only the identity of the session is shown, not its activity.
 void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) {
     row.set("datid", session.database)
@@ -27,12 +23,12 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
         row.set("client_addr", address.substr(0, address.find('%')));
     }
     row.set("client_port", session.client_port);
-    set_time(row, "backend_start", session.backend_start);
+    row.set_time("backend_start", session.backend_start);
     // A statement becomes active before its implicit transaction begins.
     const bool begins = session.state == "active" && session.transaction_start == 0;
-    set_time(row, "xact_start", begins ? session.query_start : session.transaction_start);
-    set_time(row, "query_start", session.query_start);
-    set_time(row, "state_change", session.state_change);
+    row.set_time("xact_start", begins ? session.query_start : session.transaction_start);
+    row.set_time("query_start", session.query_start);
+    row.set_time("state_change", session.state_change);
     if (session.state != "active" && session.state != "disabled")
         row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
     row.set("state", session.state)
@@ -42,9 +38,8 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
 
 }  // namespace
 
-Status produce_pg_stat_activity(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_stat_activity(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
-    RowBuilder row("pg_catalog", "pg_stat_activity", emit);
     const StatisticsPrivileges rights(session);
     ClusterSessions& sessions = context.session.parts().cluster_sessions;
     std::map<std::int32_t, SessionSample> active;

@@ -16,11 +16,9 @@ void set_lockers(RowBuilder& row, std::int32_t process_id, CatalogView& session)
 }
 
 /// As in PostgreSQL, a role that may not see a session's statistics gets only its pid and database.
-Status produce_command_progress(ProgressView view, std::string_view name,
-                                std::initializer_list<std::string_view> counters,
-                                SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_command_progress(ProgressView view, std::initializer_list<std::string_view> counters,
+                                SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
-    RowBuilder row("pg_catalog", name, emit);
     const StatisticsPrivileges rights(session);
     for (const auto& [node, records] :
          context.session.parts().cluster_sessions.all_progress(session.cancel_token())) {
@@ -49,44 +47,41 @@ Status produce_command_progress(ProgressView view, std::string_view name,
 
 }  // namespace
 
-Status produce_pg_stat_progress_analyze(SystemViewContext& context,
-                                        const VirtualTable::Emit& emit) {
+Status produce_pg_stat_progress_analyze(SystemViewContext& context, RowBuilder& row) {
     return produce_command_progress(
-        ProgressView::kAnalyze, "pg_stat_progress_analyze",
+        ProgressView::kAnalyze,
         {"sample_blks_total", "sample_blks_scanned", "ext_stats_total", "ext_stats_computed",
          "child_tables_total", "child_tables_done", "current_child_table_relid"},
-        context, emit);
+        context, row);
 }
 
-Status produce_pg_stat_progress_cluster(SystemViewContext& context,
-                                        const VirtualTable::Emit& emit) {
+Status produce_pg_stat_progress_cluster(SystemViewContext& context, RowBuilder& row) {
     return produce_command_progress(
-        ProgressView::kCluster, "pg_stat_progress_cluster",
+        ProgressView::kCluster,
         {"cluster_index_relid", "heap_tuples_scanned", "heap_tuples_written", "heap_blks_total",
          "heap_blks_scanned", "index_rebuild_count"},
-        context, emit);
+        context, row);
 }
 
-Status produce_pg_stat_progress_copy(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_stat_progress_copy(SystemViewContext& context, RowBuilder& row) {
     return produce_command_progress(
-        ProgressView::kCopy, "pg_stat_progress_copy",
-        {"bytes_processed", "bytes_total", "tuples_processed", "tuples_excluded"}, context, emit);
+        ProgressView::kCopy,
+        {"bytes_processed", "bytes_total", "tuples_processed", "tuples_excluded"}, context, row);
 }
 
-Status produce_pg_stat_progress_create_index(SystemViewContext& context,
-                                             const VirtualTable::Emit& emit) {
+Status produce_pg_stat_progress_create_index(SystemViewContext& context, RowBuilder& row) {
     return produce_command_progress(
-        ProgressView::kCreateIndex, "pg_stat_progress_create_index",
+        ProgressView::kCreateIndex,
         {"index_relid", "lockers_total", "lockers_done", "current_locker_pid", "blocks_total",
          "blocks_done", "tuples_total", "tuples_done", "partitions_total", "partitions_done"},
-        context, emit);
+        context, row);
 }
 
-Status produce_pg_stat_progress_vacuum(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    return produce_command_progress(ProgressView::kVacuum, "pg_stat_progress_vacuum",
+Status produce_pg_stat_progress_vacuum(SystemViewContext& context, RowBuilder& row) {
+    return produce_command_progress(ProgressView::kVacuum,
                                     {"heap_blks_total", "heap_blks_scanned", "heap_blks_vacuumed",
                                      "index_vacuum_count", "max_dead_tuples", "num_dead_tuples"},
-                                    context, emit);
+                                    context, row);
 }
 
 }  // namespace aerolith

@@ -26,8 +26,7 @@ void set_sender_progress(RowBuilder& row, const SenderRecord& sender) {
 
 }  // namespace
 
-Status produce_pg_stat_replication(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stat_replication", emit);
+Status produce_pg_stat_replication(SystemViewContext& context, RowBuilder& row) {
     ClusterSessions& sessions = context.session.parts().cluster_sessions;
     const auto senders = sessions.all_senders(context.session.cancel_token());
     if (senders.empty()) return {};

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 /// The client certificate columns are not filled in yet.
-Status produce_pg_stat_ssl(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_stat_ssl(SystemViewContext& context, RowBuilder& row) {
     ClusterSessions& sessions = context.session.parts().cluster_sessions;
     CancelToken& cancel = context.session.cancel_token();
     std::map<std::int32_t, EncryptedSession> encrypted;
@@ -13,7 +13,6 @@ Status produce_pg_stat_ssl(SystemViewContext& context, const VirtualTable::Emit&
         for (EncryptedSession& record : records)
             encrypted.emplace(record.process_id, std::move(record));
     const StatisticsPrivileges rights(context.session);
-    RowBuilder row("pg_catalog", "pg_stat_ssl", emit);
     for (const ActivityRecord& session : sessions.list(cancel)) {
         if (!rights.sees(session.role)) continue;
         const auto found = encrypted.find(session.process_id);

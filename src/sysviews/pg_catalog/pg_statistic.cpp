@@ -2,7 +2,7 @@
 
 #include "functions/registry.h"
 #include "session/system_view_context.h"
-#include "sysviews/distinct_share.h"
+#include "sysviews/column_statistics_row.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
@@ -30,12 +30,8 @@ class StatisticRow {
         row_.set(at("stakind"), static_cast<std::int16_t>(kind))
             .set(at("staop"), operator_of(op, type_))
             .set(at("stacoll"), type_info(type_).collation);
+        if (!numbers.empty()) row_.set(at("stanumbers"), float_array_text(numbers));
         std::vector<std::string> texts;
-        texts.reserve(numbers.size());
-        for (double number : numbers)
-            texts.push_back(fmt::format("{}", static_cast<float>(number)));
-        if (!texts.empty()) row_.set(at("stanumbers"), array_text(texts));
-        texts.clear();
         for (const Value& value : values)
             type_info(type_).print(value.datum(), format_, texts.emplace_back());
         if (!texts.empty()) row_.set(at("stavalues"), array_text(texts));
@@ -52,8 +48,7 @@ class StatisticRow {
 
 }  // namespace
 
-Status produce_pg_statistic(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_statistic", emit);
+Status produce_pg_statistic(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     for (const auto& [oid, relation] : session.catalog().relations()) {
         TableStatisticsPtr statistics = session.catalog().statistics(oid);

@@ -109,8 +109,7 @@ Result<std::vector<AnalyzedObject>> analyzed_objects(CatalogView& session) {
 
 }  // namespace
 
-Status produce_pg_statistic_ext(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_statistic_ext", emit);
+Status produce_pg_statistic_ext(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, object] : context.session.catalog().objects<StatisticsDescriptor>()) {
         row.set("oid", oid).set("stxrelid", object->table).set("stxname", object->name);
         row.set("stxnamespace", object->schema).set("stxowner", object->owner);
@@ -121,8 +120,7 @@ Status produce_pg_statistic_ext(SystemViewContext& context, const VirtualTable::
     return {};
 }
 
-Status produce_pg_stats_ext_exprs(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stats_ext_exprs", emit);
+Status produce_pg_stats_ext_exprs(SystemViewContext& context, RowBuilder& row) {
     for (const AnalyzedObject& each : TRY(analyzed_objects(context.session))) {
         for (const auto& [key, column] : each.statistics->expressions) {
             if (key.first != each.object.oid) continue;
@@ -134,8 +132,7 @@ Status produce_pg_stats_ext_exprs(SystemViewContext& context, const VirtualTable
     return {};
 }
 
-Status produce_pg_stats_ext(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stats_ext", emit);
+Status produce_pg_stats_ext(SystemViewContext& context, RowBuilder& row) {
     for (const AnalyzedObject& each : TRY(analyzed_objects(context.session))) {
         const ColumnGroupStatistics& group = each.statistics->groups.at(each.object.oid);
         each.identify(row, context.session.catalog());

@@ -8,8 +8,7 @@
 namespace aerolith {
 
 /// Lists only the columns that the current role may read.
-Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stats", emit);
+Status produce_pg_stats(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     AccessChecker authority(session.catalog(), session.database());
     for (const auto& [oid, relation] : session.catalog().relations()) {

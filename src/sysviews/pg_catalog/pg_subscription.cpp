@@ -15,10 +15,6 @@ SubscriptionStore subscription_store(SystemViewContext& context) {
     return SubscriptionStore(context.session.transaction());
 }
 
-void set_known_time(RowBuilder& row, std::string_view column, std::int64_t micros) {
-    if (micros != 0) row.set(column, micros - kUnixMicrosAt2000);
-}
-
 void set_known_lsn(RowBuilder& row, std::string_view column, Lsn lsn) {
     if (lsn != 0) row.set(column, lsn_text(lsn));
 }
@@ -35,8 +31,7 @@ Status for_each_subscription(
 
 }  // namespace
 
-Status produce_pg_subscription(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_subscription", emit);
+Status produce_pg_subscription(SystemViewContext& context, RowBuilder& row) {
     for (const auto& each : TRY(subscription_store(context).list<SubscriptionRecord>())) {
         row.set("oid", each.oid)
             .set("subdbid", each.database)
@@ -55,8 +50,7 @@ Status produce_pg_subscription(SystemViewContext& context, const VirtualTable::E
     return {};
 }
 
-Status produce_pg_subscription_rel(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_subscription_rel", emit);
+Status produce_pg_subscription_rel(SystemViewContext& context, RowBuilder& row) {
     return for_each_subscription(
         context, [&](const SubscriptionRecord& each, SubscriptionStatus&) -> Status {
             if (each.database != context.session.database()) return {};
@@ -73,8 +67,7 @@ Status produce_pg_subscription_rel(SystemViewContext& context, const VirtualTabl
         });
 }
 
-Status produce_pg_stat_subscription(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stat_subscription", emit);
+Status produce_pg_stat_subscription(SystemViewContext& context, RowBuilder& row) {
     return for_each_subscription(
         context, [&](const SubscriptionRecord& each, SubscriptionStatus& status) -> Status {
             if (!each.enabled || status.workers.empty())
@@ -85,39 +78,34 @@ Status produce_pg_stat_subscription(SystemViewContext& context, const VirtualTab
                 const ApplyProgress progress =
                     worker.table == kInvalidOid ? status.progress : ApplyProgress();
                 set_known_lsn(row, "received_lsn", progress.received_lsn);
-                set_known_time(row, "last_msg_send_time", progress.send_time);
-                set_known_time(row, "last_msg_receipt_time", progress.receipt_time);
+                row.set_time("last_msg_send_time", progress.send_time);
+                row.set_time("last_msg_receipt_time", progress.receipt_time);
                 set_known_lsn(row, "latest_end_lsn", progress.applied_lsn);
-                set_known_time(row, "latest_end_time", progress.apply_time);
+                row.set_time("latest_end_time", progress.apply_time);
                 TRY(row.emit());
             }
             return {};
         });
 }
 
-Status produce_pg_stat_subscription_stats(SystemViewContext& context,
-                                          const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_stat_subscription_stats", emit);
+Status produce_pg_stat_subscription_stats(SystemViewContext& context, RowBuilder& row) {
     return for_each_subscription(context,
                                  [&](const SubscriptionRecord& each, SubscriptionStatus& status) {
                                      row.set("subid", each.oid).set("subname", each.name);
-                                     set_known_time(row, "stats_reset", status.reset_time);
+                                     row.set_time("stats_reset", status.reset_time);
                                      return row.set("apply_error_count", status.apply_errors)
                                          .set("sync_error_count", status.sync_errors)
                                          .emit();
                                  });
 }
 
-Status produce_pg_replication_origin(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_replication_origin", emit);
+Status produce_pg_replication_origin(SystemViewContext& context, RowBuilder& row) {
     for (const auto& origin : TRY(subscription_store(context).list<OriginRecord>()))
         TRY(row.set("roident", origin.id).set("roname", origin.name).emit());
     return {};
 }
 
-Status produce_pg_replication_origin_status(SystemViewContext& context,
-                                            const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_replication_origin_status", emit);
+Status produce_pg_replication_origin_status(SystemViewContext& context, RowBuilder& row) {
     for (const auto& origin : TRY(subscription_store(context).list<OriginRecord>())) {
         RowBuffer ignored;
         const LatestVersion version = TRY(context.session.transaction().latest(
@@ -131,8 +119,7 @@ Status produce_pg_replication_origin_status(SystemViewContext& context,
     return {};
 }
 
-Status produce_subscriptions(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "subscriptions", emit);
+Status produce_subscriptions(SystemViewContext& context, RowBuilder& row) {
     return for_each_subscription(
         context, [&](const SubscriptionRecord& each, SubscriptionStatus& status) {
             const auto& databases = context.session.catalog().databases();
@@ -152,13 +139,12 @@ Status produce_subscriptions(SystemViewContext& context, const VirtualTable::Emi
                 authority_of(context.session).owns(context.session.current_role(), each.owner);
             row.set("last_error", may_read ? status.error : "<insufficient privilege>");
             set_known_lsn(row, "last_error_lsn", status.error_lsn);
-            set_known_time(row, "last_error_time", status.error_time);
+            row.set_time("last_error_time", status.error_time);
             return row.emit();
         });
 }
 
-Status produce_replication_conflicts(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("aerolith", "replication_conflicts", emit);
+Status produce_replication_conflicts(SystemViewContext& context, RowBuilder& row) {
     CatalogView& session = context.session;
     return for_each_subscription(
         context, [&](const SubscriptionRecord& each, SubscriptionStatus&) -> Status {
@@ -176,8 +162,8 @@ Status produce_replication_conflicts(SystemViewContext& context, const VirtualTa
                 if (conflict.remote_row) row.set("remote_row", *conflict.remote_row);
                 if (conflict.remote_old_row) row.set("remote_old_row", *conflict.remote_old_row);
                 set_known_lsn(row, "remote_lsn", conflict.lsn);
-                set_known_time(row, "remote_commit_time", conflict.remote_time);
-                set_known_time(row, "detected", conflict.detected);
+                row.set_time("remote_commit_time", conflict.remote_time);
+                row.set_time("detected", conflict.detected);
                 TRY(row.emit());
             }
             return {};

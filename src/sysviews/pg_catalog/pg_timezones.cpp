@@ -13,8 +13,7 @@ std::string interval_of(std::int32_t seconds) {
 
 }  // namespace
 
-Status produce_pg_timezone_names(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_timezone_names", emit);
+Status produce_pg_timezone_names(SystemViewContext& context, RowBuilder& row) {
     const std::int64_t now = context.session.eval().transaction_time();
     for (const ZoneOffsetInfo& zone : zones_at(now)) {
         row.set("name", zone.name)
@@ -25,8 +24,7 @@ Status produce_pg_timezone_names(SystemViewContext& context, const VirtualTable:
     return {};
 }
 
-Status produce_pg_timezone_abbrevs(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_timezone_abbrevs", emit);
+Status produce_pg_timezone_abbrevs(SystemViewContext& context, RowBuilder& row) {
     const std::int64_t now = context.session.eval().transaction_time();
     for (const ZoneOffsetInfo& zone :
          abbreviations_at(now, context.session.format().abbreviations)) {

@@ -4,8 +4,7 @@
 
 namespace aerolith {
 
-Status produce_pg_transform(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_transform", emit);
+Status produce_pg_transform(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, transform] : context.session.catalog().objects<TransformDescriptor>()) {
         row.set("oid", oid).set("trftype", transform->type).set("trflang", transform->language);
         TRY(row.set("trffromsql", transform->from_sql).set("trftosql", transform->to_sql).emit());

@@ -22,14 +22,11 @@ int type_bits(const TriggerDescriptor& trigger) {
     return bits;
 }
 
-/// Returns the NUL-terminated arguments as a bytea literal.
+/// Returns the NUL-terminated arguments .
 std::string argument_bytes(const std::vector<std::string>& arguments) {
-    std::string text = "\\x";
-    for (const std::string& argument : arguments) {
-        for (char c : argument) text += fmt::format("{:02x}", static_cast<unsigned char>(c));
-        text += "00";
-    }
-    return text;
+    std::string bytes;
+    for (const std::string& argument : arguments) bytes += argument + '\0';
+    return bytes;
 }
 
 Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger) {
@@ -45,7 +42,7 @@ Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger
     row.set("tgdeferrable", trigger.deferrable).set("tginitdeferred", trigger.deferred);
     row.set("tgnargs", trigger.arguments.size())
         .set("tgattr", vector_text(trigger.columns))
-        .set("tgargs", argument_bytes(trigger.arguments));
+        .set_bytes("tgargs", argument_bytes(trigger.arguments));
     if (trigger.when) row.set("tgqual", TreeAddress{table, trigger.oid}.text());
     if (!trigger.old_table.empty()) row.set("tgoldtable", trigger.old_table);
     if (!trigger.new_table.empty()) row.set("tgnewtable", trigger.new_table);
@@ -54,8 +51,7 @@ Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger
 
 }  // namespace
 
-Status produce_pg_trigger(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_trigger", emit);
+Status produce_pg_trigger(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, relation] : catalog.relations()) {
         for (const TriggerDescriptor& trigger : relation->triggers) {
@@ -73,8 +69,7 @@ Status produce_pg_trigger(SystemViewContext& context, const VirtualTable::Emit& 
     return {};
 }
 
-Status produce_pg_event_trigger(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_event_trigger", emit);
+Status produce_pg_event_trigger(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, trigger] : context.session.catalog().objects<EventTriggerDescriptor>()) {
         row.set("oid", oid).set("evtname", trigger->name).set("evtevent", trigger->event);
         if (!trigger->tags.empty()) row.set("evttags", array_text(trigger->tags));

@@ -42,8 +42,7 @@ Status emit_dictionary(RowBuilder& row, const ObjectHead& head, const fts::Dicti
 
 }  // namespace
 
-Status produce_pg_ts_config(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_ts_config", emit);
+Status produce_pg_ts_config(SystemViewContext& context, RowBuilder& row) {
     for (const ConfigurationDescriptor& each : all_configurations(context.session.catalog())) {
         row.set("oid", each.oid).set("cfgname", each.name).set("cfgnamespace", each.schema);
         TRY(row.set("cfgowner", each.owner)
@@ -53,8 +52,7 @@ Status produce_pg_ts_config(SystemViewContext& context, const VirtualTable::Emit
     return {};
 }
 
-Status produce_pg_ts_config_map(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_ts_config_map", emit);
+Status produce_pg_ts_config_map(SystemViewContext& context, RowBuilder& row) {
     for (const ConfigurationDescriptor& each : all_configurations(context.session.catalog())) {
         std::map<fts::TokenKind, int> asked;
         for (const auto& [kind, dictionary] : each.mappings) {
@@ -65,8 +63,7 @@ Status produce_pg_ts_config_map(SystemViewContext& context, const VirtualTable::
     return {};
 }
 
-Status produce_pg_ts_dict(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_ts_dict", emit);
+Status produce_pg_ts_dict(SystemViewContext& context, RowBuilder& row) {
     for (const fts::Language& language : fts::languages())
         TRY(emit_dictionary(row, built_in_head(language.dictionary, language.dictionary_name()),
                             fts::source_of(language)));
@@ -76,9 +73,8 @@ Status produce_pg_ts_dict(SystemViewContext& context, const VirtualTable::Emit& 
     return {};
 }
 
-Status produce_pg_ts_parser(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_ts_parser")(context, emit));
-    RowBuilder row("pg_catalog", "pg_ts_parser", emit);
+Status produce_pg_ts_parser(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     const auto method = [](std::string_view name) { return find_type_function(name)->oid; };
     for (const auto& [oid, parser] : context.session.catalog().objects<TextParserDescriptor>()) {
         row.set("oid", oid).set("prsname", parser->name).set("prsnamespace", parser->schema);
@@ -90,8 +86,7 @@ Status produce_pg_ts_parser(SystemViewContext& context, const VirtualTable::Emit
     return {};
 }
 
-Status produce_pg_ts_template(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_ts_template", emit);
+Status produce_pg_ts_template(SystemViewContext& context, RowBuilder& row) {
     const auto& extensions =
         context.session.catalog().databases().at(context.session.database())->extensions;
     for (const fts::Template* kind : fts::templates()) {

@@ -77,7 +77,7 @@ RowBuilder& own_part(RowBuilder& row, const ObjectHead& type, const UserTypeFiel
         .set("typtypmod", -1);
 }
 
-Status emit_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& domain) {
+Status set_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& domain) {
     const TypeInfo& base = type_info(domain.base.oid);
     const TypeIo* of_base = find_type_io(base_type(domain.base).oid);
     TypeIo io = of_base ? *of_base : base.category == 'E' ? kEnumIo : kArrayIo;
@@ -88,16 +88,14 @@ Status emit_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& 
              {domain.oid, domain.name, 'd', base.category, io, base.length, base.alignment})
         .set("typbyval", base.by_value)
         .set("typstorage", base.storage)
-        .set("typcollation", type_info(domain.oid).collation)
-        .set("typarray", domain.array);
+        .set("typcollation", type_info(domain.oid).collation);
     row.set("typnotnull", domain.not_null)
         .set("typbasetype", domain.base.oid)
         .set("typtypmod", domain.base.typmod);
     if (domain.default_value)
         row.set("typdefaultbin", TreeAddress{domain.oid}.text())
             .set("typdefault", TRY(shown_expression(session, domain.default_value, nullptr)));
-    if (domain.acl) row.set("typacl", acl_array(session, *domain.acl));
-    return row.emit();
+    return {};
 }
 
 Status emit_user_array_type(RowBuilder& row, const ObjectHead& of, Oid array, Oid element) {
@@ -123,15 +121,13 @@ Status emit_user_type(RowBuilder& row, CatalogView& session, const TypeDescripto
             .set("typisdefined", false)
             .emit();
     if (type.kind == 'd') {
-        TRY(emit_domain(row, session, type));
+        TRY(set_domain(row, session, type));
     } else if (type.range) {
         constexpr Oid kInt4Range = 3904, kInt4Multirange = 4451;
         own_part(row, type,
                  {type.oid, type.name, type.kind, 'R',
                   *find_type_io(type.kind == 'r' ? kInt4Range : kInt4Multirange), -1,
                   type_info(type.oid).alignment});
-        if (type.acl) row.set("typacl", acl_array(session, *type.acl));
-        TRY(row.set("typarray", type.array).emit());
     } else if (type.kind == 'b') {
         const TypeInfo& info = type_info(type.oid);
         own_part(row, type,
@@ -144,23 +140,22 @@ Status emit_user_type(RowBuilder& row, CatalogView& session, const TypeDescripto
             row.set("typbyval", info.by_value);
         }
         if (type.default_text) row.set("typdefault", *type.default_text);
-        if (type.acl) row.set("typacl", acl_array(session, *type.acl));
-        TRY(row.set("typcollation", info.collation).set("typarray", type.array).emit());
+        row.set("typcollation", info.collation);
     } else {
         const bool is_enum = type.kind == 'e';
         own_part(row, type,
                  {type.oid, type.name, type.kind, is_enum ? 'E' : 'C', is_enum ? kEnumIo : kRowIo,
                   static_cast<std::int16_t>(is_enum ? 4 : -1), is_enum ? 'i' : 'd'});
-        if (type.acl) row.set("typacl", acl_array(session, *type.acl));
-        TRY(row.set("typrelid", type.relation).set("typarray", type.array).emit());
+        row.set("typrelid", type.relation);
     }
+    if (type.acl) row.set("typacl", acl_array(session, *type.acl));
+    TRY(row.set("typarray", type.array).emit());
     return emit_user_array_type(row, type, type.array, type.oid);
 }
 
 }  // namespace
 
-Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_type", emit);
+Status produce_pg_type(SystemViewContext& context, RowBuilder& row) {
     for (const TypeInfo* type : all_types()) TRY(emit_type(row, context.session, *type));
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (relation->row_type != kInvalidOid) TRY(emit_row_type(row, *relation));
@@ -184,9 +179,8 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
     return {};
 }
 
-Status produce_pg_range(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    TRY(fixed_rows_of("pg_catalog", "pg_range")(context, emit));
-    RowBuilder row("pg_catalog", "pg_range", emit);
+Status produce_pg_range(SystemViewContext& context, RowBuilder& row) {
+    TRY(emit_fixed_rows(row));
     for (const auto& [oid, type] : context.session.catalog().types()) {
         if (type->kind != 'r') continue;
         const RangeDefinition& range = *type->range;
@@ -205,8 +199,7 @@ Status produce_pg_range(SystemViewContext& context, const VirtualTable::Emit& em
     return {};
 }
 
-Status produce_pg_enum(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_enum", emit);
+Status produce_pg_enum(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, type] : context.session.catalog().types()) {
         const auto position = [](const EnumLabel& label) {
             return static_cast<float>(label.place) / static_cast<float>(kLabelStep);

@@ -13,16 +13,14 @@ const std::string& shown_text(const Prepared& prepared) {
 
 }  // namespace
 
-Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_prepared_statements", emit);
+Status produce_pg_prepared_statements(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [name, statement] : context.prepared_statements.all()) {
         if (name.empty()) continue;
-        std::vector<std::string> types;
-        for (Oid type : statement->parameters) types.emplace_back(std::to_string(type));
         row.set("name", name)
             .set("statement", shown_text(*statement))
             .set("prepare_time", statement->prepare_time);
-        row.set("parameter_types", array_text(types)).set("from_sql", statement->from_sql);
+        row.set("parameter_types", array_text(statement->parameters))
+            .set("from_sql", statement->from_sql);
         TRY(row.set("generic_plans", statement->generic_runs)
                 .set("custom_plans", statement->custom_runs)
                 .emit());
@@ -30,8 +28,7 @@ Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualT
     return {};
 }
 
-Status produce_pg_cursors(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_cursors", emit);
+Status produce_pg_cursors(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [name, portal] : context.portals.all()) {
         if (!portal->is_cursor) continue;
         row.set("name", name)

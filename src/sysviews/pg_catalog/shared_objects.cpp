@@ -21,8 +21,7 @@ std::vector<RoleSettings> visible_role_settings(RoleDescriptor role, StatementCo
 
 }  // namespace
 
-Status produce_pg_database(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_database", emit);
+Status produce_pg_database(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, database] : context.session.catalog().databases()) {
         row.set("oid", oid).set("datname", database->name).set("datdba", database->owner);
         const DatabaseLocale locale = database->locale.value_or(DatabaseLocale());
@@ -41,8 +40,7 @@ Status produce_pg_database(SystemViewContext& context, const VirtualTable::Emit&
 }
 
 /// Lists the settings of databases and of roles.
-Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_db_role_setting", emit);
+Status produce_pg_db_role_setting(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, database] : context.session.catalog().databases()) {
         if (database->settings.empty()) continue;
         TRY(row.set("setdatabase", oid)
@@ -67,8 +65,7 @@ Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable
     return {};
 }
 
-Status produce_pg_authid(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_authid", emit);
+Status produce_pg_authid(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, role] : context.session.catalog().roles()) {
         row.set("oid", oid)
             .set("rolname", role->name)
@@ -86,8 +83,7 @@ Status produce_pg_authid(SystemViewContext& context, const VirtualTable::Emit& e
     return {};
 }
 
-Status produce_pg_auth_members(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_auth_members", emit);
+Status produce_pg_auth_members(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, role] : context.session.catalog().roles()) {
         for (const Membership& membership : role->member_of) {
             row.set("roleid", membership.role)
@@ -99,8 +95,7 @@ Status produce_pg_auth_members(SystemViewContext& context, const VirtualTable::E
     return {};
 }
 
-Status produce_pg_parameter_acl(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_parameter_acl", emit);
+Status produce_pg_parameter_acl(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, parameter] :
          context.session.catalog().objects<ParameterAclDescriptor>()) {
         if (!parameter->acl || *parameter->acl == default_acl(AclKind::kParameter, kBootstrapRole))
@@ -111,8 +106,7 @@ Status produce_pg_parameter_acl(SystemViewContext& context, const VirtualTable::
     return {};
 }
 
-Status produce_pg_tablespace(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_tablespace", emit);
+Status produce_pg_tablespace(SystemViewContext& context, RowBuilder& row) {
     TRY(row.set("oid", kDefaultTablespace)
             .set("spcname", "pg_default")
             .set("spcowner", kBootstrapRole)
