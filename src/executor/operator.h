@@ -38,6 +38,44 @@ using OperatorPtr = std::unique_ptr<Operator>;
 /// Builds the operator tree for a plan. `node` and `context` must outlive it.
 OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context);
 
+/// A target that passes each chunk to `Result<bool> push(Chunk&)`, which may need no more than the next row.
+template <class Push>
+class CallbackTarget final : public PushTarget {
+  public:
+    explicit CallbackTarget(Push push) : push_(std::move(push)) {}
+    Result<bool> push(Chunk& chunk) override { return push_(chunk); }
+
+  private:
+    Push push_;
+};
+
+/// Like CallbackTarget, for a function that passes the rows on to `parent`, and so consumes as many as `parent`.
+template <class Parent, class Push>
+class TransformTarget final : public PushTarget {
+  public:
+    TransformTarget(const Parent& parent, Push push) : parent_(parent), push_(std::move(push)) {}
+    Result<bool> push(Chunk& chunk) override { return push_(chunk); }
+    std::uint64_t wanted() const override { return parent_.wanted(); }
+
+  private:
+    const Parent& parent_;
+    Push push_;
+};
+
+/// A target that passes all rows to `Status take(Chunk&)`.
+template <class Take>
+class CallbackSink final : public RowSink {
+  public:
+    explicit CallbackSink(Take take) : take_(std::move(take)) {}
+    Result<bool> push(Chunk& chunk) override {
+        TRY(take_(chunk));
+        return true;
+    }
+
+  private:
+    Take take_;
+};
+
 /// A target that stores all rows in memory.
 class CollectTarget final : public RowSink {
   public:

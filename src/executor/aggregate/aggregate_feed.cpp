@@ -1,9 +1,7 @@
 #include "executor/aggregate/aggregate_feed.h"
 
-#include <numeric>
-
 #include "common/bytes.h"
-#include "executor/aggregate/state_memory.h"
+#include "common/machine.h"
 
 namespace aerolith {
 
@@ -33,10 +31,7 @@ struct AggregateFeed::Input {
 Status AggregateFeed::add(const Chunk& rows, const std::vector<std::uint32_t>& groups,
                           const std::vector<std::byte*>& states) {
     if (!step_.filter && !step_.sorted() && !step_.call->distinct) {
-        std::vector<Vector> arguments;
-        arguments.reserve(step_.arguments.size());
-        for (const EvaluatorPtr& argument : step_.arguments)
-            arguments.push_back(TRY(argument->evaluate(rows)));
+        std::vector<Vector> arguments = TRY(evaluate_all(step_.arguments, rows));
         if (!step_.spec->skips_nulls || std::ranges::none_of(arguments, &Vector::has_nulls))
             return update(arguments, groups, states);
         Input input{rows, groups, std::move(arguments)};
@@ -47,11 +42,7 @@ Status AggregateFeed::add(const Chunk& rows, const std::vector<std::uint32_t>& g
     TRY(filter(input));
     TRY(evaluate_arguments(input));
     if (input.rows.size == 0) return {};
-    if (step_.sorted()) {
-        Selection all(input.rows.size);
-        std::iota(all.begin(), all.end(), 0u);
-        return sort_later(input, all);
-    }
+    if (step_.sorted()) return sort_later(input, row_numbers(0, input.rows.size));
     if (step_.call->distinct) TRY(drop_duplicates(input));
     return update(input.arguments, input.groups, states);
 }
@@ -66,8 +57,7 @@ Status AggregateFeed::filter(Input& input) const {
 
 Status AggregateFeed::evaluate_arguments(Input& input) const {
     if (input.rows.size == 0) return {};
-    for (const EvaluatorPtr& argument : step_.arguments)
-        input.arguments.push_back(TRY(argument->evaluate(input.rows)));
+    input.arguments = TRY(evaluate_all(step_.arguments, input.rows));
     if (step_.spec->skips_nulls && std::ranges::any_of(input.arguments, &Vector::has_nulls))
         drop_nulls(input);
     return {};
@@ -117,9 +107,7 @@ Status AggregateFeed::sort_later(const Input& input, const Selection& rows) {
         sorter_ = std::make_unique<ExternalSorter>(step_.argument_types, context_.temp,
                                                    context_.eval, context_.settings.work_mem_bytes);
     }
-    std::vector<Vector> order;
-    order.reserve(step_.order.size());
-    for (const EvaluatorPtr& key : step_.order) order.push_back(TRY(key->evaluate(input.rows)));
+    std::vector<Vector> order = TRY(evaluate_all(step_.order, input.rows));
     if (step_.call->distinct && !step_.call->is_distinct_by_order)
         order.insert(order.end(), input.arguments.begin(), input.arguments.end());
     sort_keys_.clear();
@@ -151,17 +139,18 @@ Status AggregateFeed::update(const std::vector<Vector>& arguments,
     return check_state_memory(arena_.bytes_reserved());
 }
 
-/// Receives the sorted rows. The last column is the sort key, which starts with the group number.
-struct AggregateFeed::Sorted final : RowSink {
-    Sorted(AggregateFeed& feed, const std::vector<std::byte*>& states)
-        : feed(feed), states(states) {}
-    Result<bool> push(Chunk& chunk) override {
+Status AggregateFeed::finish(const std::vector<std::byte*>& states) {
+    if (!sorter_) return {};
+    std::string last;
+    bool any = false;
+    // The last column of the sorted rows is the sort key, which starts with the group number.
+    CallbackSink sorted([&](Chunk& chunk) -> Status {
         VectorView keys = chunk.columns.back().view();
         auto kept = std::make_shared<Selection>();
         std::vector<std::uint32_t> groups;
         for (std::uint32_t row = 0; row < chunk.size; ++row) {
             std::string_view key = keys.get<std::string_view>(row);
-            if (feed.step_.call->distinct) {
+            if (step_.call->distinct) {
                 if (any && key == last) continue;
                 last = key;
                 any = true;
@@ -171,19 +160,16 @@ struct AggregateFeed::Sorted final : RowSink {
         }
         chunk.columns.pop_back();
         if (kept->size() < chunk.size) chunk.select(kept);
-        if (chunk.size > 0) TRY(feed.update(chunk.columns, groups, states));
-        return true;
-    }
-    AggregateFeed& feed;
-    const std::vector<std::byte*>& states;
-    std::string last;
-    bool any = false;
-};
-
-Status AggregateFeed::finish(const std::vector<std::byte*>& states) {
-    if (!sorter_) return {};
-    Sorted sorted(*this, states);
+        return chunk.size > 0 ? update(chunk.columns, groups, states) : Status();
+    });
     return sorter_->finish(sorted, true);
+}
+
+Status check_state_memory(std::size_t bytes) {
+    static const std::size_t kMax = machine_memory_bytes() / 4;
+    if (bytes <= kMax) return {};
+    return Error(SqlState::kOutOfMemory, "out of memory")
+        .detail(fmt::format("Aggregate states would need more than {} MB.", kMax >> 20));
 }
 
 }  // namespace aerolith

@@ -24,7 +24,6 @@ class AggregateFeed {
 
   private:
     struct Input;
-    struct Sorted;
     Status filter(Input& input) const;
     Status evaluate_arguments(Input& input) const;
     static void drop_nulls(Input& input);
@@ -44,5 +43,9 @@ class AggregateFeed {
     KeyBatch sort_keys_;
     std::vector<std::byte*> targets_;  // state of each row in the current chunk
 };
+
+/// Fails with SQLSTATE 53200 if `bytes` of aggregate states exceed a quarter of the machine's memory. States cannot be
+/// spilled, so work_mem does not limit them.
+Status check_state_memory(std::size_t bytes);
 
 }  // namespace aerolith

@@ -24,9 +24,7 @@ AggregateInput::AggregateInput(const PhysicalAggregate& node, ExecContext& conte
 /// Computed keys are appended to the rows so that they are evaluated only once.
 Result<std::vector<Vector>> AggregateInput::group_values(Chunk& rows) const {
     TRY(context_.eval.check_interrupts());
-    std::vector<Vector> values;
-    values.reserve(groups_.size());
-    for (const EvaluatorPtr& group : groups_) values.push_back(TRY(group->evaluate(rows)));
+    std::vector<Vector> values = TRY(evaluate_all(groups_, rows));
     for (std::size_t i = 0; i < values.size(); ++i) {
         if (value_slots_[i] >= child_width_) rows.columns.push_back(values[i]);
     }
@@ -40,26 +38,27 @@ Status AggregateInput::add(Chunk& rows, GroupTable& table, KeyBatch& keys) const
     return {};
 }
 
-struct AggregateInput::WithValues final : RowSink {
-    WithValues(const AggregateInput& input, const std::function<Result<GroupTable*>()>& next)
-        : input(input), next(next) {}
-    Result<bool> push(Chunk& chunk) override {
-        TRY(input.add(chunk, *TRY(next()), keys));
-        return true;
+Result<bool> AggregateInput::push_all_groups(std::unique_ptr<GroupTable> table, PushTarget& target,
+                                             HashUsage& usage) const {
+    // Spilled partitions that remain to be aggregated, each with its recursion level.
+    std::vector<std::pair<RowRun, int>> pending;
+    for (;;) {
+        Partitions& spilled = table->spilled();
+        usage.kilobytes = std::max(usage.kilobytes, table->budget().peak_kilobytes());
+        ++usage.batches;
+        if (spilled.rows() > 0) {
+            for (RowRun& part : TRY(spilled.finish()))
+                if (part.rows > 0) pending.emplace_back(std::move(part), spilled.level() + 1);
+            usage.disk_bytes += spilled.disk_bytes();
+        }
+        if (!TRY(table->emit(target))) return false;
+        if (pending.empty()) return true;
+        const auto [rows, level] = std::move(pending.back());
+        pending.pop_back();
+        table.reset();
+        table = new_table(level);
+        TRY(push_keyed(rows, row_types_, *table, context_.eval));
     }
-    const AggregateInput& input;
-    const std::function<Result<GroupTable*>()>& next;
-    KeyBatch keys;
-};
-
-Status AggregateInput::feed(Operator& child, GroupTable& table) const {
-    return feed(child, [&]() -> Result<GroupTable*> { return &table; });
-}
-
-Status AggregateInput::feed(Operator& child,
-                            const std::function<Result<GroupTable*>()>& next) const {
-    WithValues rows(*this, next);
-    return child.run(rows);
 }
 
 }  // namespace aerolith

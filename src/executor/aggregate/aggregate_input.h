@@ -24,14 +24,18 @@ class AggregateInput {
     Result<std::vector<Vector>> group_values(Chunk& rows) const;
     /// Adds a chunk of the child's rows to `table`. `keys` is scratch space.
     Status add(Chunk& rows, GroupTable& table, KeyBatch& keys) const;
-    /// Runs `child` and adds all its rows to `table`.
-    Status feed(Operator& child, GroupTable& table) const;
-    /// Runs `child` and adds each chunk to the table that `next` returns for it.
-    Status feed(Operator& child, const std::function<Result<GroupTable*>()>& next) const;
+    /// Returns a target that adds all rows to `table`.
+    auto sink_into(GroupTable& table) const {
+        return CallbackSink([this, &table, keys = KeyBatch()](Chunk& rows) mutable {
+            return add(rows, table, keys);
+        });
+    }
+    /// Pushes the groups of `table`, then aggregates and pushes the rows that it spilled. Returns false if `target` needs
+    /// no more rows.
+    Result<bool> push_all_groups(std::unique_ptr<GroupTable> table, PushTarget& target,
+                                 HashUsage& usage) const;
 
   private:
-    struct WithValues;
-
     std::size_t child_width_;
     std::vector<EvaluatorPtr> groups_;
     std::vector<Type> group_types_;

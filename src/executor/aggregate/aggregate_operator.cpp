@@ -1,6 +1,5 @@
 #include "executor/aggregate/partial_aggregate.h"
 #include "executor/aggregate/partitioned_aggregate.h"
-#include "executor/aggregate/spilled_groups.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/presorted_batches.h"
@@ -8,18 +7,6 @@
 
 namespace aerolith {
 namespace {
-
-/// Adapts one work unit of a parallel pipeline to the Operator interface.
-class PartOperator final : public Operator {
-  public:
-    PartOperator(ParallelPipeline::Worker& worker, std::size_t part)
-        : worker_(worker), part_(part) {}
-    Status run(PushTarget& target) override { return worker_.run(part_, target); }
-
-  private:
-    ParallelPipeline::Worker& worker_;
-    std::size_t part_;
-};
 
 class AggregateOperator final : public Operator {
   public:
@@ -38,14 +25,8 @@ class AggregateOperator final : public Operator {
         statistics_ = {};
         if (!presorted_.empty()) return aggregate_presorted(target);
         TRY(aggregate_all(target));
-        if (context_.worker.statistics && !node_.groups.empty()) {
-            std::string disk =
-                statistics_.disk_bytes > 0
-                    ? fmt::format("  Disk Usage: {}kB", (statistics_.disk_bytes + 1023) / 1024)
-                    : "";
-            context_.note(node_, {fmt::format("Batches: {}  Memory Usage: {}kB{}",
-                                              statistics_.batches, statistics_.kilobytes, disk)});
-        }
+        if (context_.worker.statistics && !node_.groups.empty())
+            context_.note(node_, {statistics_.describe()});
         return {};
     }
 
@@ -75,14 +56,15 @@ class AggregateOperator final : public Operator {
 
     Status aggregate_all(PushTarget& target) {
         std::unique_ptr<GroupTable> table = input_.new_table(0);
-        TRY(input_.feed(*child_, *table));
+        auto rows = input_.sink_into(*table);
+        TRY(child_->run(rows));
         if (node_.groups.empty() && table->size() == 0) table->add_empty_group();
         TRY(push_groups(std::move(table), target));
         return {};
     }
 
     Result<bool> push_groups(std::unique_ptr<GroupTable> table, PushTarget& target) {
-        return push_all_groups(input_, std::move(table), target, context_.eval, statistics_);
+        return input_.push_all_groups(std::move(table), target, statistics_);
     }
 
     /// Aggregates into one table per worker and combines the tables at the end. If a table overflows, the input is read
@@ -94,11 +76,17 @@ class AggregateOperator final : public Operator {
             /// A remote worker delivers partial aggregates, a local one delivers input rows.
             Status take(ParallelPipeline::Worker& worker, std::size_t part) {
                 if (worker.remote) {
-                    PartialTarget groups(input, *table);
+                    KeyBatch keys;
+                    CallbackSink groups([&](const Chunk& states) {
+                        std::vector<Vector> values = states.columns;
+                        values.resize(input.group_count());
+                        keys.encode(input.encoder(), values, states.size);
+                        return table->combine_states(states, keys);
+                    });
                     return worker.run(part, groups);
                 }
-                PartOperator rows(worker, part);
-                return input.feed(rows, *table);
+                auto rows = input.sink_into(*table);
+                return worker.run(part, rows);
             }
             bool overflows(const ParallelPipeline::Worker& worker) const {
                 return worker.remote ? table->full() : table->spilled().rows() > 0;
@@ -146,7 +134,7 @@ class AggregateOperator final : public Operator {
     AggregateInput input_;
     std::vector<EvaluatorPtr> presorted_;
     ExecContext& context_;
-    AggregateUsage statistics_;
+    HashUsage statistics_;
 };
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "executor/aggregate/aggregate_step.h"
 
+#include "executor/keys/key_columns.h"
+
 namespace aerolith {
 
 AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecContext& context) {
@@ -11,15 +13,11 @@ AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecConte
         step.result = expr->type;
         step.arguments = make_evaluators(expr->children, context);
         if (step.call->filter) step.filter = make_evaluator(*step.call->filter, context);
-        std::vector<KeyEncoder::Column> arguments, order;
-        for (const ExprPtr& argument : expr->children) {
+        for (const ExprPtr& argument : expr->children)
             step.argument_types.push_back(argument->type);
-            arguments.push_back({argument->type.oid});
-        }
-        for (const SortKey& key : step.call->order) {
-            step.order.push_back(make_evaluator(*key.expr, context));
-            order.push_back({key.expr->type.oid, key.descending, key.nulls_first});
-        }
+        step.order = make_evaluators(step.call->order, context);
+        const std::vector<KeyEncoder::Column> arguments = key_columns(expr->children);
+        std::vector<KeyEncoder::Column> order = key_columns(step.call->order);
         step.argument_encoder = KeyEncoder(arguments);
         if (step.call->distinct && !step.call->is_distinct_by_order)
             order.insert(order.end(), arguments.begin(), arguments.end());

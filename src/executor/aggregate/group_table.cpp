@@ -1,9 +1,5 @@
 #include "executor/aggregate/group_table.h"
 
-#include <numeric>
-
-#include "executor/aggregate/state_memory.h"
-
 namespace aerolith {
 namespace {
 
@@ -130,11 +126,7 @@ void GroupTable::freeze_when_full() {
 
 void GroupTable::keep_values(const Chunk& rows, Selection fresh) {
     if (fresh.empty() || value_slots_.empty()) return;
-    Chunk values;
-    values.size = rows.size;
-    for (std::uint32_t slot : value_slots_) values.columns.push_back(rows.columns[slot]);
-    values.select(std::make_shared<Selection>(std::move(fresh)));
-    values_.add(values);
+    values_.add(select_rows(select_columns(rows, value_slots_), std::move(fresh)));
 }
 
 void GroupTable::add_empty_group() {
@@ -173,9 +165,7 @@ Status GroupTable::combine(std::unique_ptr<GroupTable> other) {
 /// Appends the key values of `out.size` groups, starting at `begin`.
 void GroupTable::gather_values(std::size_t begin, Chunk& out) const {
     if (value_slots_.empty()) return;
-    Selection rows(out.size);
-    std::iota(rows.begin(), rows.end(), static_cast<std::uint32_t>(begin));
-    values_.gather(std::make_shared<Selection>(std::move(rows)), out);
+    values_.gather(std::make_shared<Selection>(row_numbers(begin, begin + out.size)), out);
 }
 
 Status GroupTable::combine_states(const Chunk& rows, const KeyBatch& keys) {

@@ -15,23 +15,16 @@ PartialAggregate::PartialAggregate(const PhysicalAggregate& node, ExecContext& c
 
 Status PartialAggregate::run(PushTarget& target) {
     std::unique_ptr<GroupTable> table = input_.new_table(0);
-    TRY(input_.feed(*child_, [&]() -> Result<GroupTable*> {
+    KeyBatch keys;
+    CallbackSink sink([&](Chunk& rows) -> Status {
         if (table->full()) {
             TRY(table->emit_states(target));
             table = input_.new_table(0);
         }
-        return table.get();
-    }));
-    TRY(table->emit_states(target));
-    return {};
-}
-
-Result<bool> PartialTarget::push(Chunk& chunk) {
-    Chunk groups = chunk;
-    groups.columns.resize(input_.group_count());
-    keys_.encode(input_.encoder(), groups.columns, chunk.size);
-    TRY(table_.combine_states(chunk, keys_));
-    return true;
+        return input_.add(rows, *table, keys);
+    });
+    TRY(child_->run(sink));
+    return table->emit_states(target);
 }
 
 }  // namespace aerolith

@@ -20,16 +20,4 @@ class PartialAggregate final : public Operator {
     AggregateInput input_;
 };
 
-/// Merges the output of a PartialAggregate into a GroupTable.
-class PartialTarget final : public RowSink {
-  public:
-    PartialTarget(const AggregateInput& input, GroupTable& table) : input_(input), table_(table) {}
-    Result<bool> push(Chunk& chunk) override;
-
-  private:
-    const AggregateInput& input_;
-    GroupTable& table_;
-    KeyBatch keys_;
-};
-
 }  // namespace aerolith

@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-#include "executor/aggregate/spilled_groups.h"
+#include "executor/aggregate/aggregate_input.h"
 #include "executor/parallel/pipeline.h"
 #include "executor/parallel/run_parts.h"
 #include "executor/spill/row_spool.h"
@@ -44,8 +44,8 @@ struct PartitionAggregator {
         for (const RowRun& rows : runs)
             TRY(push_keyed(rows, input->row_types(), *table, context.eval));
         SpoolTarget target(groups);
-        AggregateUsage usage;
-        TRY(push_all_groups(*input, std::move(table), target, context.eval, usage));
+        HashUsage usage;
+        TRY(input->push_all_groups(std::move(table), target, usage));
         return groups.finish();
     }
 

@@ -215,10 +215,7 @@ Status UserAggregate::finish(const State& state, EvalContext& eval, Vector& out,
         TRY(call_function(*final_, eval, arguments, 1, result));
         value = result.value(0);
     }
-    if (value.is_null())
-        out.set_null(row);
-    else
-        out.set_value(row, value);
+    out.set_value(row, value);
     return {};
 }
 

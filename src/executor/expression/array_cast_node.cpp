@@ -64,18 +64,10 @@ class ArrayCastNode final : public Evaluator {
     ExecContext& context_;
 };
 
-class ElementNode final : public Evaluator {
-  public:
-    Result<Vector> evaluate(const Chunk& chunk) override { return chunk.columns[0]; }
-};
-
 }  // namespace
 
 EvaluatorPtr make_array_cast_node(const Expr& expr, ExecContext& context) {
     return std::make_unique<ArrayCastNode>(expr, context);
-}
-EvaluatorPtr make_element_node() {
-    return std::make_unique<ElementNode>();
 }
 
 }  // namespace aerolith

@@ -15,12 +15,8 @@ class ArrayNode final : public Evaluator {
           children_(make_evaluators(expr.children, context)) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        std::vector<Vector> parts;
-        bool all_constant = true;
-        for (const EvaluatorPtr& child : children_) {
-            parts.push_back(TRY(child->evaluate(chunk)));
-            all_constant = all_constant && parts.back().is_constant();
-        }
+        const std::vector<Vector> parts = TRY(evaluate_all(children_, chunk));
+        const bool all_constant = std::ranges::all_of(parts, &Vector::is_constant);
         std::size_t count = all_constant ? 1 : chunk.size;
         Vector out(type_);
         std::string bytes;
@@ -121,8 +117,7 @@ class AnyAllNode final : public Evaluator {
                       Vector& out) {
         bool* truth = out.data<bool>();
         std::fill_n(truth, count, call_.all);
-        std::vector<std::uint32_t> open(count);
-        for (std::uint32_t row = 0; row < count; ++row) open[row] = row;
+        Selection open = row_numbers(0, count);
         std::vector<bool> unknown(count, false);
         ArrayView view_of_array(array);
         bool strict = call_.comparison->spec->nulls == Nulls::kReturnNull;
@@ -179,9 +174,7 @@ class SubscriptNode final : public Evaluator {
           children_(make_argument_nodes(expr.children, context)) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        std::vector<Vector> parts;
-        parts.reserve(children_.size());
-        for (const EvaluatorPtr& child : children_) parts.push_back(TRY(child->evaluate(chunk)));
+        std::vector<Vector> parts = TRY(evaluate_all(children_, chunk));
         Vector out(type_, std::max<std::size_t>(chunk.size, 1));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             auto is_null = [&](const Vector& part) { return is_given(part) && part.is_null(row); };

@@ -56,4 +56,21 @@ class BatchSizer {
     bool in_turn_;
 };
 
+/// A target that passes all rows to `Status step(Chunk&)`, in the batches that a BatchSizer chooses.
+template <class Step>
+class PacedSink final : public RowSink {
+  public:
+    PacedSink(const BatchSizer& pace, Step step) : pace_(pace), step_(std::move(step)) {}
+    Result<bool> push(Chunk& chunk) override {
+        return pace_.each_part(chunk, *this, [this](Chunk& part) -> Result<bool> {
+            TRY(step_(part));
+            return true;
+        });
+    }
+
+  private:
+    const BatchSizer& pace_;
+    Step step_;
+};
+
 }  // namespace aerolith

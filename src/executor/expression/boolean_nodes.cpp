@@ -7,18 +7,17 @@ namespace {
 /// Evaluates NOT, IS [NOT] NULL and IS [NOT] TRUE / FALSE / UNKNOWN.
 class BooleanNode final : public Evaluator {
   public:
-    enum class Test : std::uint8_t {
-        kNot,
-        kIsNull,
-        kIsNotNull,
-        kTrue,
-        kNotTrue,
-        kFalse,
-        kNotFalse
-    };
+    using Test = BooleanTestKind;
 
-    BooleanNode(Test test, bool record, EvaluatorPtr child)
-        : test_(test), record_(record), out_({type_oid::kBool}), child_(std::move(child)) {}
+    BooleanNode(const Expr& expr, ExecContext& context)
+        : test_(expr.kind == ExprKind::kNot         ? Test::kFalse
+                : expr.kind == ExprKind::kIsNull    ? Test::kUnknown
+                : expr.kind == ExprKind::kIsNotNull ? Test::kNotUnknown
+                                                    : expr.get<Test>()),
+          is_strict_(expr.kind == ExprKind::kNot),
+          record_(expr.children.front()->type.oid == type_oid::kRecord),
+          out_({type_oid::kBool}),
+          child_(make_evaluator(*expr.children.front(), context)) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         Vector value = TRY(child_->evaluate(chunk));
@@ -28,11 +27,11 @@ class BooleanNode final : public Evaluator {
         const VectorView view = needs_values ? value.view() : value.nulls_view();
         for (std::size_t row = 0; row < chunk.size; ++row) {
             bool is_null = view.is_null(row);
-            if (record_ && (test_ == Test::kIsNull || test_ == Test::kIsNotNull)) {
+            if (record_ && (test_ == Test::kUnknown || test_ == Test::kNotUnknown)) {
                 to[row] = test_record(is_null, view, row);
                 continue;
             }
-            if (is_null && test_ == Test::kNot)
+            if (is_null && is_strict_)
                 out_.set_null(row);
             else
                 to[row] = test(is_null, view, row);
@@ -43,12 +42,10 @@ class BooleanNode final : public Evaluator {
   private:
     bool test(bool is_null, const VectorView& view, std::size_t row) const {
         switch (test_) {
-            case Test::kIsNull:
+            case Test::kUnknown:
                 return is_null;
-            case Test::kIsNotNull:
+            case Test::kNotUnknown:
                 return !is_null;
-            case Test::kNot:
-                return !view.get<bool>(row);
             case Test::kTrue:
                 return !is_null && view.get<bool>(row);
             case Test::kNotTrue:
@@ -63,40 +60,19 @@ class BooleanNode final : public Evaluator {
 
     /// Binds IS [NOT] NULL on a row constructor. A row IS NULL if all its fields are NULL, and IS NOT NULL if none is.
     bool test_record(bool is_null, const VectorView& view, std::size_t row) const {
-        if (is_null) return test_ == Test::kIsNull;
+        if (is_null) return test_ == Test::kUnknown;
         std::vector<RecordField> fields = read_record(view.get<std::string_view>(row));
         return std::ranges::all_of(fields, [&](const RecordField& field) {
-            return field.is_null == (test_ == Test::kIsNull);
+            return field.is_null == (test_ == Test::kUnknown);
         });
     }
 
     Test test_;
+    bool is_strict_;  // NOT is IS FALSE, except that NULL yields NULL
     bool record_;
     Vector out_;
     EvaluatorPtr child_;
 };
-
-BooleanNode::Test test_of(const Expr& expr) {
-    using Test = BooleanNode::Test;
-    if (expr.kind == ExprKind::kNot) return Test::kNot;
-    if (expr.kind == ExprKind::kIsNull) return Test::kIsNull;
-    if (expr.kind == ExprKind::kIsNotNull) return Test::kIsNotNull;
-    switch (expr.get<BooleanTestKind>()) {
-        case BooleanTestKind::kTrue:
-            return Test::kTrue;
-        case BooleanTestKind::kNotTrue:
-            return Test::kNotTrue;
-        case BooleanTestKind::kFalse:
-            return Test::kFalse;
-        case BooleanTestKind::kNotFalse:
-            return Test::kNotFalse;
-        case BooleanTestKind::kUnknown:
-            return Test::kIsNull;
-        case BooleanTestKind::kNotUnknown:
-            return Test::kIsNotNull;
-    }
-    UNREACHABLE();
-}
 
 /// a IS DISTINCT FROM b: like <>, but NULL is a value.
 class DistinctNode final : public Evaluator {
@@ -132,9 +108,7 @@ class DistinctNode final : public Evaluator {
 }  // namespace
 
 EvaluatorPtr make_boolean_node(const Expr& expr, ExecContext& context) {
-    return std::make_unique<BooleanNode>(test_of(expr),
-                                         expr.children.front()->type.oid == type_oid::kRecord,
-                                         make_evaluator(*expr.children.front(), context));
+    return std::make_unique<BooleanNode>(expr, context);
 }
 EvaluatorPtr make_distinct_node(const Expr& expr, ExecContext& context) {
     return std::make_unique<DistinctNode>(*expr.children.front(), context);

@@ -11,16 +11,9 @@ namespace {
 
 using Rows = std::vector<std::uint32_t>;
 
-Rows rows_up_to(std::size_t count) {
-    Rows rows(count);
-    for (std::uint32_t row = 0; row < count; ++row) rows[row] = row;
-    return rows;
-}
-
 Chunk rows_of(const Chunk& chunk, const Rows& rows) {
-    Chunk part = chunk;
-    if (rows.size() != chunk.size) part.select(std::make_shared<Selection>(rows));
-    return part;
+    if (rows.size() == chunk.size) return chunk;
+    return select_rows(chunk, rows);
 }
 
 /// Copies the values of `part` to the given rows of `out`. String data is not copied: `out` keeps `part` alive.
@@ -49,7 +42,7 @@ class LogicNode final : public Evaluator {
         out_.reset();
         bool* truth = out_.data<bool>();
         std::fill_n(truth, chunk.size, is_and_);
-        Rows open = rows_up_to(chunk.size);
+        Rows open = row_numbers(0, chunk.size);
         std::vector<bool> unknown(chunk.size, false);
         for (const EvaluatorPtr& child : children_) {
             if (open.empty()) break;
@@ -88,7 +81,7 @@ class CaseNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         out_.reset();
-        Rows open = rows_up_to(chunk.size);
+        Rows open = row_numbers(0, chunk.size);
         for (std::size_t i = 0; i + 1 < children_.size() && !open.empty(); i += 2) {
             Vector truth = TRY(children_[i]->evaluate(rows_of(chunk, open)));
             VectorView view = truth.view();
@@ -121,7 +114,7 @@ class CoalesceNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         out_.reset();
-        Rows open = rows_up_to(chunk.size);
+        Rows open = row_numbers(0, chunk.size);
         for (const EvaluatorPtr& child : children_) {
             if (open.empty()) break;
             Vector part = TRY(child->evaluate(rows_of(chunk, open)));
@@ -202,7 +195,7 @@ class NullIfNode final : public Evaluator {
         Vector equal = TRY(equality_->evaluate(chunk));
         Vector value = TRY(value_->evaluate(chunk));
         out_.reset();
-        Rows all = rows_up_to(chunk.size);
+        Rows all = row_numbers(0, chunk.size);
         scatter(value, all, out_);
         VectorView view = equal.view();
         for (std::size_t row = 0; row < chunk.size; ++row) {

@@ -1,7 +1,5 @@
 #include "executor/expression/evaluator.h"
 
-#include "executor/expression/nodes.h"
-#include "executor/expression/one_time.h"
 #include "planner/physical/plan.h"
 #include "types/number_loops.h"
 
@@ -12,6 +10,20 @@ std::vector<EvaluatorPtr> make_evaluators(const std::vector<ExprPtr>& exprs, Exe
     evaluators.reserve(exprs.size());
     for (const ExprPtr& expr : exprs) evaluators.push_back(make_evaluator(*expr, context));
     return evaluators;
+}
+
+std::vector<EvaluatorPtr> make_evaluators(const std::vector<SortKey>& keys, ExecContext& context) {
+    std::vector<EvaluatorPtr> evaluators;
+    for (const SortKey& key : keys) evaluators.push_back(make_evaluator(*key.expr, context));
+    return evaluators;
+}
+
+Result<std::vector<Vector>> evaluate_all(std::span<const EvaluatorPtr> evaluators,
+                                         const Chunk& chunk) {
+    std::vector<Vector> values;
+    values.reserve(evaluators.size());
+    for (const EvaluatorPtr& each : evaluators) values.push_back(TRY(each->evaluate(chunk)));
+    return values;
 }
 
 bool is_same_for_all_rows(const Expr& expr) {
@@ -98,12 +110,7 @@ Result<SelectionPtr> Predicate::matching(const Chunk& chunk) const {
         }
         left.select(passed);
     }
-    if (!all) {
-        auto everything = std::make_shared<Selection>(chunk.size);
-        for (std::uint32_t row = 0; row < chunk.size; ++row) (*everything)[row] = row;
-        all = std::move(everything);
-    }
-    return all;
+    return all ? all : std::make_shared<const Selection>(row_numbers(0, chunk.size));
 }
 
 Result<SelectionPtr> Predicate::matching_one(std::size_t condition, const Chunk& chunk) const {
@@ -139,100 +146,6 @@ Status Predicate::filter(Chunk& chunk) const {
         if (passed->size() != chunk.size) chunk.select(passed);
     }
     return {};
-}
-
-namespace {
-
-/// Computes an expression that is the same for all rows once for each chunk.
-class PerChunkNode final : public Evaluator {
-  public:
-    explicit PerChunkNode(EvaluatorPtr node) : node_(std::move(node)) {}
-    Result<Vector> evaluate(const Chunk& chunk) override {
-        if (chunk.size <= 1) return node_->evaluate(chunk);
-        const Vector one = TRY(node_->evaluate(single_row()));
-        return one.is_constant() ? one : Vector::constant(one.value(0));
-    }
-
-  private:
-    EvaluatorPtr node_;
-};
-
-EvaluatorPtr make_node(const Expr& expr, ExecContext& context) {
-    switch (expr.kind) {
-        case ExprKind::kConstant:
-            return make_constant_node(expr);
-        case ExprKind::kSlot:
-            return make_slot_node(expr);
-        case ExprKind::kParameter:
-            return make_parameter_node(expr, context);
-        case ExprKind::kFunction:
-            return make_function_node(expr, context);
-        case ExprKind::kAnd:
-        case ExprKind::kOr:
-            return make_logic_node(expr, context);
-        case ExprKind::kNot:
-        case ExprKind::kIsNull:
-        case ExprKind::kIsNotNull:
-        case ExprKind::kBooleanTest:
-            return make_boolean_node(expr, context);
-        case ExprKind::kDistinct:
-            return make_distinct_node(expr, context);
-        case ExprKind::kCase:
-            if (EvaluatorPtr hashed = make_hashed_case_node(expr, context)) return hashed;
-            return make_case_node(expr, context);
-        case ExprKind::kCoalesce:
-            return make_coalesce_node(expr, context);
-        case ExprKind::kMinMax:
-            return make_min_max_node(expr, context);
-        case ExprKind::kNullIf:
-            return make_null_if_node(expr, context);
-        case ExprKind::kAnyAll:
-            return make_any_all_node(expr, context);
-        case ExprKind::kInOut:
-            return make_in_out_node(expr, context);
-        case ExprKind::kRelabel:
-            return make_relabel_node(expr, context);
-        case ExprKind::kTypmod:
-            return make_typmod_node(expr, context);
-        case ExprKind::kArrayCast:
-            return make_array_cast_node(expr, context);
-        case ExprKind::kElement:
-            return make_element_node();
-        case ExprKind::kLet:
-            return make_let_node(expr, context);
-        case ExprKind::kLetValue:
-            return make_let_value_node(expr);
-        case ExprKind::kRow:
-            return make_row_node(expr, context);
-        case ExprKind::kField:
-            return make_field_node(expr, context);
-        case ExprKind::kArray:
-            return make_array_node(expr, context);
-        case ExprKind::kSubscript:
-            return make_subscript_node(expr, context);
-        case ExprKind::kSubquery:
-            return make_subquery_node(expr, context);
-        default:
-            break;
-    }
-    UNREACHABLE();  // columns, aggregates, windows and sets are taken out by the planner
-}
-
-}  // namespace
-
-EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
-    using enum ExprKind;
-    if (const ParallelScope* scope = context.worker.scope;
-        scope && scope->constants.contains(&expr))
-        return make_constant_node(*make_constant(scope->constants.at(&expr)));
-    // The other expensive nodes detect constant arguments themselves.
-    constexpr ExprKind kRowByRow[] = {kInOut,  kTypmod, kCase,  kCoalesce, kMinMax,
-                                      kNullIf, kRow,    kField, kSubscript};
-    EvaluatorPtr node = make_node(expr, context);
-    if (std::ranges::count(kRowByRow, expr.kind) > 0 && is_same_for_all_rows(expr) &&
-        volatility_of(expr) != Volatility::kVolatile)
-        return std::make_unique<PerChunkNode>(std::move(node));
-    return node;
 }
 
 }  // namespace aerolith

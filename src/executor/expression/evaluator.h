@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 
 #include "executor/context.h"
 #include "executor/expression/batch_sizer.h"
@@ -22,9 +23,21 @@ using EvaluatorPtr = std::unique_ptr<Evaluator>;
 /// Compiles an expression. `expr` and `context` must outlive the result.
 EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context);
 std::vector<EvaluatorPtr> make_evaluators(const std::vector<ExprPtr>& exprs, ExecContext& context);
+std::vector<EvaluatorPtr> make_evaluators(const std::vector<SortKey>& keys, ExecContext& context);
+
+/// Returns the result of each evaluator for `chunk`. Stops at the first error.
+Result<std::vector<Vector>> evaluate_all(std::span<const EvaluatorPtr> evaluators,
+                                         const Chunk& chunk);
 
 /// Evaluates an expression that references no input columns.
 Result<Value> evaluate_scalar(const Expr& expr, ExecContext& context);
+
+/// Returns whether the expression reads nothing of its input chunk. It can still be volatile.
+bool is_same_for_all_rows(const Expr& expr);
+
+/// Evaluates a condition that reads no input columns before any row is read, and returns true if it rejects every row.
+/// Returns false if the evaluation fails, because the filter itself raises that error if a row reaches it.
+bool is_known_false(const Expr& condition, ExecContext& context);
 
 /// Returns whether `exprs` contain no subquery and no user-defined function. If they are not volatile either, an
 /// operator bisects its chunk after a data exception, so that the rows before the failing one reach the client.

@@ -1,7 +1,6 @@
 #include "common/machine.h"
 #include "executor/expression/dictionary_call.h"
 #include "executor/expression/nodes.h"
-#include "executor/expression/order_key_node.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/correlated_loop.h"
 #include "functions/text/masking.h"

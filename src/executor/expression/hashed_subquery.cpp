@@ -1,21 +1,9 @@
 #include "executor/expression/hashed_subquery.h"
 
-#include <numeric>
-
 #include "executor/expression/evaluator.h"
 
 namespace aerolith {
 namespace {
-
-/// Passes all rows to a function.
-struct SubqueryRowSink final : RowSink {
-    explicit SubqueryRowSink(std::function<Status(const Chunk&)> take) : take(std::move(take)) {}
-    Result<bool> push(Chunk& chunk) override {
-        TRY(take(chunk));
-        return true;
-    }
-    std::function<Status(const Chunk&)> take;
-};
 
 /// The rows of a chunk whose keys have NULL in the same columns.
 struct KeyGroup {
@@ -28,22 +16,17 @@ Result<std::map<std::vector<bool>, KeyGroup>> key_groups(const Chunk& rows,
                                                          const std::vector<EvaluatorPtr>& keys) {
     std::map<std::vector<bool>, KeyGroup> groups;
     if (rows.size == 0) return groups;
-    Chunk all{{}, rows.size};
-    for (const EvaluatorPtr& key : keys) all.columns.push_back(TRY(key->evaluate(rows)));
+    Chunk all{TRY(evaluate_all(keys, rows)), rows.size};
     std::vector<bool> present(keys.size(), true);
     if (std::ranges::none_of(all.columns, &Vector::has_nulls)) {
-        KeyGroup& group = groups[present] = {Selection(rows.size), std::move(all)};
-        std::iota(group.rows.begin(), group.rows.end(), 0);
+        groups[present] = {row_numbers(0, rows.size), std::move(all)};
         return groups;
     }
     for (std::uint32_t row = 0; row < rows.size; ++row) {
         for (std::size_t i = 0; i < keys.size(); ++i) present[i] = !all.columns[i].is_null(row);
         groups[present].rows.push_back(row);
     }
-    for (auto& [columns, group] : groups) {
-        group.keys = all;
-        group.keys.select(std::make_shared<Selection>(group.rows));
-    }
+    for (auto& [columns, group] : groups) group.keys = select_rows(all, group.rows);
     return groups;
 }
 
@@ -82,7 +65,7 @@ Result<KeySet*> HashedSubquery::set_of(NullPattern& pattern, const Columns& colu
     constexpr std::size_t kMaxSets = 8;
     if (pattern.sets.size() == kMaxSets) pattern.sets.erase(pattern.sets.begin());
     auto set = std::make_unique<KeySet>(context_.temp, context_.eval, next_memory_share());
-    SubqueryRowSink sink([&](const Chunk& keys) { return set->add(encode(keys, columns)); });
+    CallbackSink sink([&](const Chunk& keys) { return set->add(encode(keys, columns)); });
     if (pattern.keys) TRY(pattern.keys->read(sink, context_.eval));
     return (pattern.sets[columns] = std::move(set)).get();
 }
@@ -108,7 +91,7 @@ Status HashedSubquery::add(const Chunk& rows) {
 Status HashedSubquery::build(Operator& subquery) {
     patterns_.clear();
     memory_shares_ = 0;
-    SubqueryRowSink sink([this](const Chunk& rows) { return add(rows); });
+    CallbackSink sink([this](const Chunk& rows) { return add(rows); });
     TRY(subquery.run(sink));
     for (auto& [columns, pattern] : patterns_)
         if (pattern.keys) TRY(pattern.keys->finish());

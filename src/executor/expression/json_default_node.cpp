@@ -16,9 +16,8 @@ class JsonDefaultNode final : public Evaluator {
           context_(context) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        std::vector<Vector> arguments(first_default_);
-        for (std::size_t i = 0; i < first_default_; ++i)
-            arguments[i] = TRY(children_[i]->evaluate(chunk));
+        std::vector<Vector> arguments =
+            TRY(evaluate_all(std::span(children_).first(first_default_), chunk));
         const auto compute_default = [&](std::size_t argument, std::size_t row) -> Result<Value> {
             return TRY(children_[argument]->evaluate(rows_between(chunk, row, row + 1))).value(0);
         };

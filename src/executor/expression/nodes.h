@@ -8,11 +8,8 @@ namespace aerolith {
 /// A large variable, such as a PL/pgSQL array, is then not copied for each evaluation.
 std::vector<EvaluatorPtr> make_argument_nodes(const std::vector<ExprPtr>& exprs,
                                               ExecContext& context);
-/// Creates the evaluator of a constant. There is one such factory per expression kind, and make_evaluator() dispatches
-/// to them.
-EvaluatorPtr make_constant_node(const Expr& expr);
-EvaluatorPtr make_slot_node(const Expr& expr);
-EvaluatorPtr make_parameter_node(const Expr& expr, ExecContext& context);
+
+// The factories of the expression kinds, to which make_evaluator() dispatches.
 EvaluatorPtr make_function_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_variadic_node(const Expr& expr, ExecContext& context);
 /// Returns an evaluator of JSON_VALUE or JSON_QUERY that computes a DEFAULT only for the rows that need it. Returns
@@ -20,6 +17,9 @@ EvaluatorPtr make_variadic_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_json_default_node(const Expr& expr, ExecContext& context);
 /// Returns the evaluator of a call of kMaskedValueFunction.
 EvaluatorPtr make_mask_node(const Expr& expr, ExecContext& context);
+/// Returns the evaluator of a call of kOrderKeyFunction or kOrderOperandFunction that the binder generated, and null for
+/// any other call.
+EvaluatorPtr make_order_key_node(const Expr& call, ExecContext& context);
 EvaluatorPtr make_logic_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_boolean_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_distinct_node(const Expr& expr, ExecContext& context);
@@ -32,12 +32,8 @@ EvaluatorPtr make_min_max_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_null_if_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_any_all_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_in_out_node(const Expr& expr, ExecContext& context);
-EvaluatorPtr make_relabel_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_typmod_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_array_cast_node(const Expr& expr, ExecContext& context);
-EvaluatorPtr make_element_node();
-EvaluatorPtr make_let_node(const Expr& expr, ExecContext& context);
-EvaluatorPtr make_let_value_node(const Expr& expr);
 EvaluatorPtr make_row_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_field_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_array_node(const Expr& expr, ExecContext& context);

@@ -1,4 +1,4 @@
-#include "executor/expression/order_key_node.h"
+#include "executor/expression/nodes.h"
 #include "planner/logical/operator_order.h"
 #include "types/user_defined/order_dictionary.h"
 

@@ -12,9 +12,7 @@ class RowNode final : public Evaluator {
           fields_(make_evaluators(expr.children, context)) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        std::vector<Vector> values;
-        values.reserve(fields_.size());
-        for (const EvaluatorPtr& field : fields_) values.push_back(TRY(field->evaluate(chunk)));
+        std::vector<Vector> values = TRY(evaluate_all(fields_, chunk));
         Vector out(type_, std::max<std::size_t>(1, chunk.size));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (row_.existence >= 0 &&

@@ -26,13 +26,37 @@ class SlicedAttempt {
     bool outer_;
 };
 
-/// Returns the rows [from, to) of `chunk` without copying values.
-inline Chunk rows_between(const Chunk& chunk, std::size_t from, std::size_t to) {
+/// Returns the selection of the rows [from, to).
+inline Selection row_numbers(std::size_t from, std::size_t to) {
     Selection rows(to - from);
     std::iota(rows.begin(), rows.end(), static_cast<std::uint32_t>(from));
-    Chunk part = chunk;
-    part.select(std::make_shared<Selection>(std::move(rows)));
-    return part;
+    return rows;
+}
+
+/// Returns the given rows of `chunk` without copying values.
+inline Chunk select_rows(Chunk chunk, Selection rows) {
+    chunk.select(std::make_shared<Selection>(std::move(rows)));
+    return chunk;
+}
+
+/// Returns the rows [from, to) of `chunk` without copying values.
+inline Chunk rows_between(const Chunk& chunk, std::size_t from, std::size_t to) {
+    return select_rows(chunk, row_numbers(from, to));
+}
+
+/// Returns the values of row `at`.
+inline std::vector<Value> row_of(const Chunk& rows, std::size_t at) {
+    std::vector<Value> row;
+    row.reserve(rows.columns.size());
+    for (const Vector& column : rows.columns) row.push_back(column.value(at));
+    return row;
+}
+
+/// Returns a chunk of the columns at the positions `slots`.
+inline Chunk select_columns(const Chunk& chunk, const std::vector<std::uint32_t>& slots) {
+    Chunk out{{}, chunk.size};
+    for (const std::uint32_t slot : slots) out.columns.push_back(chunk.columns[slot]);
+    return out;
 }
 
 }  // namespace aerolith

@@ -47,10 +47,7 @@ class SubqueryNode final : public Evaluator {
     Result<Vector> evaluate(const Chunk& chunk) override {
         if (subquery_.correlations.empty()) return evaluate_uncorrelated(chunk);
         Vector out(type_);
-        std::vector<Vector> outer;
-        outer.reserve(outer_.size());
-        for (const EvaluatorPtr& evaluator : outer_)
-            outer.push_back(TRY(evaluator->evaluate(chunk)));
+        std::vector<Vector> outer = TRY(evaluate_all(outer_, chunk));
         CorrelatedLoop loop(*subquery_.plan, subquery_.correlations, outer, chunk.size,
                             subquery_.kind == SubqueryKind::kExists, context_);
         for (std::size_t row = 0; row < chunk.size; ++row) {
@@ -121,9 +118,7 @@ class SubqueryNode final : public Evaluator {
         if (hashed_) return hashed_->build(*tree_);
         rows_ = std::make_unique<RowSpool>(subquery_.plan->types, context_.temp,
                                            context_.settings.work_mem_bytes);
-        SpoolTarget spool(*rows_);
-        TRY(run(spool));
-        return rows_->finish();
+        return rows_->fill(*tree_);
     }
 
     Result<Value> result_of_run() {
@@ -133,15 +128,9 @@ class SubqueryNode final : public Evaluator {
                 TRY(run(first));
                 return Value::boolean(first.rows > 0);
             }
-            case SubqueryKind::kArray: {
-                if (subquery_.plan->types.front().oid == type_.oid) return stack_of_run();
-                ArrayBuilder builder(type_info(type_.oid).element);
-                Elements elements(builder);
-                TRY(run(elements));
-                std::string bytes;
-                builder.finish(bytes);
-                return Value::of<std::string_view>(type_, bytes);
-            }
+            case SubqueryKind::kArray:
+                return subquery_.plan->types.front().oid == type_.oid ? stack_of_run()
+                                                                      : array_of_run();
             default:
                 break;
         }
@@ -157,29 +146,44 @@ class SubqueryNode final : public Evaluator {
         UNREACHABLE();
     }
 
+    /// ARRAY (SELECT ...)
+    Result<Value> array_of_run() {
+        ArrayBuilder builder(type_info(type_.oid).element);
+        CallbackSink elements([&](const Chunk& chunk) -> Status {
+            for (std::size_t row = 0; row < chunk.size; ++row) {
+                if (chunk.columns[0].is_null(row))
+                    builder.add_null();
+                else
+                    builder.add(chunk.columns[0].at(row));
+            }
+            if (builder.bytes() > kMaxArrayBytes) return array_too_large();
+            return {};
+        });
+        TRY(run(elements));
+        std::string bytes;
+        builder.finish(bytes);
+        return Value::of<std::string_view>(type_, bytes);
+    }
+
     /// ARRAY (SELECT array ...)
     Result<Value> stack_of_run() {
-        struct Slices final : RowSink {
-            explicit Slices(Oid element) : stacked(element) {}
-            Result<bool> push(Chunk& chunk) override {
-                for (std::size_t row = 0; row < chunk.size; ++row) {
-                    if (chunk.columns[0].is_null(row))
-                        return Error(SqlState::kNullValueNotAllowed,
-                                     "cannot accumulate null arrays");
-                    const ArrayView slice(chunk.columns[0].at(row).as<std::string_view>());
-                    if (slice.size() == 0 || !stacked.add(slice))
-                        return error(SqlState::kArraySubscriptError, "cannot accumulate {}",
-                                     stacked.bytes() ? "arrays of different dimensionality"
-                                                     : "empty arrays");
-                }
-                if (stacked.bytes() > kMaxArrayBytes) return array_too_large();
-                return true;
+        StackedArrays stacked(type_info(type_.oid).element);
+        CallbackSink slices([&](const Chunk& chunk) -> Status {
+            for (std::size_t row = 0; row < chunk.size; ++row) {
+                if (chunk.columns[0].is_null(row))
+                    return Error(SqlState::kNullValueNotAllowed, "cannot accumulate null arrays");
+                const ArrayView slice(chunk.columns[0].at(row).as<std::string_view>());
+                if (slice.size() == 0 || !stacked.add(slice))
+                    return error(
+                        SqlState::kArraySubscriptError, "cannot accumulate {}",
+                        stacked.bytes() ? "arrays of different dimensionality" : "empty arrays");
             }
-            StackedArrays stacked;
-        } slices(type_info(type_.oid).element);
+            if (stacked.bytes() > kMaxArrayBytes) return array_too_large();
+            return {};
+        });
         TRY(run(slices));
         std::string bytes;
-        TRY(slices.stacked.finish(bytes));
+        TRY(stacked.finish(bytes));
         return Value::of<std::string_view>(type_, bytes);
     }
 
@@ -221,22 +225,6 @@ class SubqueryNode final : public Evaluator {
         std::uint32_t row;
         bool is_all;
         bool unknown = false, decided = false;
-    };
-
-    /// ARRAY (SELECT ...)
-    struct Elements final : RowSink {
-        explicit Elements(ArrayBuilder& to) : builder(to) {}
-        Result<bool> push(Chunk& chunk) override {
-            for (std::size_t row = 0; row < chunk.size; ++row) {
-                if (chunk.columns[0].is_null(row))
-                    builder.add_null();
-                else
-                    builder.add(chunk.columns[0].at(row));
-            }
-            if (builder.bytes() > kMaxArrayBytes) return array_too_large();
-            return true;
-        }
-        ArrayBuilder& builder;
     };
 
     const PhysicalSubquery& subquery_;

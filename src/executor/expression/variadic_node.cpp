@@ -15,10 +15,7 @@ class VariadicNode final : public Evaluator {
           context_(context) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        std::vector<Vector> arguments;
-        arguments.reserve(children_.size());
-        for (const EvaluatorPtr& child : children_)
-            arguments.push_back(TRY(child->evaluate(chunk)));
+        std::vector<Vector> arguments = TRY(evaluate_all(children_, chunk));
         Vector out(type_, std::max<std::size_t>(1, chunk.size));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             TRY(context_.eval.check_interrupts());

@@ -174,8 +174,10 @@ struct Check {
         return error(SqlState::kForeignKeyViolation,
                      "insert or update on table \"{}\" violates foreign key constraint \"{}\"",
                      table.name, constraint.name)
-            .detail(fmt::format("Key {}is not present in table \"{}\".",
-                                shown_key(table, constraint.columns), referenced.name))
+            .detail(std::ranges::any_of(event.key, &Value::is_null)
+                        ? kMixedNullsDetail
+                        : fmt::format("Key {}is not present in table \"{}\".",
+                                      shown_key(table, constraint.columns), referenced.name))
             .table(use.table_schema, table.name)
             .constraint(constraint.name);
     }
@@ -202,7 +204,6 @@ struct Check {
                                     constraint.on_update != 'r';
         if ((at_commit || updates_itself) && !TRY(referencing_exists())) return {};
         if (TRY(was_changed_by_trigger())) return {};
-        if (has_nulls) return missing().detail(kMixedNullsDetail);
         return missing();
     }
 
@@ -521,20 +522,8 @@ Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
     std::vector<Value> missing;
     if (TRY(queries.inspect({use.table->oid, use.referenced->oid}, sql, {}, &missing)) == 0)
         return {};
-    const std::string shown =
-        queries.may_show(use.table->oid, constraint.columns)
-            ? fmt::format("({})=({}) ", names_of(*use.table, constraint.columns),
-                          texts_of(missing, settings))
-            : "";
-    return error(SqlState::kForeignKeyViolation,
-                 "insert or update on table \"{}\" violates foreign key constraint \"{}\"",
-                 use.table->name, constraint.name)
-        .detail(
-            std::ranges::any_of(missing, &Value::is_null)
-                ? kMixedNullsDetail
-                : fmt::format("Key {}is not present in table \"{}\".", shown, use.referenced->name))
-        .table(use.table_schema, use.table->name)
-        .constraint(constraint.name);
+    const ConstraintEvent event{ConstraintEvent::Kind::kReferencing, use, std::move(missing), {}};
+    return Check{event, queries, settings}.missing();
 }
 
 }  // namespace aerolith

@@ -1,7 +1,5 @@
-#include <numeric>
-
-#include "executor/distributed/partition_source.h"
 #include "executor/joins/hash_join.h"
+#include "executor/distributed/partition_source.h"
 #include "executor/joins/hash_join_probe.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
@@ -210,9 +208,7 @@ class HashJoinOperator final : public Operator {
             KeyBatch keys;
             keys.assign(rows.columns.back(), rows.size);
             rows.columns.pop_back();
-            Selection all(rows.size);
-            std::iota(all.begin(), all.end(), 0u);
-            table.add(rows, keys, all);
+            table.add(rows, keys, row_numbers(0, rows.size));
         }
         return {};
     }

@@ -11,9 +11,7 @@ void HashJoinTable::add(const Chunk& rows, const KeyBatch& keys, const Selection
         complete_.push_back(keys.complete(row));
     }
     if (chosen.size() == rows.size) return rows_.add(rows);
-    Chunk part = rows;
-    part.select(std::make_shared<Selection>(chosen));
-    rows_.add(part);
+    rows_.add(select_rows(rows, chosen));
 }
 
 void HashJoinTable::seal() {

@@ -1,5 +1,7 @@
 #include "executor/joins/join_matches.h"
 
+#include "executor/expression/slices.h"
+
 namespace aerolith {
 
 void JoinMatches::add(std::size_t left, std::span<const Vector> columns, std::size_t rows) {
@@ -15,8 +17,7 @@ void JoinMatches::add(std::size_t left, std::span<const Vector> columns, std::si
 }
 
 Chunk JoinMatches::take(const Chunk& left) {
-    Chunk pairs = left;
-    pairs.select(std::make_shared<Selection>(std::exchange(left_rows_, {})));
+    Chunk pairs = select_rows(left, std::exchange(left_rows_, {}));
     std::ranges::move(right_, std::back_inserter(pairs.columns));
     right_.clear();
     bytes_ = 0;

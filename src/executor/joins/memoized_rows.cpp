@@ -30,33 +30,6 @@ std::string parameter_key(const std::vector<Vector>& parameters, std::size_t row
 
 }  // namespace
 
-struct MemoizedRows::Recorder final : PushTarget {
-    Recorder(MemoizedRows& cache, PushTarget& target) : cache(cache), target(target) {}
-
-    Result<bool> push(Chunk& chunk) override {
-        if (is_complete) record(chunk);
-        const bool wants_more = TRY(target.push(chunk));
-        is_complete &= wants_more;
-        return wants_more;
-    }
-
-    void record(const Chunk& chunk) {
-        Chunk& copy = chunks.emplace_back(Chunk{{}, chunk.size});
-        for (const Vector& column : chunk.columns)
-            copy.columns.push_back(column.flatten(chunk.size));
-        bytes += memory_of(copy) + copy.columns.size() * kEntryOverheadBytes;
-        if (bytes <= cache.budget_.limit() / 4) return;
-        is_complete = false;
-        chunks.clear();
-    }
-
-    MemoizedRows& cache;
-    PushTarget& target;
-    std::vector<Chunk> chunks;
-    std::size_t bytes = kEntryOverheadBytes;
-    bool is_complete = true;
-};
-
 Status MemoizedRows::run(const std::vector<Vector>& parameters, std::size_t row,
                          PushTarget& target) {
     std::string key = parameter_key(parameters, row);
@@ -65,16 +38,33 @@ Status MemoizedRows::run(const std::vector<Vector>& parameters, std::size_t row,
             if (!TRY(target.push(chunk))) break;
         return {};
     }
-    Recorder recorder(*this, target);
+    std::vector<Chunk> chunks;
+    std::size_t bytes = kEntryOverheadBytes;
+    bool is_complete = true;
+    const auto record = [&](const Chunk& chunk) {
+        Chunk& copy = chunks.emplace_back(Chunk{{}, chunk.size});
+        for (const Vector& column : chunk.columns)
+            copy.columns.push_back(column.flatten(chunk.size));
+        bytes += memory_of(copy) + copy.columns.size() * kEntryOverheadBytes;
+        if (bytes <= budget_.limit() / 4) return;
+        is_complete = false;
+        chunks.clear();
+    };
+    CallbackTarget recorder([&](Chunk& chunk) -> Result<bool> {
+        if (is_complete) record(chunk);
+        const bool wants_more = TRY(target.push(chunk));
+        is_complete &= wants_more;
+        return wants_more;
+    });
     TRY(inner_.run(recorder));
-    if (!recorder.is_complete) return {};
-    const std::size_t added = recorder.bytes + key.size();
+    if (!is_complete) return {};
+    const std::size_t added = bytes + key.size();
     if (budget_.exceeded(bytes_ + added)) {
         results_.clear();
         bytes_ = 0;
     }
     bytes_ += added;
-    results_.emplace(std::move(key), std::move(recorder.chunks));
+    results_.emplace(std::move(key), std::move(chunks));
     return {};
 }
 

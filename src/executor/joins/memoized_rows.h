@@ -20,8 +20,6 @@ class MemoizedRows {
     Status run(const std::vector<Vector>& parameters, std::size_t row, PushTarget& target);
 
   private:
-    struct Recorder;
-
     Operator& inner_;
     MemoryBudget budget_;
     std::unordered_map<std::string, std::vector<Chunk>> results_;

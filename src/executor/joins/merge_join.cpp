@@ -17,12 +17,7 @@ class MergeJoinOperator final : public Operator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        struct Left final : PushTarget {
-            Left(MergeJoinOperator& op, PushTarget& to) : op(op), target(to) {}
-            Result<bool> push(Chunk& chunk) override { return Merge(op, chunk, target).run(); }
-            MergeJoinOperator& op;
-            PushTarget& target;
-        } left(*this, target);
+        CallbackTarget left([&](Chunk& chunk) { return Merge(*this, chunk, target).run(); });
         return left_->run(left);
     }
 

@@ -60,10 +60,7 @@ class NestedLoopJoinOperator final : public Operator {
                 TRY(remaining->add(chunk));
                 return true;
             }
-            std::vector<Vector> outer;
-            outer.reserve(op.outer_.size());
-            for (const EvaluatorPtr& evaluator : op.outer_)
-                outer.push_back(TRY(evaluator->evaluate(chunk)));
+            std::vector<Vector> outer = TRY(evaluate_all(op.outer_, chunk));
             CorrelatedLoop loop(op.node_.child(1), op.node_.correlations, outer, chunk.size,
                                 op.returns_only_left() && op.node_.conditions.empty(), op.context_);
             matches.reset();
@@ -119,9 +116,7 @@ class NestedLoopJoinOperator final : public Operator {
         Status spool_right_rows() {
             right_rows.emplace(op.node_.child(1).types, op.context_.temp,
                                op.context_.settings.work_mem_bytes);
-            SpoolTarget spool(*right_rows);
-            TRY(op.right_->run(spool));
-            return right_rows->finish();
+            return right_rows->fill(*op.right_);
         }
 
         Result<bool> join_row(const Chunk& chunk, std::size_t row,
@@ -144,8 +139,7 @@ class NestedLoopJoinOperator final : public Operator {
                     nulls.push_back(Vector::constant(Value::null(type)));
             }
             if (collects(chunk, row)) return collect(chunk, row, nulls, 1);
-            Chunk out = chunk;
-            out.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
+            Chunk out = rows_between(chunk, row, row + 1);
             std::ranges::move(nulls, std::back_inserter(out.columns));
             stopped = !TRY(target.push(out));
             return !stopped;

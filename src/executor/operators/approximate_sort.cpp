@@ -1,3 +1,4 @@
+#include "executor/expression/evaluator.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/sort.h"
@@ -13,11 +14,10 @@ class ApproximateSortOperator final : public Operator, PushTarget {
     ApproximateSortOperator(const PhysicalSort& node, ExecContext& context)
         : node_(node),
           child_(make_operator_tree(node.child(), context)),
+          keys_(make_evaluators(node.keys, context)),
           encoder_(key_columns(node.keys)),
           first_encoder_({key_columns(node.keys)[0]}),
-          context_(context) {
-        for (const SortKey& key : node.keys) keys_.push_back(make_evaluator(*key.expr, context));
-    }
+          context_(context) {}
 
     Status run(PushTarget& target) override {
         missing_ = TRY(row_bound(node_, context_));
@@ -37,9 +37,7 @@ class ApproximateSortOperator final : public Operator, PushTarget {
     Result<bool> push(Chunk& rows) override {
         if (rows.size == 0) return true;
         TRY(context_.eval.check_interrupts());
-        std::vector<Vector> values;
-        values.reserve(keys_.size());
-        for (const EvaluatorPtr& key : keys_) values.push_back(TRY(key->evaluate(rows)));
+        std::vector<Vector> values = TRY(evaluate_all(keys_, rows));
         encoded_.encode(encoder_, values, rows.size);
         TRY(sorter_->add(rows, encoded_));
         const std::size_t needed = std::min<std::uint64_t>(missing_, rows.size);

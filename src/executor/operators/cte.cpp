@@ -1,3 +1,4 @@
+#include "executor/expression/slices.h"
 #include "executor/modifying_cte.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
@@ -46,9 +47,7 @@ class CteOperator final : public Operator {
             const std::uint64_t affected = context.statement.rows_affected;
             auto read = std::make_unique<RowSpool>(op.node_.child(0).types, context.temp,
                                                    context.settings.work_mem_bytes);
-            SpoolTarget spool(*read);
-            TRY(op.definition_->run(spool));
-            TRY(read->finish());
+            TRY(read->fill(*op.definition_));
             // Rows that a WITH query changes do not count as the statement's.
             context.statement.rows_affected = affected;
             context.worker.takes_slices = takes_slices;
@@ -75,19 +74,10 @@ class CteScanOperator final : public Operator {
         : node_(node), context_(context) {}
 
     Status run(PushTarget& target) override {
-        struct Output final : PushTarget {
-            Output(const std::vector<std::uint32_t>& slots, PushTarget& to)
-                : slots(slots), target(to) {}
-            Result<bool> push(Chunk& rows) override {
-                Chunk out;
-                out.size = rows.size;
-                for (std::uint32_t slot : slots) out.columns.push_back(rows.columns[slot]);
-                return target.push(out);
-            }
-            std::uint64_t wanted() const override { return target.wanted(); }
-            const std::vector<std::uint32_t>& slots;
-            PushTarget& target;
-        } output(node_.output, target);
+        TransformTarget output(target, [&](const Chunk& rows) {
+            Chunk out = select_columns(rows, node_.output);
+            return target.push(out);
+        });
         const auto source = context_.statement.ctes.find(node_.cte);
         // Utility statements, such as DECLARE, do not get the rows of their trigger.
         if (source == context_.statement.ctes.end())

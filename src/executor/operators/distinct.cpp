@@ -24,14 +24,7 @@ class DistinctOperator final : public Operator {
         KeyingTarget keyed(keys_, encoder_, context_.eval, rows);
         TRY(child_->run(keyed));
         TRY(rows.finish());
-        if (context_.worker.statistics) {
-            std::string disk =
-                rows.disk_bytes() > 0
-                    ? fmt::format("  Disk Usage: {}kB", (rows.disk_bytes() + 1023) / 1024)
-                    : "";
-            context_.note(node_, {fmt::format("Batches: {}  Memory Usage: {}kB{}", rows.batches(),
-                                              rows.budget().peak_kilobytes(), disk)});
-        }
+        if (context_.worker.statistics) context_.note(node_, {rows.usage().describe()});
         return {};
     }
 

@@ -24,9 +24,7 @@ class DistinctRows final : public KeyedTarget {
     /// Returns true if the target needs no more rows.
     bool stopped() const { return stopped_; }
 
-    std::size_t batches() const { return batches_; }
-    std::uint64_t disk_bytes() const { return disk_bytes_; }
-    const MemoryBudget& budget() const { return budget_; }
+    HashUsage usage() const { return {batches_, budget_.peak_kilobytes(), disk_bytes_}; }
 
   private:
     struct Pending {

@@ -1,4 +1,4 @@
-#include "executor/expression/one_time.h"
+#include "executor/expression/evaluator.h"
 #include "executor/operators/operators.h"
 
 namespace aerolith {

@@ -20,11 +20,10 @@ class IncrementalSortOperator final : public Operator, PresortedBatches::Consume
     IncrementalSortOperator(const PhysicalSort& node, ExecContext& context)
         : node_(node),
           child_(make_operator_tree(node.child(), context)),
+          keys_(make_evaluators(node.keys, context)),
           encoder_(key_columns(node.keys)),
           presorted_encoder_(presorted_columns(node)),
-          context_(context) {
-        for (const SortKey& key : node.keys) keys_.push_back(make_evaluator(*key.expr, context));
-    }
+          context_(context) {}
 
     Status run(PushTarget& target) override {
         target_ = &target;
@@ -42,10 +41,7 @@ class IncrementalSortOperator final : public Operator, PresortedBatches::Consume
         if (!sorter_)
             sorter_.emplace(node_.types, context_.temp, context_.eval,
                             context_.settings.work_mem_bytes, bound_);
-        std::vector<Vector> values;
-        values.reserve(keys_.size());
-        for (const EvaluatorPtr& key : keys_) values.push_back(TRY(key->evaluate(rows)));
-        encoded_.encode(encoder_, values, rows.size);
+        encoded_.encode(encoder_, TRY(evaluate_all(keys_, rows)), rows.size);
         return sorter_->add(rows, encoded_);
     }
 

@@ -14,7 +14,11 @@ class InsertOperator final : public ReusableOperator, RowInserter {
 
     Status run(PushTarget& target) override {
         begin_statement();
-        Sink sink(*this, target);
+        PacedSink sink(pace_, [&](const Chunk& chunk) -> Status {
+            TRY(context_.eval.check_interrupts());
+            std::vector<Vector> values = TRY(evaluate_all(values_, chunk));
+            return insert({std::move(values), chunk.size}, target);
+        });
         const bool updates = node_.conflict == ConflictClause::Action::kUpdate;
         TRY(triggers_.before_statement(Change::kInsert));
         if (updates) TRY(triggers_.before_statement(Change::kUpdate));
@@ -39,25 +43,6 @@ class InsertOperator final : public ReusableOperator, RowInserter {
     }
 
   private:
-    struct Sink final : RowSink {
-        Sink(InsertOperator& op, PushTarget& to) : op(op), target(to) {}
-        Result<bool> push(Chunk& chunk) override {
-            return op.pace_.each_part(chunk, *this, [this](Chunk& part) { return insert(part); });
-        }
-        Result<bool> insert(const Chunk& chunk) {
-            TRY(op.context_.eval.check_interrupts());
-            Chunk rows;
-            rows.size = chunk.size;
-            rows.columns.reserve(op.values_.size());
-            for (const EvaluatorPtr& value : op.values_)
-                rows.columns.push_back(TRY(value->evaluate(chunk)));
-            TRY(op.insert(std::move(rows), target));
-            return true;
-        }
-        InsertOperator& op;
-        PushTarget& target;
-    };
-
     const PhysicalInsert& node_;
     OperatorPtr child_;
     std::vector<EvaluatorPtr> values_;

@@ -133,13 +133,6 @@ bool lock_expected_rows(const PhysicalPlan& plan, LaterRuns& runs, ExecContext& 
         root.kind == PlanKind::kUpdate ? static_cast<const PhysicalUpdate*>(&root) : nullptr;
     const PhysicalRowMark& mark =
         update ? update->mark : static_cast<const PhysicalDelete&>(root).mark;
-    struct Keys final : RowSink {
-        std::function<Status(Chunk&)> add;
-        Result<bool> push(Chunk& rows) override {
-            TRY(add(rows));
-            return true;
-        }
-    } sink;
     std::vector<std::string> keys;
     std::vector<Value> parameters = parameters_of(context);
     for (std::size_t run = runs.current; run < runs.count; ++run) {
@@ -150,7 +143,7 @@ bool lock_expected_rows(const PhysicalPlan& plan, LaterRuns& runs, ExecContext& 
             dry.worker.correlations.assign(
                 std::max<std::size_t>(plan.correlation_count, dry.worker.correlations.size()),
                 Value());
-            sink.add = [&](Chunk& rows) -> Status {
+            CallbackSink sink([&](const Chunk& rows) -> Status {
                 if (keys.size() + rows.size > kMaxRows ||
                     (update && TRY(changes_key(*update, rows, dry))))
                     return not_in_dry_run();
@@ -158,7 +151,7 @@ bool lock_expected_rows(const PhysicalPlan& plan, LaterRuns& runs, ExecContext& 
                     keys.emplace_back(
                         rows.columns[mark.row_key_slot].at(row).as<std::string_view>());
                 return {};
-            };
+            });
             return make_operator_tree(root.child(), dry)->run(sink);
         });
         if (!found.ok()) return false;

@@ -60,20 +60,14 @@ class LimitOperator final : public ReusableOperator {
             left -= static_cast<std::int64_t>(count);
             if (left == 0 && !ties.empty()) end = TRY(extend_ties(chunk, end));
             bool more_wanted = left > 0 || (!ties.empty() && end == chunk.size);
-            if (begin > 0 || end < chunk.size) {
-                auto rows = std::make_shared<Selection>();
-                for (std::size_t row = begin; row < end; ++row)
-                    rows->push_back(static_cast<std::uint32_t>(row));
-                chunk.select(rows);
-            }
+            if (begin > 0 || end < chunk.size)
+                chunk.select(std::make_shared<Selection>(row_numbers(begin, end)));
             bool target_wants = chunk.size == 0 || TRY(target.push(chunk));
             return target_wants && more_wanted;
         }
         /// WITH TIES: extends `end` over the rows that compare equal to the last one.
         Result<std::size_t> extend_ties(const Chunk& chunk, std::size_t end) {
-            std::vector<Vector> keys;
-            keys.reserve(ties.size());
-            for (const EvaluatorPtr& tie : ties) keys.push_back(TRY(tie->evaluate(chunk)));
+            std::vector<Vector> keys = TRY(evaluate_all(ties, chunk));
             if (end > 0 && last_key.empty()) encoder.encode(keys, end - 1, last_key);
             std::string key;
             while (end < chunk.size) {

@@ -118,35 +118,24 @@ class MeasuredOperator final : public Operator {
         : inner_(std::move(inner)), statistics_(statistics) {}
 
     Status run(PushTarget& target) override {
-        Counter counter(target, statistics_);
-        std::int64_t start = nanoseconds_now();
-        counter.start = start;
+        const std::int64_t start = nanoseconds_now();
+        std::int64_t spent_above = 0;
+        TransformTarget counter(target, [&](Chunk& chunk) {
+            const std::int64_t before = nanoseconds_now();
+            if (statistics_.rows == 0)
+                statistics_.first_row_nanoseconds = before - start - spent_above;
+            statistics_.rows += chunk.size;
+            Result<bool> more = target.push(chunk);
+            spent_above += nanoseconds_now() - before;
+            return more;
+        });
         Status status = inner_->run(counter);
-        statistics_.nanoseconds += nanoseconds_now() - start - counter.spent_above;
+        statistics_.nanoseconds += nanoseconds_now() - start - spent_above;
         ++statistics_.loops;
         return status;
     }
 
   private:
-    struct Counter final : PushTarget {
-        Counter(PushTarget& target, PlanNodeStatistics& statistics)
-            : target(target), statistics(statistics) {}
-        Result<bool> push(Chunk& chunk) override {
-            std::int64_t before = nanoseconds_now();
-            if (statistics.rows == 0)
-                statistics.first_row_nanoseconds = before - start - spent_above;
-            statistics.rows += chunk.size;
-            Result<bool> more = target.push(chunk);
-            spent_above += nanoseconds_now() - before;
-            return more;
-        }
-        std::uint64_t wanted() const override { return target.wanted(); }
-        PushTarget& target;
-        PlanNodeStatistics& statistics;
-        std::int64_t start = 0;
-        std::int64_t spent_above = 0;
-    };
-
     OperatorPtr inner_;
     PlanNodeStatistics& statistics_;
 };

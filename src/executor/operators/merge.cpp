@@ -99,18 +99,12 @@ class MergeOperator final : public Operator, ModifyBase {
     Status run(PushTarget& target) override {
         target_ = &target;
         for (const auto& member : members_) member->target_ = &target;
-        struct Sink final : RowSink {
-            explicit Sink(MergeOperator& op) : op(op) {}
-            Result<bool> push(Chunk& chunk) override {
-                return op.pace_.each_part(chunk, *this, [this](Chunk& part) -> Result<bool> {
-                    op.joined_ += part.size;
-                    TRY(op.pass_to_members(part));
-                    TRY(op.merge(part));
-                    return true;
-                });
-            }
-            MergeOperator& op;
-        } sink(*this);
+        PacedSink sink(pace_, [this](Chunk& part) -> Status {
+            joined_ += part.size;
+            TRY(pass_to_members(part));
+            TRY(merge(part));
+            return {};
+        });
         TRY(for_each_operation(&Triggers::before_statement));
         TRY(child_->run(sink));
         TRY(for_each_operation(&Triggers::after_statement));
@@ -164,8 +158,7 @@ class MergeOperator final : public Operator, ModifyBase {
         TRY(write(chunk.size, seen));
         TRY(note_changes());
         if (separated.empty()) return unmatched;
-        Chunk sources = chunk;
-        sources.select(std::make_shared<Selection>(separated));
+        Chunk sources = select_rows(chunk, separated);
         sources.columns[node_.mark.row_key_slot] = Vector::constant(Value::null(seen.type()));
         TRY(merge(sources));
         unmatched.insert(unmatched.end(), separated.begin(), separated.end());
@@ -177,9 +170,7 @@ class MergeOperator final : public Operator, ModifyBase {
                                           Selection& rows) {
         Selection passing, failing;
         if (condition.empty() || rows.empty()) return failing;
-        Chunk open = chunk;
-        open.select(std::make_shared<Selection>(rows));
-        const SelectionPtr meet = TRY(condition.matching(open));
+        const SelectionPtr meet = TRY(condition.matching(select_rows(chunk, rows)));
         for (std::uint32_t at : *meet) passing.push_back(rows[at]);
         std::ranges::set_difference(rows, passing, std::back_inserter(failing));
         rows = std::move(passing);
@@ -190,9 +181,7 @@ class MergeOperator final : public Operator, ModifyBase {
     Status choose(const Chunk& chunk, MergeSides sides, Selection rows) {
         for (const auto& clause : clauses_) {
             if (clause->sides != sides || rows.empty()) continue;
-            Chunk open = chunk;
-            open.select(std::make_shared<Selection>(rows));
-            const SelectionPtr meet = TRY(clause->condition.matching(open));
+            const SelectionPtr meet = TRY(clause->condition.matching(select_rows(chunk, rows)));
             for (std::uint32_t at : *meet) chosen_[rows[at]] = clause.get();
             std::erase_if(rows, [this](std::uint32_t row) { return chosen_[row] != nullptr; });
         }
@@ -239,8 +228,7 @@ class MergeOperator final : public Operator, ModifyBase {
             if (chosen_[row] == &clause) clause.rows.push_back(row);
         }
         if (clause.rows.empty()) return {};
-        Chunk chosen = chunk;
-        chosen.select(std::make_shared<Selection>(clause.rows));
+        const Chunk chosen = select_rows(chunk, clause.rows);
         if (node_.has_returning) {
             clause.joined = chosen;
             clause.joined.columns.push_back(
@@ -325,8 +313,7 @@ class MergeOperator final : public Operator, ModifyBase {
         if (!TRY(admit(Change::kInsert, nullptr, &row))) return {};
         TRY(writer_->insert(row));
         TRY(note(Change::kInsert, nullptr, &row));
-        TRY(push_returning(row, &joined, *target_));
-        return {};
+        return push_returning(row, &joined, *target_);
     }
 
     Status change_one(const WhenClause& clause, std::string_view key, const Chunk& before,
@@ -339,10 +326,7 @@ class MergeOperator final : public Operator, ModifyBase {
         if (!updates) TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
         TRY(updates ? update_row(key, before, after, 0, clause.keys) : erase_row(key, before, 0));
         TRY(note(operation_of(kind), &before, updates ? &after : nullptr));
-        if (updates) {
-            TRY(push_returning(after, &joined, *target_));
-            return {};
-        }
+        if (updates) return push_returning(after, &joined, *target_);
         ++context_.statement.rows_affected;
         if (!node_.has_returning) return {};
         return push_returned(before, old_rows_of(joined, node_.mark, node_.system).columns, &joined,

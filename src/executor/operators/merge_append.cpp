@@ -1,3 +1,4 @@
+#include "executor/expression/evaluator.h"
 #include "executor/expression/slices.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
@@ -37,9 +38,7 @@ class MergeInput final : private PushTarget {
         }
         page_ = TRY(spool_->page(next_page_++));
         at_ = 0;
-        std::vector<Vector> values;
-        for (const EvaluatorPtr& key : evaluators_) values.push_back(TRY(key->evaluate(rows())));
-        keys_.encode(encoder_, values, rows().size);
+        keys_.encode(encoder_, TRY(evaluate_all(evaluators_, rows())), rows().size);
         return true;
     }
 
@@ -63,9 +62,7 @@ class MergeInput final : private PushTarget {
         const std::uint64_t skipped = taken_ - std::min(taken_, seen_);
         seen_ += chunk.size;
         if (skipped < chunk.size) {
-            Chunk out{{}, chunk.size};
-            for (const std::uint32_t slot : node_.inputs[arm_])
-                out.columns.push_back(chunk.columns[slot]);
+            const Chunk out = select_columns(chunk, node_.inputs[arm_]);
             TRY(spool_->add(skipped == 0 ? out : rows_between(out, skipped, out.size)));
         }
         is_complete_ = seen_ < end_;
@@ -92,9 +89,10 @@ class MergeInput final : private PushTarget {
 class MergeAppendOperator final : public Operator {
   public:
     MergeAppendOperator(const PhysicalSetOperation& node, ExecContext& context)
-        : node_(node), encoder_(key_columns(node.merge_keys)), context_(context) {
-        for (const SortKey& key : node.merge_keys)
-            keys_.push_back(make_evaluator(*key.expr, context));
+        : node_(node),
+          keys_(make_evaluators(node.merge_keys, context)),
+          encoder_(key_columns(node.merge_keys)),
+          context_(context) {
         for (const PhysicalPtr& child : node.children)
             children_.push_back(make_operator_tree(*child, context));
     }

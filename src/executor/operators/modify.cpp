@@ -58,6 +58,18 @@ void ModifyBase::set_updated(std::vector<std::int16_t> columns) {
         if (!triggers_.may_change(number)) unread_.in_new_rows.push_back(number);
 }
 
+void ModifyBase::set_assigned(const std::vector<std::pair<std::size_t, ExprPtr>>& assignments,
+                              KeyColumns& keys) {
+    for (const auto& [position, value] : modify_.generated) keys.add(position);
+    std::vector<std::int16_t> updated;
+    updated.reserve(assignments.size());
+    for (const auto& [position, value] : assignments) updated.push_back(modify_.row[position]);
+    set_updated(std::move(updated));
+    if (triggers_.fires_before(Change::kUpdate))
+        for (std::size_t position = 0; position < modify_.row.size(); ++position)
+            keys.add(position);
+}
+
 RowChecks::Loader ModifyBase::loader_for(Triggers::Operation operation) const {
     if (operation != Change::kUpdate || unread_.in_new_rows.empty()) return nullptr;
     return [this](const Chunk& rows, std::size_t row, const RelationDescriptor& layout) {
@@ -281,13 +293,13 @@ std::vector<Vector> ModifyBase::system_columns() {
     return columns;
 }
 
-Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
-                                        const Chunk* existing) {
+Status ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
+                                  const Chunk* existing) {
     context_.statement.rows_affected += rows.size;
     ModifyBase& named = origin_ ? origin_->change : *this;
     if (!named.modify_.has_returning || rows.size == 0) {
         written_.clear();
-        return true;
+        return {};
     }
     const auto as_named = [this](const Chunk& own) { return origin_ ? (*as_origin_)(own) : own; };
     if (origin_) extra = origin_->extra;
@@ -297,8 +309,7 @@ Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, P
         conflict.columns.push_back(Vector::constant(Value::text(existing ? "UPDATE" : "INSERT")));
         extra = &conflict;
     }
-    TRY(named.push_returned(as_named(rows), system_columns(), extra, target));
-    return true;
+    return named.push_returned(as_named(rows), system_columns(), extra, target);
 }
 
 Status ModifyBase::push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
@@ -306,17 +317,14 @@ Status ModifyBase::push_returned(Chunk input, std::vector<Vector> system, const 
     std::ranges::move(system, std::back_inserter(input.columns));
     if (extra)
         input.columns.insert(input.columns.end(), extra->columns.begin(), extra->columns.end());
-    Chunk out;
-    out.size = input.size;
-    for (const EvaluatorPtr& item : returning_) out.columns.push_back(TRY(item->evaluate(input)));
+    Chunk out{TRY(evaluate_all(returning_, input)), input.size};
     // A client that stops reading does not stop the change.
     TRY(target.push(out));
     return {};
 }
 
 Chunk row_at(const Chunk& rows, std::size_t row) {
-    Chunk one = rows;
-    one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
+    Chunk one = rows_between(rows, row, row + 1);
     // Constant vectors are not sliced, so flatten them to give later code plain single rows.
     for (Vector& column : one.columns) column = column.flatten(1);
     return one;

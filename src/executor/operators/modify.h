@@ -43,6 +43,10 @@ class ModifyBase {
     void end_statement();
     /// Declares the columns that the statement's updates assign, by attnum.
     void set_updated(std::vector<std::int16_t> columns);
+    /// Calls set_updated() for the columns of `assignments`. Adds to `keys` the other columns that an update may change:
+    /// the generated ones, or all if a BEFORE trigger runs.
+    void set_assigned(const std::vector<std::pair<std::size_t, ExprPtr>>& assignments,
+                      KeyColumns& keys);
 
     /// Call before writing rows. Fires BEFORE ROW triggers, which may modify `after` (it must then have one row), and
     /// calls check_rows(). Returns false if a trigger skipped the row. `key` is the storage key of `before`.
@@ -83,8 +87,8 @@ class ModifyBase {
     bool needs_system_columns() const { return !modify_.system.empty() || triggers_read_system_; }
     /// Counts `rows` as affected and pushes their RETURNING list, evaluated over `rows` followed by the `extra`
     /// columns. Pushes nothing if there is no RETURNING. `existing` is the row that ON CONFLICT has updated, if any.
-    Result<bool> push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
-                                const Chunk* existing = nullptr);
+    Status push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
+                          const Chunk* existing = nullptr);
     /// Pushes the RETURNING list, evaluated over `input`, its `system` columns and `extra`.
     Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
                          PushTarget& target);

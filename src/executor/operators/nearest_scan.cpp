@@ -29,8 +29,7 @@ class NearestSearch {
                 TRY(open_nearest_block());
                 continue;
             }
-            Chunk one = *found_.top().rows;
-            one.select(std::make_shared<Selection>(1, found_.top().row));
+            Chunk one = select_rows(*found_.top().rows, {found_.top().row});
             found_.pop();
             if (!TRY(target.push(one))) return false;
         }

@@ -2,8 +2,6 @@
 
 #include <fmt/ranges.h>
 
-#include <numeric>
-
 #include "catalog/partition_index.h"
 #include "catalog/partitions.h"
 #include "executor/operators/row_inserter.h"
@@ -69,8 +67,7 @@ PartitionRouter::~PartitionRouter() = default;
 Status PartitionRouter::insert(const Chunk& given, PushTarget& target, const Chunk* extra) {
     origin_.extra = extra;
     const Chunk rows = as_routed_(given);
-    Selection all(rows.size);
-    std::iota(all.begin(), all.end(), 0);
+    Selection all = row_numbers(0, rows.size);
     Selection within = TRY(first_->take(rows, all));
     if (!all.empty())
         return outside_partition(*first_->route.table, rows, all.front(), context_.eval);

@@ -24,10 +24,7 @@ Status PresortedBatches::run(Operator& child) {
 
 Result<bool> PresortedBatches::push(Chunk& chunk) {
     if (chunk.size == 0) return true;
-    std::vector<Vector> values;
-    values.reserve(keys_.size());
-    for (const EvaluatorPtr& key : keys_) values.push_back(TRY(key->evaluate(chunk)));
-    encoded_.encode(encoder_, values, chunk.size);
+    encoded_.encode(encoder_, TRY(evaluate_all(keys_, chunk)), chunk.size);
     const auto continues_group = [&](std::size_t row) {
         return encoded_.key(row) == (row > 0 ? encoded_.key(row - 1) : std::string_view(last_key_));
     };

@@ -1,4 +1,5 @@
 #include "executor/expression/evaluator.h"
+#include "executor/expression/slices.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/key_set.h"
@@ -21,17 +22,28 @@ class RecursiveOperator final : public Operator {
     Status run(PushTarget& target) override {
         seen_ = std::make_unique<KeySet>(context_.temp, context_.eval,
                                          context_.settings.hash_mem_bytes);
-        Round round(*this, node_.inputs[0], target);
-        round.rows = new_rows();
+        std::unique_ptr<RowSpool> rows = new_rows();
+        std::size_t child = 0;
+        bool stopped = false;
+        TransformTarget round(target, [&](const Chunk& chunk) -> Result<bool> {
+            Chunk out = select_columns(chunk, node_.inputs[child]);
+            for (std::size_t i = 0; i < out.columns.size(); ++i)
+                out.columns[i].set_type(node_.types[i]);
+            if (!node_.all) TRY(drop_seen(out));
+            if (out.size == 0) return true;
+            TRY(rows->add(out));
+            stopped = !TRY(target.push(out));
+            return !stopped;
+        });
         TRY(initial_->run(round));
-        while (!round.stopped && round.rows->rows() > 0) {
+        child = 1;
+        while (!stopped && rows->rows() > 0) {
             TRY(context_.eval.check_interrupts());
-            WorkingTable working(std::exchange(round.rows, new_rows()));
+            WorkingTable working(std::exchange(rows, new_rows()));
             TRY(working.rows->finish());
             auto outer = context_.statement.ctes.find(node_.cte);
             CteSource* saved = outer == context_.statement.ctes.end() ? nullptr : outer->second;
             context_.statement.ctes[node_.cte] = &working;
-            round.inputs = &node_.inputs[1];
             Status status = recursive_->run(round);
             if (saved)
                 context_.statement.ctes[node_.cte] = saved;
@@ -53,30 +65,6 @@ class RecursiveOperator final : public Operator {
         return std::make_unique<RowSpool>(node_.types, context_.temp,
                                           context_.settings.work_mem_bytes);
     }
-
-    struct Round final : PushTarget {
-        Round(RecursiveOperator& op, const std::vector<std::uint32_t>& inputs, PushTarget& target)
-            : op(op), inputs(&inputs), target(target) {}
-        Result<bool> push(Chunk& chunk) override {
-            Chunk out;
-            out.size = chunk.size;
-            for (std::size_t i = 0; i < inputs->size(); ++i) {
-                out.columns.push_back(chunk.columns[(*inputs)[i]]);
-                out.columns.back().set_type(op.node_.types[i]);
-            }
-            if (!op.node_.all) TRY(op.drop_seen(out));
-            if (out.size == 0) return true;
-            TRY(rows->add(out));
-            stopped = !TRY(target.push(out));
-            return !stopped;
-        }
-        std::uint64_t wanted() const override { return target.wanted(); }
-        RecursiveOperator& op;
-        const std::vector<std::uint32_t>* inputs;
-        PushTarget& target;
-        std::unique_ptr<RowSpool> rows;
-        bool stopped = false;
-    };
 
     Status drop_seen(Chunk& rows) {
         KeyBatch keys;

@@ -152,8 +152,7 @@ Error RowChecks::with_violations(Error error, const Expr& condition, const Chunk
         condition.call().function->spec->oid != kMatchesSchemaFunction ||
         !context_.eval.may_show(modify_.table->oid, modify_.row))
         return error;
-    Chunk one = rows;
-    one.select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(row)));
+    const Chunk one = rows_between(rows, row, row + 1);
     auto violations = [&]() -> Result<std::vector<std::string>> {
         const Value schema =
             TRY(make_evaluator(*condition.children[0], context_)->evaluate(one)).value(0);

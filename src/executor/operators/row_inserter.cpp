@@ -14,14 +14,7 @@ RowInserter::RowInserter(const PhysicalInsert& node, ExecContext& context, RowOr
         if (keys_.add(position)) conflict_lock_ = RowLockMode::kUpdate;
         assignments_.push_back(make_evaluator(*value, context));
     }
-    for (const auto& [position, value] : node.generated) keys_.add(position);
-    std::vector<std::int16_t> updated;
-    updated.reserve(node.conflict_assignments.size());
-    for (const auto& [position, value] : node.conflict_assignments)
-        updated.push_back(node.row[position]);
-    set_updated(std::move(updated));
-    if (triggers_.fires_before(Change::kUpdate))
-        for (std::size_t position = 0; position < node.row.size(); ++position) keys_.add(position);
+    set_assigned(node.conflict_assignments, keys_);
     if (node.conflict_where) conflict_where_ = make_evaluator(*node.conflict_where, context);
 }
 
@@ -68,22 +61,18 @@ Status RowInserter::insert(Chunk rows, PushTarget& target) {
                                                        rows.size == 1 && !node_.children.empty() &&
                                                        is_short_list(node_.child()))
         TRY(lock_expected_rows(*runs));
-    if (node_.conflict != ConflictClause::Action::kNone) {
-        TRY(insert_or_resolve(rows, target));
-    } else if (!triggers_.fires_before(Change::kInsert)) {
-        TRY(admit_and_write(rows, target));
-    } else {
-        for (std::size_t row = TRY(insert_batched(rows, target)); row < rows.size; ++row) {
-            TRY(context_.eval.check_interrupts());
-            Chunk one = row_at(rows, row);
-            TRY(admit_and_write(one, target));
-        }
+    if (node_.conflict != ConflictClause::Action::kNone) return insert_or_resolve(rows, target);
+    if (!triggers_.fires_before(Change::kInsert)) return admit_and_write(rows, target);
+    for (std::size_t row = TRY(insert_batched(rows, target)); row < rows.size; ++row) {
+        TRY(context_.eval.check_interrupts());
+        Chunk one = row_at(rows, row);
+        TRY(admit_and_write(one, target));
     }
     return {};
 }
 
-Result<bool> RowInserter::admit_and_write(Chunk& rows, PushTarget& target) {
-    if (!TRY(admit(Change::kInsert, nullptr, &rows))) return true;
+Status RowInserter::admit_and_write(Chunk& rows, PushTarget& target) {
+    if (!TRY(admit(Change::kInsert, nullptr, &rows))) return {};
     return write(rows, target);
 }
 
@@ -96,7 +85,7 @@ Result<std::size_t> RowInserter::insert_batched(const Chunk& proposed, PushTarge
     return rows.size;
 }
 
-Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
+Status RowInserter::write(const Chunk& rows, PushTarget& target) {
     // The checks take these locks after all others, so the statement must have no more rows to wait for.
     if (!node_.children.empty() && triggers_.empty() && !context_.statement.in_turn &&
         context_.statement.ctes.empty() && is_short_list(node_.child()))
@@ -106,7 +95,7 @@ Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
     return push_returning(rows, nullptr, target);
 }
 
-Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
+Status RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
     const bool by_row = triggers_.fires_before(Change::kInsert);
     if (!by_row) TRY(check_rows(Change::kInsert, rows));
     const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
@@ -133,7 +122,7 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
         TRY(remember(one));
         TRY(push_returning(one, nullptr, target));
     }
-    return true;
+    return {};
 }
 
 Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Chunk& one) {

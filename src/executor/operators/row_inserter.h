@@ -21,14 +21,14 @@ class RowInserter : protected ModifyBase {
   private:
     /// Takes the locks of rows that the later statements of a pipeline insert.
     Status lock_expected_rows(LaterRuns& runs);
-    Result<bool> admit_and_write(Chunk& rows, PushTarget& target);
+    Status admit_and_write(Chunk& rows, PushTarget& target);
     /// Inserts the leading rows whose BEFORE triggers can run in a batch (Triggers::before_rows_batched()), and returns
     /// their number.
     Result<std::size_t> insert_batched(const Chunk& proposed, PushTarget& target);
-    Result<bool> write(const Chunk& rows, PushTarget& target);
+    Status write(const Chunk& rows, PushTarget& target);
     /// Inserts the rows with ON CONFLICT handling. Works row by row, because a row may conflict with an earlier one of
     /// the same statement.
-    Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);
+    Status insert_or_resolve(Chunk& rows, PushTarget& target);
     std::optional<RowLockMode> lock_of_conflicts() const {
         if (node_.conflict != ConflictClause::Action::kUpdate) return std::nullopt;
         return conflict_lock_;

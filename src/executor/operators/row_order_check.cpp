@@ -26,9 +26,7 @@ Result<bool> are_sort_peers(Oid type, Datum left, Datum right) {
 class RowOrderCheck final : public Operator, PushTarget {
   public:
     RowOrderCheck(OperatorPtr sort, const PhysicalSort& node, ExecContext& context)
-        : sort_(std::move(sort)) {
-        for (const SortKey& key : node.keys) keys_.push_back(make_evaluator(*key.expr, context));
-    }
+        : sort_(std::move(sort)), keys_(make_evaluators(node.keys, context)) {}
 
     Status run(PushTarget& target) override {
         target_ = &target;
@@ -38,8 +36,7 @@ class RowOrderCheck final : public Operator, PushTarget {
 
   private:
     Result<bool> push(Chunk& chunk) override {
-        std::vector<Vector> keys;
-        for (const EvaluatorPtr& key : keys_) keys.push_back(TRY(key->evaluate(chunk)));
+        std::vector<Vector> keys = TRY(evaluate_all(keys_, chunk));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             for (std::size_t i = 0; i < previous_.size(); ++i) {
                 const Value& before = previous_[i];

@@ -31,10 +31,7 @@ std::int64_t integer_of(const Value& value) {
 
 std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) {
     std::vector<std::uint32_t> slots;
-    if (contains_kind(condition, ExprKind::kSubquery)) {
-        slots.resize(width);
-        std::iota(slots.begin(), slots.end(), 0u);
-    }
+    if (contains_kind(condition, ExprKind::kSubquery)) slots = row_numbers(0, width);
     walk(condition, [&](const Expr& part) {
         if (part.kind == ExprKind::kSlot && part.column() < width) slots.push_back(part.column());
     });

@@ -1,9 +1,71 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/unpack_records.h"
+#include "types/record/record.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
+
+Status check_defined_fields(const std::vector<RecordField>& fields,
+                            const std::vector<OutputColumn>& columns) {
+    const auto mismatch = [](std::string detail) -> Error {
+        return Error(SqlState::kDatatypeMismatch,
+                     "function return row and query-specified return row do not match")
+            .detail(std::move(detail));
+    };
+    if (fields.size() != columns.size())
+        return mismatch(fmt::format("Returned row contains {} attribute{}, but query expects {}.",
+                                    fields.size(), fields.size() == 1 ? "" : "s", columns.size()));
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        const Type wanted = columns[i].type;
+        const auto is_text = [](Oid type) {
+            return type == type_oid::kText || type == type_oid::kVarchar;
+        };
+        const Oid type = base_type({fields[i].type}).oid;
+        if (fields[i].type == wanted.oid || type == wanted.oid ||
+            (is_text(type) && is_text(wanted.oid)))
+            continue;
+        return mismatch(
+            fmt::format("Returned type {} at ordinal position {}, but query expects {}.",
+                        format_type({fields[i].type}), i + 1, format_type({wanted.oid})));
+    }
+    return {};
+}
+
+/// A record does not store the type modifiers of its fields, so the value may not fit the column.
+Result<Value> fit_defined_column(Datum value, Type type) {
+    const TypeInfo& info = type_info(type.oid);
+    if (type.typmod < 0 || !info.apply_typmod) return Value::from(type, info.physical, value);
+    std::string bytes;
+    const Datum scalar = TRY(info.apply_typmod(value, type.typmod, false, bytes));
+    return Value::from(
+        type, info.physical,
+        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : scalar);
+}
+
+/// Converts the first `count` of `records` to rows with the given columns. A NULL record becomes a row of NULLs. Fails
+/// with 42804 if a record has other fields.
+Result<Chunk> unpack_records(const Vector& records, std::size_t count,
+                             const std::vector<OutputColumn>& columns) {
+    Chunk rows{{}, count};
+    for (const OutputColumn& column : columns)
+        rows.columns.emplace_back(column.type, std::max<std::size_t>(count, 1));
+    for (std::size_t row = 0; row < count; ++row) {
+        std::vector<RecordField> fields(columns.size());
+        if (!records.is_null(row)) {
+            fields = read_record(records.at(row).as<std::string_view>());
+            TRY(check_defined_fields(fields, columns));
+        }
+        for (std::size_t i = 0; i < fields.size(); ++i) {
+            Vector& column = rows.columns[i];
+            if (fields[i].is_null)
+                column.set_null(row);
+            else
+                column.set_value(row, TRY(fit_defined_column(fields[i].value, columns[i].type)));
+        }
+    }
+    return rows;
+}
 
 /// Runs set-returning functions in FROM, or in a select list (kProjectSet) for each row of the child. The functions run
 /// in lockstep: one that has ended yields NULLs until all have.
@@ -26,18 +88,13 @@ class SetFunctionOperator final : public Operator {
             TRY(run_row(single_row(), 0, target));
             return {};
         }
-        struct Transform final : PushTarget {
-            Transform(SetFunctionOperator& op, PushTarget& to) : op(op), target(to) {}
-            Result<bool> push(Chunk& chunk) override {
-                if (op.node_.is_batched() && chunk.size > 0) return op.run_batch(chunk, target);
-                for (std::size_t row = 0; row < chunk.size; ++row) {
-                    if (!TRY(op.run_row(chunk, row, target))) return false;
-                }
-                return true;
+        CallbackTarget transform([&](const Chunk& chunk) -> Result<bool> {
+            if (node_.is_batched() && chunk.size > 0) return run_batch(chunk, target);
+            for (std::size_t row = 0; row < chunk.size; ++row) {
+                if (!TRY(run_row(chunk, row, target))) return false;
             }
-            SetFunctionOperator& op;
-            PushTarget& target;
-        } transform(*this, target);
+            return true;
+        });
         return child_->run(transform);
     }
 
@@ -109,10 +166,7 @@ class SetFunctionOperator final : public Operator {
 
     Result<bool> run_batch(const Chunk& chunk, PushTarget& target) {
         const Runner& runner = runners_.front();
-        std::vector<Vector> arguments;
-        arguments.reserve(runner.arguments.size());
-        for (const EvaluatorPtr& argument : runner.arguments)
-            arguments.push_back(TRY(argument->evaluate(chunk)));
+        std::vector<Vector> arguments = TRY(evaluate_all(runner.arguments, chunk));
         const auto source = runner.item->function->spec->open_batch(
             context_.eval, std::move(arguments), chunk.size);
         for (;;) {
@@ -131,9 +185,7 @@ class SetFunctionOperator final : public Operator {
     }
 
     Result<bool> run_row(const Chunk& chunk, std::size_t row, PushTarget& target) {
-        Chunk one = chunk;
-        if (child_)
-            one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
+        const Chunk one = child_ ? rows_between(chunk, row, row + 1) : chunk;
         for (Runner& runner : runners_) TRY(open(runner, one));
         std::int64_t ordinal = 0;
         for (;;) {

@@ -32,19 +32,14 @@ class SetOpCounter {
     Result<std::vector<Part>> finish();
 
   private:
-    struct Right final : KeyedTarget {
-        explicit Right(SetOpCounter& counts) : counts(counts) {}
+    using Take = Result<bool> (SetOpCounter::*)(Chunk& rows, const KeyBatch& keys);
+    struct Side final : KeyedTarget {
+        Side(SetOpCounter& counts, Take take) : counts(counts), take(take) {}
         Result<bool> push(Chunk& rows, const KeyBatch& keys) override {
-            return counts.count(rows, keys);
+            return (counts.*take)(rows, keys);
         }
         SetOpCounter& counts;
-    };
-    struct Left final : KeyedTarget {
-        explicit Left(SetOpCounter& counts) : counts(counts) {}
-        Result<bool> push(Chunk& rows, const KeyBatch& keys) override {
-            return counts.decide(rows, keys);
-        }
-        SetOpCounter& counts;
+        Take take;
     };
     Result<bool> count(Chunk& rows, const KeyBatch& keys);
     Result<bool> decide(Chunk& rows, const KeyBatch& keys);
@@ -62,8 +57,7 @@ class SetOpCounter {
     bool frozen_ = false;
     Partitions right_waiting_, left_waiting_;
     std::vector<RowRun> right_parts_;
-    Right right_{*this};
-    Left left_{*this};
+    Side right_{*this, &SetOpCounter::count}, left_{*this, &SetOpCounter::decide};
     bool stopped_ = false;
 };
 

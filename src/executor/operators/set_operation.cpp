@@ -21,56 +21,37 @@ class SetOperationOperator final : public Operator {
         if (children_.empty()) return {};
         SiblingLoop arms(plans_, context_);
         if (!node_.all) return unite(arms, target);
-        Side side(*this, target);
-        for (std::size_t i = 0; i < children_.size() && (!side.stopped || node_.changes_data);
-             ++i) {
+        bool stopped = false;
+        TransformTarget all(target, [&](Chunk& rows) -> Result<bool> {
+            stopped = !TRY(target.push(rows));
+            return !stopped;
+        });
+        for (std::size_t i = 0; i < children_.size() && (!stopped || node_.changes_data); ++i) {
             arms.begin_plan(i);
-            TRY(run_side(i, side));
+            TRY(run_side(i, all));
         }
         return {};
     }
 
   private:
-    /// Projects the columns of one child to those of the result.
-    struct Side final : PushTarget {
-        Side(SetOperationOperator& op, PushTarget& to) : op(op), target(to) {}
-        Result<bool> push(Chunk& chunk) override {
-            TRY(op.context_.eval.check_interrupts());
-            Chunk out;
-            out.size = chunk.size;
-            for (std::uint32_t slot : op.node_.inputs[index])
-                out.columns.push_back(chunk.columns[slot]);
-            bool more = TRY(target.push(out));
-            stopped = !more;
-            return more;
-        }
-        std::uint64_t wanted() const override { return target.wanted(); }
-        SetOperationOperator& op;
-        PushTarget& target;
-        std::size_t index = 0;
-        bool stopped = false;
-    };
-    /// Uses all columns as the key.
-    struct WholeRows final : PushTarget {
-        WholeRows(const KeyEncoder& encoder, KeyedTarget& to) : encoder(encoder), target(to) {}
-        Result<bool> push(Chunk& chunk) override {
-            keys.encode(encoder, chunk.columns, chunk.size);
-            return target.push(chunk, keys);
-        }
-        std::uint64_t wanted() const override { return target.wanted(); }
-        const KeyEncoder& encoder;
-        KeyedTarget& target;
-        KeyBatch keys;
-    };
-
-    Status run_side(std::size_t index, Side& side) {
-        side.index = index;
+    /// Runs one child, and projects its columns to those of the result.
+    Status run_side(std::size_t index, PushTarget& target) {
+        TransformTarget side(target, [&](const Chunk& chunk) -> Result<bool> {
+            TRY(context_.eval.check_interrupts());
+            Chunk out = select_columns(chunk, node_.inputs[index]);
+            return target.push(out);
+        });
         return children_[index]->run(side);
     }
+
+    /// Uses all columns as the key.
     Status run_side(std::size_t index, KeyedTarget& target) {
-        WholeRows rows(encoder_, target);
-        Side side(*this, rows);
-        return run_side(index, side);
+        KeyBatch keys;
+        TransformTarget whole_rows(target, [&](Chunk& rows) {
+            keys.encode(encoder_, rows.columns, rows.size);
+            return target.push(rows, keys);
+        });
+        return run_side(index, whole_rows);
     }
 
     Status unite(SiblingLoop& arms, PushTarget& target) {

@@ -1,5 +1,4 @@
 #include "executor/expression/evaluator.h"
-#include "executor/expression/one_time.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/reusable.h"
@@ -74,13 +73,8 @@ class ProjectOperator final : public ReusableOperator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        struct Transform final : PushTarget {
-            Transform(ProjectOperator& op, PushTarget& to) : op(op), target(to) {}
-            Result<bool> push(Chunk& chunk) override { return op.project(chunk, target); }
-            std::uint64_t wanted() const override { return target.wanted(); }
-            ProjectOperator& op;
-            PushTarget& target;
-        } transform(*this, target);
+        TransformTarget transform(target,
+                                  [&](const Chunk& chunk) { return project(chunk, target); });
         return child_->run(transform);
     }
 
@@ -155,13 +149,8 @@ class FilterOperator final : public ReusableOperator {
                 volatility_of(*condition) != Volatility::kVolatile &&
                 is_known_false(*condition, context_))
                 return {};
-        struct Transform final : PushTarget {
-            Result<bool> push(Chunk& chunk) override { return predicate.push(chunk, target); }
-            std::uint64_t wanted() const override { return target.wanted(); }
-            Transform(PushTarget& to, const Predicate& with) : target(to), predicate(with) {}
-            PushTarget& target;
-            const Predicate& predicate;
-        } transform(target, predicate_);
+        TransformTarget transform(target,
+                                  [&](Chunk& chunk) { return predicate_.push(chunk, target); });
         return child_->run(transform);
     }
 

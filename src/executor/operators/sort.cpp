@@ -15,9 +15,10 @@ class SortFeed final : public RowSink {
   public:
     /// If `divided`, ties are broken by the number of the work unit that a row comes from.
     SortFeed(const PhysicalSort& node, ExecContext& context, bool divided)
-        : eval_(context.eval), encoder_(columns(node, divided)), divided_(divided) {
-        for (const SortKey& key : node.keys) keys_.push_back(make_evaluator(*key.expr, context));
-    }
+        : eval_(context.eval),
+          keys_(make_evaluators(node.keys, context)),
+          encoder_(columns(node, divided)),
+          divided_(divided) {}
 
     /// Sends the following rows, which belong to work unit `part`, to the sorter `to`.
     void direct(ExternalSorter& to, std::size_t part = 0) {
@@ -26,9 +27,7 @@ class SortFeed final : public RowSink {
     }
     Result<bool> push(Chunk& chunk) override {
         TRY(eval_.check_interrupts());
-        std::vector<Vector> values;
-        values.reserve(keys_.size());
-        for (const EvaluatorPtr& key : keys_) values.push_back(TRY(key->evaluate(chunk)));
+        std::vector<Vector> values = TRY(evaluate_all(keys_, chunk));
         if (divided_) values.push_back(Vector::constant(part_));
         batch_.encode(encoder_, values, chunk.size);
         TRY(sorter_->add(chunk, batch_));

@@ -21,38 +21,19 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
                 predictable_.push_back(assignments_.size());
             assignments_.push_back(make_evaluator(*value, context));
         }
-        for (const auto& [position, value] : node.generated) keys_.add(position);
-        std::vector<std::int16_t> updated;
-        updated.reserve(node.assignments.size());
-        for (const auto& [position, value] : node.assignments)
-            updated.push_back(node.row[position]);
-        set_updated(std::move(updated));
-        if (triggers_.fires_before(Change::kUpdate))
-            for (std::size_t position = 0; position < node.row.size(); ++position)
-                keys_.add(position);
+        set_assigned(node.assignments, keys_);
     }
 
     Status run(PushTarget& target) override {
-        struct Sink final : RowSink {
-            Sink(UpdateOperator& op, PushTarget& to) : op(op), target(to) {}
-            Result<bool> push(Chunk& chunk) override {
-                return op.pace_.each_part(chunk, *this,
-                                          [this](Chunk& part) { return update(part); });
+        PacedSink sink(pace_, [&](Chunk& chunk) -> Status {
+            TRY(locker_->lock(chunk, may_repeat_rows(node_.child()), strengths_for(chunk)));
+            if (!triggers_.fires_before(Change::kUpdate)) return update(chunk, target);
+            for (std::size_t row = TRY(update_batched(chunk, target)); row < chunk.size; ++row) {
+                TRY(context_.eval.check_interrupts());
+                TRY(update_one(row_at(chunk, row), target));
             }
-            Result<bool> update(Chunk& chunk) {
-                TRY(op.locker_->lock(chunk, may_repeat_rows(op.node_.child()),
-                                     op.strengths_for(chunk)));
-                if (!op.triggers_.fires_before(Change::kUpdate)) return op.update(chunk, target);
-                for (std::size_t row = TRY(op.update_batched(chunk, target)); row < chunk.size;
-                     ++row) {
-                    TRY(op.context_.eval.check_interrupts());
-                    TRY(op.update_one(row_at(chunk, row), target));
-                }
-                return true;
-            }
-            UpdateOperator& op;
-            PushTarget& target;
-        } sink(*this, target);
+            return {};
+        });
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kUpdate, context_);
         // An update that may change a key must not hold a weaker lock while it waits, which could cause a deadlock.
@@ -92,13 +73,13 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         return {};
     }
 
-    Result<bool> update(Chunk& chunk, PushTarget& target) {
-        if (chunk.size == 0) return true;
+    Status update(Chunk& chunk, PushTarget& target) {
+        if (chunk.size == 0) return {};
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Chunk new_rows = TRY(assigned(chunk, old_rows));
         if (has_modifying_cte(context_.statement))
             TRY(drop_written_by_cte(chunk, old_rows, new_rows));
-        if (chunk.size == 0) return true;
+        if (chunk.size == 0) return {};
         if (!router_ || TRY(checks_.belong(new_rows)))
             return check_and_write(chunk, old_rows, new_rows, target);
         for (std::size_t row = 0; row < chunk.size; ++row) {
@@ -106,18 +87,18 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
             TRY(admit_and_write(row_at(chunk, row), row_at(old_rows, row), row_at(new_rows, row),
                                 target));
         }
-        return true;
+        return {};
     }
 
-    Result<bool> update_one(const Chunk& one, PushTarget& target) {
+    Status update_one(const Chunk& one, PushTarget& target) {
         const Chunk old_row = old_rows_of(one, node_.mark, node_.row);
         return admit_and_write(one, old_row, TRY(assigned(one, old_row)), target);
     }
 
-    Result<bool> admit_and_write(const Chunk& one, const Chunk& old_row, Chunk new_row,
-                                 PushTarget& target) {
+    Status admit_and_write(const Chunk& one, const Chunk& old_row, Chunk new_row,
+                           PushTarget& target) {
         const auto key = one.columns[node_.mark.row_key_slot].at(0).as<std::string_view>();
-        if (!TRY(admit_update(key, old_row, new_row, &one, target))) return true;
+        if (!TRY(admit_update(key, old_row, new_row, &one, target))) return {};
         return write(one, old_row, new_row, target);
     }
 
@@ -135,8 +116,8 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         return rows.size;
     }
 
-    Result<bool> check_and_write(const Chunk& chunk, const Chunk& old_rows, Chunk new_rows,
-                                 PushTarget& target) {
+    Status check_and_write(const Chunk& chunk, const Chunk& old_rows, Chunk new_rows,
+                           PushTarget& target) {
         TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, old_rows));
         TRY(check_rows(Change::kUpdate, new_rows));
         const VectorView keys = chunk.columns[node_.mark.row_key_slot].view();
@@ -145,8 +126,8 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         return write(chunk, old_rows, new_rows, target);
     }
 
-    Result<bool> write(const Chunk& chunk, const Chunk& old_rows, const Chunk& new_rows,
-                       PushTarget& target) {
+    Status write(const Chunk& chunk, const Chunk& old_rows, const Chunk& new_rows,
+                 PushTarget& target) {
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
         prelock_index_entries(old_rows, new_rows, keys);
         for (std::size_t row = 0; row < chunk.size; ++row)
@@ -190,20 +171,13 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
           child_(make_operator_tree(node.child(), context)) {}
 
     Status run(PushTarget& target) override {
-        struct Sink final : RowSink {
-            Sink(DeleteOperator& op, PushTarget& to) : op(op), target(to) {}
-            Result<bool> push(Chunk& chunk) override {
-                TRY(op.locker_->lock(chunk, may_repeat_rows(op.node_.child())));
-                if (!op.triggers_.fires_before(Change::kDelete)) return op.erase(chunk, target);
-                for (std::size_t row = 0; row < chunk.size; ++row) {
-                    Chunk one = row_at(chunk, row);
-                    TRY(op.erase(one, target));
-                }
-                return true;
-            }
-            DeleteOperator& op;
-            PushTarget& target;
-        } sink(*this, target);
+        CallbackSink sink([&](Chunk& chunk) -> Status {
+            TRY(locker_->lock(chunk, may_repeat_rows(node_.child())));
+            if (!triggers_.fires_before(Change::kDelete)) return erase(chunk, target);
+            for (std::size_t row = 0; row < chunk.size; ++row)
+                TRY(erase(row_at(chunk, row), target));
+            return {};
+        });
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kDelete, context_);
         const auto locking = lock_on_read(node_.child(), RowLockMode::kUpdate, context_);
@@ -218,13 +192,13 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
     }
 
   private:
-    Result<bool> erase(Chunk& chunk, PushTarget& target) {
-        if (chunk.size == 0) return true;
+    Status erase(const Chunk& chunk, PushTarget& target) {
+        if (chunk.size == 0) return {};
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
         auto key = [&](std::size_t row) { return keys.at(row).as<std::string_view>(); };
         // If a BEFORE trigger can skip a row, the chunk has only that row.
-        if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return true;
+        if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return {};
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (row > 0) TRY(check_not_self_modified(key(row), command_, "deleted"));
             TRY(erase_row(key(row), old_rows, row));
@@ -244,25 +218,20 @@ class LockRowsOperator final : public ReusableOperator {
         : node_(node), context_(context), child_(make_operator_tree(node.child(), context)) {}
 
     Status run(PushTarget& target) override {
-        struct Transform final : PushTarget {
-            Transform(LockRowsOperator& op, PushTarget& to) : op(op), target(to) {}
-            Result<bool> push(Chunk& chunk) override {
-                // Lock only as many rows as are needed: a LIMIT above must not leave rows locked that it does not
-                // return.
-                for (std::size_t row = 0; row < chunk.size;) {
-                    const std::size_t end =
-                        row + std::min<std::uint64_t>(target.wanted(), chunk.size - row);
-                    const bool all = end - row == chunk.size;
-                    Chunk some = all ? chunk : rows_between(chunk, row, end);
-                    for (auto& locker : op.lockers_) TRY(locker->lock(some, false));
-                    if (some.size > 0 && !TRY(target.push(some))) return false;
-                    row = end;
-                }
-                return true;
+        CallbackTarget transform([&](const Chunk& chunk) -> Result<bool> {
+            // Lock only as many rows as are needed: a LIMIT above must not leave rows locked that it does not
+            // return.
+            for (std::size_t row = 0; row < chunk.size;) {
+                const std::size_t end =
+                    row + std::min<std::uint64_t>(target.wanted(), chunk.size - row);
+                const bool all = end - row == chunk.size;
+                Chunk some = all ? chunk : rows_between(chunk, row, end);
+                for (auto& locker : lockers_) TRY(locker->lock(some, false));
+                if (some.size > 0 && !TRY(target.push(some))) return false;
+                row = end;
             }
-            LockRowsOperator& op;
-            PushTarget& target;
-        } transform(*this, target);
+            return true;
+        });
         if (lockers_.empty()) {
             for (const PhysicalRowMark& mark : node_.marks)
                 lockers_.push_back(std::make_unique<RowLocker>(mark, node_.recheck,

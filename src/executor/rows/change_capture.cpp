@@ -3,6 +3,7 @@
 #include "catalog/descriptor_codec.h"
 #include "catalog/inheritance.h"
 #include "catalog/publications.h"
+#include "executor/expression/slices.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/overflow/overflow_reader.h"
 #include "storage/segments/row_shape.h"
@@ -116,9 +117,7 @@ struct RowWithReferences {
         return original->rows.columns[position].value(original->row);
     }
     void replace(const TableFormat::LargeColumn& column, std::string_view reference) {
-        if (numbers.empty())
-            (row = original->rows)
-                .select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(original->row)));
+        if (numbers.empty()) row = rows_between(original->rows, original->row, original->row + 1);
         row.columns[*column.position] =
             Vector::constant(Value::of<std::string_view>({type_oid::kBytea}, reference));
         std::erase(unread, column.number);
@@ -205,8 +204,7 @@ Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const 
         referencing[*column.position] = column.number;
     }
     if (referencing.empty()) return std::optional<Chunk>();
-    Chunk one = row.rows;
-    one.select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(row.row)));
+    Chunk one = rows_between(row.rows, row.row, row.row + 1);
     const LatestVersion newest{.commit = transaction.visible()};
     TRY(OverflowReader(format, referencing, transaction).read_latest(one, {&newest, 1}));
     return std::optional(std::move(one));

@@ -151,8 +151,7 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
     Index* prepared = TRY(prepare(index));
     if (prepared->denial && !is_deleted_) return prepared->denial->clone();
     TRY(check_key_abbreviations(index, prepared->exprs, context_.eval.format().abbreviations));
-    Chunk one = rows;
-    one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
+    const Chunk one = rows_between(rows, row, row + 1);
     // The functions of a deleted row's key run only because this store has to find the entry.
     Status evaluated = is_deleted_ && prepared->calls_routines && context_.session.internal
                            ? context_.session.internal->with_safe_search_path(

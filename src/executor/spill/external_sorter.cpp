@@ -1,26 +1,10 @@
 #include "executor/spill/external_sorter.h"
 
+#include "executor/expression/slices.h"
 #include "executor/spill/keyed_rows.h"
 #include "executor/spill/run_merger.h"
 
 namespace aerolith {
-namespace {
-
-/// Removes the key column.
-class DropKey final : public PushTarget {
-  public:
-    explicit DropKey(PushTarget& to) : target_(to) {}
-    Result<bool> push(Chunk& chunk) override {
-        chunk.columns.pop_back();
-        return target_.push(chunk);
-    }
-    std::uint64_t wanted() const override { return target_.wanted(); }
-
-  private:
-    PushTarget& target_;
-};
-
-}  // namespace
 
 ExternalSorter::ExternalSorter(std::vector<Type> types, TempSpace& temp, EvalContext& eval,
                                std::size_t memory, std::uint64_t bound)
@@ -36,13 +20,10 @@ Status ExternalSorter::add(const Chunk& rows, const KeyBatch& keys) {
         entries_.push_back({SortEntry::head_of(key), arena_->copy(key),
                             static_cast<std::uint32_t>(entries_.size())});
     }
-    if (kept.size() == rows.size) {
+    if (kept.size() == rows.size)
         rows_.add(rows);
-    } else if (!kept.empty()) {
-        Chunk part = rows;
-        part.select(std::make_shared<Selection>(std::move(kept)));
-        rows_.add(part);
-    }
+    else if (!kept.empty())
+        rows_.add(select_rows(rows, std::move(kept)));
     return make_room();
 }
 
@@ -140,7 +121,10 @@ Status ExternalSorter::finish(PushTarget& target, bool with_keys) {
     file_.reset();
     TRY(reduce_runs(runs_, merge_fan_in(budget_.limit()), spill_block_bytes(budget_.limit(), 64),
                     types, temp_, eval_));
-    DropKey without(target);
+    TransformTarget without(target, [&](Chunk& chunk) {
+        chunk.columns.pop_back();  // the key
+        return target.push(chunk);
+    });
     return RunMerger(std::move(runs_), types, eval_)
         .merge(with_keys ? target : static_cast<PushTarget&>(without), bound_);
 }

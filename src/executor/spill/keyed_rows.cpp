@@ -9,17 +9,12 @@ std::vector<Type> keyed_types(std::vector<Type> types) {
 
 Result<bool> push_keyed(const RowRun& run, const std::vector<Type>& types, KeyedTarget& target,
                         EvalContext& eval) {
-    struct Split final : PushTarget {
-        explicit Split(KeyedTarget& to) : target(to) {}
-        Result<bool> push(Chunk& chunk) override {
-            keys.assign(chunk.columns.back(), chunk.size);
-            chunk.columns.pop_back();
-            return target.push(chunk, keys);
-        }
-        std::uint64_t wanted() const override { return target.wanted(); }
-        KeyedTarget& target;
-        KeyBatch keys;
-    } split(target);
+    KeyBatch keys;
+    TransformTarget split(target, [&](Chunk& chunk) {
+        keys.assign(chunk.columns.back(), chunk.size);
+        chunk.columns.pop_back();
+        return target.push(chunk, keys);
+    });
     return RowReader(run, keyed_types(types)).push_all(split, eval);
 }
 

@@ -25,11 +25,7 @@ class KeyingTarget final : public PushTarget {
 
     Result<bool> push(Chunk& chunk) override {
         TRY(eval_.check_interrupts());
-        std::vector<Vector> values;
-        values.reserve(evaluators_.size());
-        for (const EvaluatorPtr& evaluator : evaluators_)
-            values.push_back(TRY(evaluator->evaluate(chunk)));
-        keys_.encode(encoder_, values, chunk.size);
+        keys_.encode(encoder_, TRY(evaluate_all(evaluators_, chunk)), chunk.size);
         return target_.push(chunk, keys_);
     }
     std::uint64_t wanted() const override { return target_.wanted(); }

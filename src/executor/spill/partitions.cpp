@@ -13,9 +13,7 @@ Status Partitions::add(const Chunk& rows, const KeyBatch& keys, const Selection&
     for (std::size_t part = 0; part < kCount; ++part) {
         if (parts[part].empty()) continue;
         if (!writers_[part]) writers_[part].emplace(file_, spill_block_bytes(memory_, 2 * kCount));
-        Chunk slice = stored;
-        slice.select(std::make_shared<Selection>(std::move(parts[part])));
-        TRY(writers_[part]->add(slice));
+        TRY(writers_[part]->add(select_rows(stored, std::move(parts[part]))));
     }
     return {};
 }
@@ -29,6 +27,12 @@ Result<std::vector<RowRun>> Partitions::finish() {
     if (file_) disk_bytes_ = file_->bytes();
     file_.reset();
     return runs;
+}
+
+std::string HashUsage::describe() const {
+    const std::string disk =
+        disk_bytes > 0 ? fmt::format("  Disk Usage: {}kB", (disk_bytes + 1023) / 1024) : "";
+    return fmt::format("Batches: {}  Memory Usage: {}kB{}", batches, kilobytes, disk);
 }
 
 }  // namespace aerolith

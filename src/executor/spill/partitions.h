@@ -42,6 +42,14 @@ class Partitions {
     std::uint64_t disk_bytes_ = 0;
 };
 
+/// Resource usage of a hash aggregation or a hash DISTINCT, for EXPLAIN ANALYZE.
+struct HashUsage {
+    std::size_t batches = 0, kilobytes = 0;
+    std::uint64_t disk_bytes = 0;
+
+    std::string describe() const;
+};
+
 /// Returns true if a spilled partition should be partitioned again. It received `rows` rows out of the `of` rows that
 /// were partitioned at recursion depth `level`.
 inline bool worth_repartitioning(std::uint64_t rows, std::uint64_t of, int level) {

@@ -55,6 +55,12 @@ Status RowSpool::finish() {
     return {};
 }
 
+Status RowSpool::fill(Operator& source) {
+    SpoolTarget target(*this);
+    TRY(source.run(target));
+    return finish();
+}
+
 std::size_t RowSpool::page_of(std::uint64_t row) const {
     return static_cast<std::size_t>(std::ranges::upper_bound(page_begins_, row) -
                                     page_begins_.begin()) -

@@ -27,6 +27,8 @@ class RowSpool {
     Status add(const Chunk& rows);
     /// Call after the last add() and before reading.
     Status finish();
+    /// Runs `source`, adds all its rows, and calls finish().
+    Status fill(Operator& source);
     std::uint64_t rows() const { return rows_; }
     const std::vector<Type>& types() const { return types_; }
     /// Pushes the rows in insertion order. Returns false if `target` stopped early.

@@ -17,18 +17,6 @@ void gather(const std::vector<VectorView>& sources, const auto& places, Vector& 
     }
 }
 
-class RunTarget final : public RowSink {
-  public:
-    explicit RunTarget(RowWriter& writer) : writer_(writer) {}
-    Result<bool> push(Chunk& chunk) override {
-        TRY(writer_.add(chunk));
-        return true;
-    }
-
-  private:
-    RowWriter& writer_;
-};
-
 }  // namespace
 
 RunMerger::RunMerger(std::vector<RowRun> runs, const std::vector<Type>& types, EvalContext& eval)
@@ -122,7 +110,7 @@ Status reduce_runs(std::vector<RowRun>& runs, std::size_t fan_in, std::size_t bl
             }
             left_over -= take - 1;
             RowWriter writer(file, block_bytes);
-            RunTarget target(writer);
+            CallbackSink target([&](const Chunk& rows) { return writer.add(rows); });
             auto begin = runs.begin() + static_cast<std::ptrdiff_t>(at);
             std::vector<RowRun> group(
                 std::make_move_iterator(begin),

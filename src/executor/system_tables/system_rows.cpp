@@ -173,14 +173,10 @@ Result<SystemRowsPtr> SystemTableReader::build(const ObjectFilter& filter) {
     std::vector<std::int16_t> columns(types.size());
     std::iota(columns.begin(), columns.end(), 1);
     auto made = std::make_shared<SystemRows>(std::move(types));
-    struct Store final : RowSink {
-        explicit Store(RowStore& rows) : rows(rows) {}
-        Result<bool> push(Chunk& chunk) override {
-            rows.add(chunk);
-            return true;
-        }
-        RowStore& rows;
-    } store(made->rows_);
+    CallbackSink store([&](const Chunk& chunk) {
+        made->rows_.add(chunk);
+        return Status();
+    });
     TRY(push_system_rows(table_, columns, context_, store, [&](const VirtualTable::Emit& emit) {
         return source_ ? source_(filter, emit) : table_.produce(*context_.session.views, emit);
     }));

@@ -1,5 +1,3 @@
-#include <numeric>
-
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operators.h"
 #include "executor/system_tables/system_rows.h"
@@ -26,8 +24,7 @@ class SystemScanOperator final : public Operator, PushTarget {
         if (!reader_) reader_.emplace(*node_.table, context_);
         // Only a filtered source can still read the same rows after the keys have been evaluated.
         if (!rows_ && (node_.keys.empty() || !source_)) rows_ = TRY(reader_->read({}));
-        Selection found(node_.keys.empty() ? rows_->rows().size() : 0);
-        std::iota(found.begin(), found.end(), 0);
+        Selection found = row_numbers(0, node_.keys.empty() ? rows_->rows().size() : 0);
         if (!node_.keys.empty()) TRY(look_up(found));
         for (std::size_t from = 0; from < found.size(); from += kVectorSize) {
             TRY(context_.eval.check_interrupts());

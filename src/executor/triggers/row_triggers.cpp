@@ -49,13 +49,6 @@ struct TransitionRows {
     SpooledRows before, after;
 };
 
-std::vector<Value> row_of(const Chunk& rows, std::size_t at) {
-    std::vector<Value> row;
-    row.reserve(rows.columns.size());
-    for (const Vector& column : rows.columns) row.push_back(column.value(at));
-    return row;
-}
-
 std::string_view operation_name(std::uint8_t operation) {
     return operation == TriggerDescriptor::kInsert   ? "INSERT"
            : operation == TriggerDescriptor::kUpdate ? "UPDATE"
@@ -111,15 +104,9 @@ bool Triggers::fires(const TriggerDescriptor& trigger, char timing, bool each_ro
            std::ranges::find_first_of(trigger.columns, updated_) != trigger.columns.end();
 }
 
-bool Triggers::fires_before(Operation operation) const {
+bool Triggers::any_fires(char timing, bool each_row, Operation operation) const {
     return std::ranges::any_of(triggers_, [&](const TriggerDescriptor* trigger) {
-        return fires(*trigger, 'b', true, operation);
-    });
-}
-
-bool Triggers::fires_after(Operation operation) const {
-    return std::ranges::any_of(triggers_, [&](const TriggerDescriptor* trigger) {
-        return fires(*trigger, 'a', true, operation);
+        return fires(*trigger, timing, each_row, operation);
     });
 }
 
@@ -194,12 +181,6 @@ std::shared_ptr<TableChange> Triggers::change_of(Operation operation) {
     return change;
 }
 
-bool Triggers::fires_for_statement(char timing, Operation operation) const {
-    return std::ranges::any_of(triggers_, [&](const TriggerDescriptor* trigger) {
-        return fires(*trigger, timing, false, operation);
-    });
-}
-
 std::shared_ptr<TableChange> Triggers::change_with_rows(Operation operation) {
     const RelationDescriptor& named = root_ ? *root_ : *table_;
     const bool wanted = std::ranges::any_of(named.triggers, [&](const TriggerDescriptor& trigger) {
@@ -262,8 +243,7 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
 }
 
 Status Triggers::before_statement(Operation operation) {
-    if (!fires_for_statement('b', operation) ||
-        std::exchange(change_of(operation)->has_begun, true))
+    if (!any_fires('b', false, operation) || std::exchange(change_of(operation)->has_begun, true))
         return {};
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'b', false, operation)) continue;
@@ -275,7 +255,7 @@ Status Triggers::before_statement(Operation operation) {
 }
 
 Status Triggers::after_statement(Operation operation) {
-    if (!fires_for_statement('a', operation)) return {};
+    if (!any_fires('a', false, operation)) return {};
     std::shared_ptr<TableChange> change = change_with_rows(operation);
     if (!change) change = change_of(operation);
     ++change->ending;

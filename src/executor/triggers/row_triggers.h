@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "executor/context.h"
+#include "executor/expression/slices.h"
 #include "executor/triggers/trigger_call.h"
 
 namespace aerolith {
@@ -54,9 +55,9 @@ class Triggers {
     /// a column, or a BEFORE trigger runs.
     bool may_change(std::int16_t column) const;
     /// Returns true if a BEFORE ROW trigger fires for the operation, so rows must be processed one at a time.
-    bool fires_before(Operation operation) const;
+    bool fires_before(Operation operation) const { return any_fires('b', true, operation); }
     /// Returns true if an AFTER ROW trigger fires for the operation.
-    bool fires_after(Operation operation) const;
+    bool fires_after(Operation operation) const { return any_fires('a', true, operation); }
     /// Returns true if a WHEN condition needs system columns. The rows that the caller passes as OLD, and to after_rows()
     /// as NEW, must then end with their kSystemColumns.
     bool needs_system_columns() const;
@@ -87,7 +88,7 @@ class Triggers {
     std::shared_ptr<TableChange> change_of(Operation operation);
     /// Returns null unless a trigger has transition tables.
     std::shared_ptr<TableChange> change_with_rows(Operation operation);
-    bool fires_for_statement(char timing, Operation operation) const;
+    bool any_fires(char timing, bool each_row, Operation operation) const;
 
     RelationPtr table_, root_;
     std::vector<std::int16_t> row_;
@@ -98,8 +99,6 @@ class Triggers {
 };
 
 const TriggerDescriptor& trigger_of(const TriggerEvent& event);
-/// Returns the values of row `at`.
-std::vector<Value> row_of(const Chunk& rows, std::size_t at);
 /// Returns "INSERT", "UPDATE", "DELETE" or "TRUNCATE".
 std::string_view operation_name(std::uint8_t operation);
 /// Returns the fields of a trigger's OLD and NEW records, for the attnums in `row`.

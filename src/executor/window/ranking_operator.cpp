@@ -13,8 +13,8 @@ class KeyChanges {
         : keys_(std::move(keys)), encoder_(std::move(encoder)) {}
 
     Status begin(const Chunk& chunk) {
-        values_.clear();
-        for (const EvaluatorPtr& key : keys_) values_.push_back(TRY(key->evaluate(chunk)));
+        values_.clear();  // lets the evaluators reuse their buffers
+        values_ = TRY(evaluate_all(keys_, chunk));
         return {};
     }
     /// Must be called for each row in order.
@@ -32,14 +32,6 @@ class KeyChanges {
     std::string key_, before_;
 };
 
-std::vector<EvaluatorPtr> order_evaluators(const WindowSpecification& window,
-                                           ExecContext& context) {
-    std::vector<EvaluatorPtr> keys;
-    keys.reserve(window.order.size());
-    for (const SortKey& key : window.order) keys.push_back(make_evaluator(*key.expr, context));
-    return keys;
-}
-
 class RankingOperator final : public Operator, PushTarget {
   public:
     RankingOperator(const PhysicalWindow& node, std::vector<WindowKind> kinds, ExecContext& context)
@@ -48,7 +40,7 @@ class RankingOperator final : public Operator, PushTarget {
           has_peers_(std::ranges::count(kinds_, WindowKind::kRowNumber) < std::ssize(kinds_)),
           partitions_(make_evaluators(node.window.partition, context),
                       KeyEncoder(key_columns(node.window.partition))),
-          peers_(order_evaluators(node.window, context),
+          peers_(make_evaluators(node.window.order, context),
                  KeyEncoder(key_columns(node.window.order))),
           width_(node.child().types.size()),
           context_(context) {}

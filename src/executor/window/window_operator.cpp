@@ -1,5 +1,3 @@
-#include <numeric>
-
 #include "executor/expression/evaluator.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
@@ -17,13 +15,12 @@ class WindowOperator final : public Operator {
         : node_(node),
           child_(make_operator_tree(node.child(), context)),
           partition_keys_(make_evaluators(node.window.partition, context)),
+          order_keys_(make_evaluators(node.window.order, context)),
           partition_encoder_(key_columns(node.window.partition)),
           order_encoder_(key_columns(node.window.order)),
           context_(context),
           width_(node.child().types.size()),
           types_(node.child().types) {
-        for (const SortKey& key : node.window.order)
-            order_keys_.push_back(make_evaluator(*key.expr, context));
         for (const ExprPtr& expr : node.calls) {
             WindowCallStep step;
             step.call = &expr->get<WindowCall>();
@@ -70,11 +67,8 @@ class WindowOperator final : public Operator {
 
         Result<bool> push(Chunk& chunk) override {
             TRY(op.context_.eval.check_interrupts());
-            std::vector<Vector> partition_keys, order_keys;
-            for (const EvaluatorPtr& key : op.partition_keys_)
-                partition_keys.push_back(TRY(key->evaluate(chunk)));
-            for (const EvaluatorPtr& key : op.order_keys_)
-                order_keys.push_back(TRY(key->evaluate(chunk)));
+            const std::vector<Vector> partition_keys = TRY(evaluate_all(op.partition_keys_, chunk));
+            const std::vector<Vector> order_keys = TRY(evaluate_all(op.order_keys_, chunk));
             Chunk wide = chunk;
             for (const EvaluatorPtr& extra : op.computed_)
                 wide.columns.push_back(TRY(extra->evaluate(chunk)));
@@ -124,15 +118,7 @@ class WindowOperator final : public Operator {
         Status keep(const Chunk& wide, std::size_t begin, std::size_t end) {
             if (begin == end) return {};
             if (end - begin == wide.size) return partition->add(wide);
-            Chunk part = wide;
-            part.select(numbers(begin, end));
-            return partition->add(part);
-        }
-
-        static SelectionPtr numbers(std::size_t begin, std::size_t end) {
-            auto selection = std::make_shared<Selection>(end - begin);
-            std::iota(selection->begin(), selection->end(), static_cast<std::uint32_t>(begin));
-            return selection;
+            return partition->add(rows_between(wide, begin, end));
         }
 
         Status finish_partition() {
@@ -168,7 +154,7 @@ class WindowOperator final : public Operator {
             out.size = end - at;
             out.columns.assign(page.columns.begin(),
                                page.columns.begin() + static_cast<std::ptrdiff_t>(op.width_));
-            if (out.size < page.size) out.select(numbers(at, end));
+            if (out.size < page.size) out = rows_between(out, at, end);
             for (std::size_t i = 0; i < calls.size(); ++i) {
                 Vector values(op.steps_[i].result, out.size);
                 for (std::size_t row = at; row < end; ++row)
