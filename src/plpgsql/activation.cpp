@@ -250,10 +250,8 @@ Status Places::assign(Activation& function, const std::vector<RowTypeField>& fie
 }
 
 Result<bool> FirstRows::push(Chunk& chunk) {
-    for (std::size_t at = 0; at < chunk.size && rows.size() < max_rows_; ++at) {
-        std::vector<Value>& row = rows.emplace_back();
-        for (const Vector& column : chunk.columns) row.push_back(column.value(at));
-    }
+    for (std::size_t at = 0; at < chunk.size && rows.size() < max_rows_; ++at)
+        rows.push_back(row_of(chunk, at));
     return drains_ || rows.size() < max_rows_;
 }
 

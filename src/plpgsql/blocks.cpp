@@ -166,7 +166,7 @@ const Type kBoolean{type_oid::kBool};
 
 }  // namespace
 
-StepPtr make_block(const Statement& statement, const Block& block, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Block& block, Compiler& compiler) {
     auto step = std::make_unique<BlockStep>(statement.line);
     step->label = statement.label;
     const Scope& scope = compiler.open_scope(statement.label);
@@ -254,7 +254,7 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
     return step;
 }
 
-StepPtr make_if(const Statement& statement, const If& branches, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const If& branches, Compiler& compiler) {
     auto step = std::make_unique<IfStep>(statement.line);
     for (const If::Branch& branch : branches.branches)
         step->branches.emplace_back(compiler.expression(branch.condition, kBoolean),
@@ -263,7 +263,7 @@ StepPtr make_if(const Statement& statement, const If& branches, Compiler& compil
     return step;
 }
 
-StepPtr make_case(const Statement& statement, const Case& branches, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Case& branches, Compiler& compiler) {
     auto step = std::make_unique<CaseStep>(statement.line);
     compiler.open_scope("");
     if (!branches.operand.empty()) {

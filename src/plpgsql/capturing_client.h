@@ -3,6 +3,7 @@
 #include <optional>
 #include <vector>
 
+#include "executor/expression/slices.h"
 #include "portal/client.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -21,10 +22,8 @@ class CapturingClient : public Client {
         return {};
     }
     Status send_rows(const Chunk& chunk, std::span<const ValueFormat>) override {
-        for (std::size_t at = 0; at < chunk.size && rows.size() < kMax; ++at) {
-            std::vector<Value>& row = rows.emplace_back();
-            for (const Vector& column : chunk.columns) row.push_back(column.value(at));
-        }
+        for (std::size_t at = 0; at < chunk.size && rows.size() < kMax; ++at)
+            rows.push_back(row_of(chunk, at));
         count += chunk.size;
         return {};
     }

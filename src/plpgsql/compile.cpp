@@ -107,10 +107,7 @@ class SqlBody final : public plpgsql::Step {
 
   private:
     static Status run_for_effect(plpgsql::EmbeddedSql& sql, Activation& function) {
-        class NoRows final : public RowSink {
-          public:
-            Result<bool> push(Chunk&) override { return true; }
-        } none;
+        plpgsql::NoRows none;
         const PreparedPtr prepared = TRY(sql.prepare(function));
         if (prepared->is_query) {
             TRY(sql.run(function, none));

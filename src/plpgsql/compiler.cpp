@@ -69,59 +69,13 @@ Steps Compiler::steps(const Body& body) {
 }
 
 StepPtr Compiler::step(const Statement& statement) {
-    struct Maker {
-        const Statement& statement;
-        Compiler& compiler;
-        StepPtr operator()(const Nothing&) const { return nullptr; }
-        StepPtr operator()(const Block& what) const {
-            return make_block(statement, what, compiler);
-        }
-        StepPtr operator()(const If& what) const { return make_if(statement, what, compiler); }
-        StepPtr operator()(const Case& what) const { return make_case(statement, what, compiler); }
-        StepPtr operator()(const Loop& what) const { return make_loop(statement, what, compiler); }
-        StepPtr operator()(const ForRange& what) const {
-            return make_for_range(statement, what, compiler);
-        }
-        StepPtr operator()(const ForQuery& what) const {
-            return make_for_query(statement, what, compiler);
-        }
-        StepPtr operator()(const ForEach& what) const {
-            return make_for_each(statement, what, compiler);
-        }
-        StepPtr operator()(const Exit& what) const { return make_exit(statement, what, compiler); }
-        StepPtr operator()(const Return& what) const {
-            return make_return(statement, what, compiler);
-        }
-        StepPtr operator()(const Raise& what) const {
-            return make_raise(statement, what, compiler);
-        }
-        StepPtr operator()(const Assert& what) const {
-            return make_assert(statement, what, compiler);
-        }
-        StepPtr operator()(const Assign& what) const {
-            return make_assign(statement, what, compiler);
-        }
-        StepPtr operator()(const Perform& what) const {
-            return make_perform(statement, what, compiler);
-        }
-        StepPtr operator()(const Execute& what) const {
-            return make_execute(statement, what, compiler);
-        }
-        StepPtr operator()(const GetDiagnostics& what) const {
-            return make_get_diagnostics(statement, what, compiler);
-        }
-        StepPtr operator()(const Open& what) const { return make_open(statement, what, compiler); }
-        StepPtr operator()(const Fetch& what) const {
-            return make_fetch(statement, what, compiler);
-        }
-        StepPtr operator()(const Close& what) const {
-            return make_close(statement, what, compiler);
-        }
-        StepPtr operator()(const EndTransaction& what) const {
-            return make_end_transaction(statement, what, compiler);
-        }
+    const auto make = [&]<class What>(const What& what) -> StepPtr {
+        if constexpr (std::is_same_v<What, Nothing>)
+            return nullptr;
+        else
+            return make_step(statement, what, *this);
     };
-    return std::visit(Maker{statement, *this}, statement.what);
+    return std::visit(make, statement.what);
 }
 
 void Compiler::check(const std::string& text, int position, int prefix) {

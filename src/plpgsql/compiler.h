@@ -61,27 +61,26 @@ struct CompileFailure {
     Error error;
 };
 
-StepPtr make_block(const Statement& statement, const Block& block, Compiler& compiler);
-StepPtr make_if(const Statement& statement, const If& branches, Compiler& compiler);
-StepPtr make_case(const Statement& statement, const Case& branches, Compiler& compiler);
-StepPtr make_loop(const Statement& statement, const Loop& loop, Compiler& compiler);
-StepPtr make_for_range(const Statement& statement, const ForRange& loop, Compiler& compiler);
-StepPtr make_for_query(const Statement& statement, const ForQuery& loop, Compiler& compiler);
-StepPtr make_for_each(const Statement& statement, const ForEach& loop, Compiler& compiler);
-StepPtr make_exit(const Statement& statement, const Exit& exit, Compiler& compiler);
-StepPtr make_return(const Statement& statement, const Return& returned, Compiler& compiler);
-StepPtr make_raise(const Statement& statement, const Raise& raise, Compiler& compiler);
-StepPtr make_assert(const Statement& statement, const Assert& assertion, Compiler& compiler);
-StepPtr make_assign(const Statement& statement, const Assign& assign, Compiler& compiler);
-StepPtr make_perform(const Statement& statement, const Perform& perform, Compiler& compiler);
-StepPtr make_execute(const Statement& statement, const Execute& execute, Compiler& compiler);
-StepPtr make_get_diagnostics(const Statement& statement, const GetDiagnostics& get,
-                             Compiler& compiler);
-StepPtr make_open(const Statement& statement, const Open& open, Compiler& compiler);
-StepPtr make_fetch(const Statement& statement, const Fetch& fetch, Compiler& compiler);
-StepPtr make_close(const Statement& statement, const Close& close, Compiler& compiler);
-StepPtr make_end_transaction(const Statement& statement, const EndTransaction& end,
-                             Compiler& compiler);
+/// Compiles one statement. There is an overload for each alternative of Statement::what.
+StepPtr make_step(const Statement& statement, const Block& block, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const If& branches, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Case& branches, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Loop& loop, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const ForRange& loop, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const ForQuery& loop, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const ForEach& loop, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Exit& exit, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Return& returned, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Raise& raise, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Assert& assertion, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Assign& assign, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Perform& perform, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Execute& execute, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const GetDiagnostics& get, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Open& open, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Fetch& fetch, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const Close& close, Compiler& compiler);
+StepPtr make_step(const Statement& statement, const EndTransaction& end, Compiler& compiler);
 
 /// Opens a bound cursor after assigning its arguments. Returns the cursor's name and sets its result columns.
 using CursorOpener = std::function<Result<std::string>(Activation&, std::vector<RowTypeField>&)>;

@@ -161,7 +161,7 @@ CursorOpener make_bound_opener(std::uint32_t variable, const std::vector<Sql>& a
     };
 }
 
-StepPtr make_open(const Statement& statement, const Open& open, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Open& open, Compiler& compiler) {
     auto step = std::make_unique<OpenStep>(statement.line);
     step->place = cursor_place(open.cursor, compiler);
     const Variable& variable = compiler.program().variables[step->place.variable];
@@ -181,7 +181,7 @@ StepPtr make_open(const Statement& statement, const Open& open, Compiler& compil
     return step;
 }
 
-StepPtr make_fetch(const Statement& statement, const Fetch& fetch, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Fetch& fetch, Compiler& compiler) {
     auto step = std::make_unique<FetchStep>(statement.line);
     step->moves = fetch.moves;
     step->direction = fetch.direction;
@@ -191,7 +191,7 @@ StepPtr make_fetch(const Statement& statement, const Fetch& fetch, Compiler& com
     return step;
 }
 
-StepPtr make_close(const Statement& statement, const Close& close, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Close& close, Compiler& compiler) {
     auto step = std::make_unique<CloseStep>(statement.line);
     step->place = cursor_place(close.cursor, compiler);
     return step;

@@ -115,14 +115,10 @@ Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> column
             return std::optional<Variable>();
         }
     } none;
-    struct Rows final : PushTarget {
-        explicit Rows(const std::function<Status(const Chunk&)>& each) : each(each) {}
-        Result<bool> push(Chunk& chunk) override {
-            TRY(each(chunk));
-            return true;
-        }
-        const std::function<Status(const Chunk&)>& each;
-    } rows(each);
+    CallbackTarget rows([&](const Chunk& chunk) -> Result<bool> {
+        TRY(each(chunk));
+        return true;
+    });
     TRY(check_stack_depth());
     TRY(check_not_speculative());
     Result<PreparedPtr> prepared = prepare(std::string(sql), none);

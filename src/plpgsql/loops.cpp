@@ -141,10 +141,7 @@ class QueryLoop final : public LoopStep {
             LaterIterations later(function, body);
             for (std::size_t at = 0; at < rows.size; ++at) {
                 found = true;
-                std::vector<Value> row;
-                row.reserve(rows.columns.size());
-                for (const Vector& column : rows.columns) row.push_back(column.value(at));
-                TRY(places.assign(function, fields, std::move(row)));
+                TRY(places.assign(function, fields, row_of(rows, at)));
                 if (later.needs_more())
                     later.expect(
                         rows.size - at, [&, at](std::size_t n, std::vector<Value>& values) {
@@ -267,14 +264,14 @@ void fill_body(LoopStep& step, const Body& body, Compiler& compiler) {
 
 }  // namespace
 
-StepPtr make_loop(const Statement& statement, const Loop& loop, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Loop& loop, Compiler& compiler) {
     auto step = new_loop<PlainLoop>(statement);
     step->condition = compiler.expression(loop.condition, {type_oid::kBool});
     fill_body(*step, loop.body, compiler);
     return step;
 }
 
-StepPtr make_for_range(const Statement& statement, const ForRange& loop, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const ForRange& loop, Compiler& compiler) {
     auto step = new_loop<RangeLoop>(statement);
     const Type integer{type_oid::kInt4};
     step->from = compiler.expression(loop.from, integer);
@@ -288,7 +285,7 @@ StepPtr make_for_range(const Statement& statement, const ForRange& loop, Compile
     return step;
 }
 
-StepPtr make_for_query(const Statement& statement, const ForQuery& loop, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const ForQuery& loop, Compiler& compiler) {
     auto step = new_loop<QueryLoop>(statement);
     if (loop.cursor.name.empty()) {
         step->places = compiler.places(loop.targets);
@@ -314,7 +311,7 @@ StepPtr make_for_query(const Statement& statement, const ForQuery& loop, Compile
     return step;
 }
 
-StepPtr make_for_each(const Statement& statement, const ForEach& loop, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const ForEach& loop, Compiler& compiler) {
     auto step = new_loop<ArrayLoop>(statement);
     step->places = compiler.places(loop.targets);
     step->slice = loop.slice;
@@ -323,7 +320,7 @@ StepPtr make_for_each(const Statement& statement, const ForEach& loop, Compiler&
     return step;
 }
 
-StepPtr make_exit(const Statement& statement, const Exit& exit, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Exit& exit, Compiler& compiler) {
     auto step = std::make_unique<ExitStep>(statement.line);
     step->flow = exit.continues ? Flow::kContinue : Flow::kExit;
     step->label = exit.label;

@@ -317,6 +317,12 @@ class Places {
     bool is_record = false;
 };
 
+/// Discards the rows of a query.
+class NoRows final : public RowSink {
+  public:
+    Result<bool> push(Chunk&) override { return true; }
+};
+
 /// Collects the first `most` rows of a query.
 class FirstRows final : public PushTarget {
   public:

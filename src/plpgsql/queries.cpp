@@ -63,11 +63,6 @@ class AssignStep final : public Step {
     std::optional<Target> field_;
 };
 
-class NoRows final : public RowSink {
-  public:
-    Result<bool> push(Chunk&) override { return true; }
-};
-
 class PerformStep final : public Step {
   public:
     using Step::Step;
@@ -287,7 +282,7 @@ class EndTransactionStep final : public Step {
 
 }  // namespace
 
-StepPtr make_assign(const Statement& statement, const Assign& assign, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Assign& assign, Compiler& compiler) {
     auto step = std::make_unique<AssignStep>(statement.line);
     step->place = compiler.place(assign.target);
     const Variable& variable = compiler.program().variables[step->place.variable];
@@ -298,14 +293,14 @@ StepPtr make_assign(const Statement& statement, const Assign& assign, Compiler& 
     return step;
 }
 
-StepPtr make_perform(const Statement& statement, const Perform& perform, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Perform& perform, Compiler& compiler) {
     auto step = std::make_unique<PerformStep>(statement.line);
     compiler.check(perform.query.text, perform.query.position + 7, 7);
     step->query = compiler.query(perform.query.text);
     return step;
 }
 
-StepPtr make_execute(const Statement& statement, const Execute& execute, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Execute& execute, Compiler& compiler) {
     auto step = std::make_unique<ExecuteStep>(statement.line);
     step->query = compiler.query_text(execute.query);
     step->into = compiler.places(execute.into);
@@ -317,8 +312,7 @@ StepPtr make_execute(const Statement& statement, const Execute& execute, Compile
     return step;
 }
 
-StepPtr make_get_diagnostics(const Statement& statement, const GetDiagnostics& get,
-                             Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const GetDiagnostics& get, Compiler& compiler) {
     static constexpr std::string_view kCurrent[] = {"row_count", "pg_context", "pg_routine_oid"};
     static constexpr std::string_view kStacked[] = {
         "returned_sqlstate", "message_text",        "pg_exception_detail", "pg_exception_hint",
@@ -352,7 +346,7 @@ StepPtr make_get_diagnostics(const Statement& statement, const GetDiagnostics& g
     return step;
 }
 
-StepPtr make_end_transaction(const Statement& statement, const EndTransaction& end, Compiler&) {
+StepPtr make_step(const Statement& statement, const EndTransaction& end, Compiler&) {
     auto step = std::make_unique<EndTransactionStep>(statement.line);
     step->commits = end.commits;
     step->chain = end.chain;

@@ -67,12 +67,10 @@ class RaiseStep final : public Step {
         if (diagnostic.message.empty())
             diagnostic.message = condition.empty() ? std::string(code_of(diagnostic)) : condition;
         if (!fails) {
-            if (diagnostic.severity == Severity::kWarning && diagnostic.custom_code.empty() &&
-                diagnostic.state == SqlState::kRaiseException)
-                diagnostic.state = SqlState::kWarning;
-            else if (diagnostic.state == SqlState::kRaiseException &&
-                     diagnostic.custom_code.empty())
-                diagnostic.state = SqlState::kSuccessfulCompletion;
+            if (diagnostic.state == SqlState::kRaiseException && diagnostic.custom_code.empty())
+                diagnostic.state = diagnostic.severity == Severity::kWarning
+                                       ? SqlState::kWarning
+                                       : SqlState::kSuccessfulCompletion;
             diagnostic.context =
                 fmt::format("PL/pgSQL function {} line {} at RAISE", function.program.name, line);
             TRY(function.sql.check_not_speculative());
@@ -159,7 +157,7 @@ class AssertStep final : public Step {
 
 }  // namespace
 
-StepPtr make_raise(const Statement& statement, const Raise& raise, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Raise& raise, Compiler& compiler) {
     auto step = std::make_unique<RaiseStep>(statement.line);
     step->level = raise.level;
     step->condition = raise.condition;
@@ -179,7 +177,7 @@ StepPtr make_raise(const Statement& statement, const Raise& raise, Compiler& com
     return step;
 }
 
-StepPtr make_assert(const Statement& statement, const Assert& assertion, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Assert& assertion, Compiler& compiler) {
     auto step = std::make_unique<AssertStep>(statement.line);
     step->condition = compiler.expression(assertion.condition, {type_oid::kBool});
     step->message = compiler.expression(assertion.message);

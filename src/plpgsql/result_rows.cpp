@@ -81,12 +81,7 @@ Result<bool> ResultRows::push(Chunk& chunk) {
         TRY(function_.rows->add(chunk));
         return true;
     }
-    for (std::size_t at = 0; at < chunk.size; ++at) {
-        std::vector<Value> row;
-        row.reserve(chunk.columns.size());
-        for (const Vector& column : chunk.columns) row.push_back(column.value(at));
-        TRY(add(std::move(row)));
-    }
+    for (std::size_t at = 0; at < chunk.size; ++at) TRY(add(row_of(chunk, at)));
     return true;
 }
 

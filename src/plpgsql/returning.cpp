@@ -105,7 +105,7 @@ std::optional<std::uint32_t> named_record(const Sql& sql, const Compiler& compil
 
 }  // namespace
 
-StepPtr make_return(const Statement& statement, const Return& returned, Compiler& compiler) {
+StepPtr make_step(const Statement& statement, const Return& returned, Compiler& compiler) {
     using Kind = Return::Kind;
     const int position = returned.value.position;
     Program& program = compiler.program();
