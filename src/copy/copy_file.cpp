@@ -70,17 +70,4 @@ Status CopyFile::flush() {
     return {};
 }
 
-Status CopyFile::describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) {
-    UNREACHABLE();  // COPY sends data only
-}
-Status CopyFile::send_rows(const Chunk&, std::span<const ValueFormat>) {
-    UNREACHABLE();
-}
-Status CopyFile::complete(std::string_view) {
-    UNREACHABLE();
-}
-Status CopyFile::empty_query() {
-    UNREACHABLE();
-}
-
 }  // namespace aerolith

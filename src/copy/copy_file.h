@@ -25,10 +25,13 @@ class CopyFile final : public Client {
     Status send_copy_data(std::string_view data) override;
     Status end_copy_out() override { return flush(); }
 
-    Status describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) override;
-    Status send_rows(const Chunk&, std::span<const ValueFormat>) override;
-    Status complete(std::string_view) override;
-    Status empty_query() override;
+    // COPY sends data only.
+    Status describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) override {
+        UNREACHABLE();
+    }
+    Status send_rows(const Chunk&, std::span<const ValueFormat>) override { UNREACHABLE(); }
+    Status complete(std::string_view) override { UNREACHABLE(); }
+    Status empty_query() override { UNREACHABLE(); }
     void notice(const Diagnostic&) override {}
     void parameter_status(std::string_view, std::string_view) override {}
 

@@ -14,12 +14,8 @@ Result<bool> boolean_option(const ast::Option& option) {
     if (option.type == ast::Option::Type::kNone) return true;
     if (option.type == ast::Option::Type::kInteger || option.type == ast::Option::Type::kBoolean)
         return option.integer != 0;
-    for (std::string_view yes : {"true", "on"}) {
-        if (option.text == yes) return true;
-    }
-    for (std::string_view no : {"false", "off"}) {
-        if (option.text == no) return false;
-    }
+    if (option.text == "true" || option.text == "on") return true;
+    if (option.text == "false" || option.text == "off") return false;
     return error(SqlState::kSyntaxError, "{} requires a Boolean value{}", option.name,
                  option.name == "header" ? " or \"match\"" : "");
 }
@@ -31,7 +27,7 @@ Result<char> one_byte(const ast::Option& option, std::string_view what) {
     return option.text[0];
 }
 
-Result<std::set<std::string, std::less<>>> names_of(const ast::Option& option) {
+std::set<std::string, std::less<>> names_of(const ast::Option& option) {
     std::set<std::string, std::less<>> names;
     for (const ast::Identifier& name : option.names) names.insert(std::string(name.name));
     return names;
@@ -144,15 +140,15 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
         else if (option.name == "force_quote" && option.type == ast::Option::Type::kStar)
             options.force_quote_all = true;
         else if (option.name == "force_quote")
-            options.force_quote = TRY(names_of(option));
+            options.force_quote = names_of(option);
         else if (option.name == "force_not_null" && option.type == ast::Option::Type::kStar)
             options.force_not_null_all = true;
         else if (option.name == "force_null" && option.type == ast::Option::Type::kStar)
             options.force_null_all = true;
         else if (option.name == "force_not_null")
-            options.force_not_null = TRY(names_of(option));
+            options.force_not_null = names_of(option);
         else if (option.name == "force_null")
-            options.force_null = TRY(names_of(option));
+            options.force_null = names_of(option);
         else if (option.name == "force_array")
             options.force_array = TRY(boolean_option(option));
         else if (option.name == "on_error")

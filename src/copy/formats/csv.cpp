@@ -52,12 +52,8 @@ std::size_t CsvCopyReader::whole_rows(std::string_view text) const {
 Result<bool> CsvCopyReader::read_row(Chunk& out, std::size_t row) {
     for (;;) {
         if (!TRY(read_record())) return false;
-        ++line_;
-        if (options_.header && line_ == 1) {
-            TRY(check_header());
-            continue;
-        }
-        break;
+        if (++line_ > 1 || !options_.header) break;
+        TRY(check_header());
     }
     if (count_ == 1 && !fields_[0].quoted && fields_[0].text == "\\.") {
         TRY(skip_rest());

@@ -1,3 +1,5 @@
+#include <boost/algorithm/string/split.hpp>
+
 #include "copy/formats/delimited_encoder.h"
 #include "types/text/database_encoding.h"
 
@@ -12,12 +14,8 @@ class TextCopyReader final : public CopyReader {
     Result<bool> read_row(Chunk& out, std::size_t row) override {
         for (;;) {
             if (!TRY(read_line())) return false;
-            ++line_;
-            if (options_.header && line_ == 1) {
-                TRY(check_header());
-                continue;
-            }
-            break;
+            if (++line_ > 1 || !options_.header) break;
+            TRY(check_header());
         }
         if (line_text_ == "\\.") {
             TRY(skip_rest());
@@ -65,13 +63,8 @@ class TextCopyReader final : public CopyReader {
 
     Status check_header() {
         if (!options_.header_match) return {};
-        std::vector<std::string_view> names;
-        for (std::string_view rest = line_text_;;) {
-            std::size_t end = rest.find(options_.delimiter);
-            names.push_back(rest.substr(0, end));
-            if (end == std::string_view::npos) break;
-            rest.remove_prefix(end + 1);
-        }
+        std::vector<std::string> names;
+        boost::split(names, line_text_, [&](char c) { return c == options_.delimiter; });
         auto in_line = [&](Error error) {
             return std::move(error).context(
                 fmt::format("COPY {}, line {}: \"{}\"", table_, line_, line_text_));
@@ -142,37 +135,14 @@ class TextCopyReader final : public CopyReader {
                 field_ += raw[i];
                 continue;
             }
-            char c = raw[++i];
-            switch (c) {
-                case 'b':
-                    field_ += '\b';
-                    break;
-                case 'f':
-                    field_ += '\f';
-                    break;
-                case 'n':
-                    field_ += '\n';
-                    break;
-                case 'r':
-                    field_ += '\r';
-                    break;
-                case 't':
-                    field_ += '\t';
-                    break;
-                case 'v':
-                    field_ += '\v';
-                    break;
-                case 'x':
-                    has_numbers = true;
-                    i = hexadecimal(raw, i);
-                    break;
-                default:
-                    if (c >= '0' && c <= '7') {
-                        has_numbers = true;
-                        i = octal(raw, i);
-                    } else {
-                        field_ += c;
-                    }
+            constexpr std::string_view kLetters = "bfnrtv", kControls = "\b\f\n\r\t\v";
+            const char c = raw[++i];
+            if (c == 'x' || (c >= '0' && c <= '7')) {
+                has_numbers = true;
+                i = c == 'x' ? hexadecimal(raw, i) : octal(raw, i);
+            } else {
+                const auto letter = std::ranges::find(kLetters, c);
+                field_ += letter == kLetters.end() ? c : kControls[letter - kLetters.begin()];
             }
         }
         if (has_numbers || is_converted) {
