@@ -7,7 +7,7 @@
 #include "api/grpc/grpc_server.h"
 #include "api/http/browser_policy.h"
 #include "api/http/http_server.h"
-#include "api/sessions/node_gateway.h"
+#include "api/sessions/gateway.h"
 #include "wire/shared.h"
 
 namespace aerolith::api {
@@ -36,7 +36,7 @@ struct ApiServer::Parts {
     const ApiOptions options;
     const WireShared& wire;
     Listener::Threads loops;
-    std::unique_ptr<NodeGateway> gateway;
+    std::unique_ptr<Gateway> gateway;
     std::unique_ptr<HttpServer> http;
     std::vector<std::unique_ptr<Listener>> grpc_listeners;
     std::unique_ptr<rpc::GrpcServer> grpc;
@@ -101,13 +101,13 @@ Result<std::unique_ptr<ApiServer>> ApiServer::start(ApiOptions options, Instance
                                 .emplace_back(std::make_unique<IoThread>(
                                     fmt::format("io-{}", number), wire.options.poll))
                                 .get());
-    parts->gateway = std::make_unique<NodeGateway>(parts->options, instance, wire, executors);
+    parts->gateway = std::make_unique<Gateway>(parts->options, instance, wire, executors);
     TRY(parts->gateway->open());
     TRY(parts->start_http());
     if (parts->options.grpc_port != 0) TRY(parts->start_grpc());
 
     parts->gateway->start();
-    parts->http->site().routes = make_routes(*parts->gateway);
+    parts->http->site().routes = make_routes();
     parts->http->start();
     for (const auto& listener : parts->grpc_listeners) listener->start();
     for (const auto& loop : parts->loops) loop->start();
@@ -119,10 +119,6 @@ ApiServer::~ApiServer() {
     while (!wait_until_idle(std::chrono::seconds(1))) continue;
     parts_->gateway->close();
     for (const auto& loop : parts_->loops) loop->stop();
-}
-
-Gateway& ApiServer::gateway() {
-    return *parts_->gateway;
 }
 
 void ApiServer::stop_accepting() {

@@ -3,7 +3,7 @@
 #include <chrono>
 
 #include "api/api_options.h"
-#include "api/core/gateway.h"
+#include "api/sessions/gateway.h"
 
 namespace aerolith {
 struct WireShared;
@@ -21,7 +21,6 @@ class ApiServer {
     /// Stops the server if the caller has not, and waits for its requests without a time limit.
     ~ApiServer();
 
-    Gateway& gateway();
     /// Rejects new requests and closes idle connections. Instance::terminate_sessions() ends the running statements.
     void stop_accepting();
     /// Waits for all connections, destroys the routes, and waits for their fibers. Returns false on timeout.

@@ -8,15 +8,13 @@
 
 namespace aerolith::api {
 
-std::vector<Route> make_routes([[maybe_unused]] Gateway& gateway) {
-    std::vector<Route> routes;
-    routes.push_back({"/api/v1/collections", collections::handle_request});
-    routes.push_back({"/api/v1/sql", handle_sql_request});
-    routes.push_back({"/api/v1/rest", rest::handle_request});
-    routes.push_back({"/api/v1/openapi.json", rest::handle_openapi});
-    routes.push_back(graphql::make_route());
-    routes.push_back(make_console_route());
-    return routes;
+std::vector<Route> make_routes() {
+    return {{"/api/v1/collections", collections::handle_request},
+            {"/api/v1/sql", handle_sql_request},
+            {"/api/v1/rest", rest::handle_request},
+            {"/api/v1/openapi.json", rest::handle_openapi},
+            graphql::make_route(),
+            {"/console", serve_console_file}};
 }
 
 }  // namespace aerolith::api

@@ -16,7 +16,7 @@ struct Route {
 };
 
 /// Returns the routes of all protocols. State that they capture is destroyed after the last connection has closed, and
-/// while `gateway` still works.
-std::vector<Route> make_routes(Gateway& gateway);
+/// while the gateway still works.
+std::vector<Route> make_routes();
 
 }  // namespace aerolith::api

@@ -10,6 +10,8 @@
 #include "api/core/fair_share.h"
 
 namespace aerolith {
+class Catalog;
+class Instance;
 struct WireShared;
 }
 

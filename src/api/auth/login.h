@@ -1,6 +1,6 @@
 #pragma once
 
-#include "api/core/gateway.h"
+#include "api/core/identity.h"
 #include "session/session.h"
 
 namespace aerolith {

@@ -3,6 +3,7 @@
 #include "api/auth/login.h"
 
 namespace aerolith {
+class Catalog;
 class SettingFiles;
 struct HbaRule;
 }  // namespace aerolith

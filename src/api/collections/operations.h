@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "api/core/gateway.h"
+#include "api/sessions/gateway.h"
 
 namespace aerolith::api::collections {
 

@@ -17,6 +17,8 @@ constexpr std::string_view kConsolePolicy =
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for "
     "'script'";
 
+}  // namespace
+
 Status serve_console_file(Exchange& exchange) {
     const Request& request = exchange.request();
     if (request.method != "GET" && request.method != "HEAD") {
@@ -34,12 +36,6 @@ Status serve_console_file(Exchange& exchange) {
         return exchange.respond(200, file.content, fmt::format("text/{}; charset=utf-8", type));
     }
     return exchange.reject(404, Error(SqlState::kUndefinedFile, "the console has no such file"));
-}
-
-}  // namespace
-
-Route make_console_route() {
-    return {"/console", serve_console_file};
 }
 
 }  // namespace aerolith::api

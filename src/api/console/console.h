@@ -4,8 +4,8 @@
 
 namespace aerolith::api {
 
-/// Returns the route of /console: the static files of the SQL editor and the collection browser. They need no login,
+/// Serves /console: the static files of the SQL editor and the collection browser. They need no login,
 /// because the page is an ordinary client of the API.
-Route make_console_route();
+Status serve_console_file(Exchange& exchange);
 
 }  // namespace aerolith::api

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "api/core/gateway.h"
 #include "api/core/json.h"
 #include "api/graphql/operation_cache.h"
+#include "api/sessions/gateway.h"
 
 namespace aerolith::api::graphql {
 

@@ -93,7 +93,7 @@ Status SocketOperation::watch(Gateway& gateway, const IdentityPtr& identity,
     const live::WatchRequest request{
         table.schema, table.name, bind_variables(plan->watched_row, prepared.variables),
         bind_variables(plan->watched_condition, prepared.variables), after ? after->text : ""};
-    std::unique_ptr<live::Watch> changes = TRY(live::open_watch(gateway, identity, request));
+    std::unique_ptr<live::Watch> changes = TRY(live::Watch::open(gateway, identity, request));
     feed_ = live::SocketFeed::start(
         gateway, std::move(changes), socket_,
         {[self = shared_from_this(), plan](const live::WatchEvent& event, WebSocket&) {

@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "api/core/gateway.h"
+#include "api/sessions/gateway.h"
 
 // The namespace is not called grpc, which would hide that of the library.
 namespace aerolith::api::rpc {

@@ -200,7 +200,7 @@ Status handle_watch(Call& call) {
     const std::unique_ptr<live::Watch> watch =
         TRY(parameters.open(call.gateway(), call.identity()));
     for (;;) {
-        const live::WatchEvent* event = TRY(watch->next(Deadline::never(), &call.cancel_token()));
+        const live::WatchEvent* event = TRY(watch->next(call.cancel_token()));
         const v1::WatchEvent message = TRY(message_of(*event));
         TRY(call.write(message.SerializeAsString()));
     }

@@ -5,7 +5,7 @@
 #include <map>
 #include <mutex>
 
-#include "api/core/gateway.h"
+#include "api/core/identity.h"
 #include "runtime/wait.h"
 
 namespace aerolith::api::rpc {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "api/api_options.h"
-#include "api/core/gateway.h"
+#include "api/sessions/gateway.h"
 #include "wire/wire_server.h"
 
 namespace aerolith::api::rpc {

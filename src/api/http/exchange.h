@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "api/core/gateway.h"
 #include "api/http/websocket.h"
+#include "api/sessions/gateway.h"
 
 namespace aerolith::api {
 
@@ -27,8 +27,6 @@ struct Request {
 
     /// Returns the value of a header, or an empty string. `name` must be in lower case.
     std::string_view header(std::string_view name) const;
-    /// Returns the first query parameter with that name, or nullopt.
-    std::optional<std::string_view> parameter(std::string_view name) const;
 };
 
 /// One HTTP request and its response. It is used on the request's fiber, and calls that transfer data park the fiber
@@ -75,8 +73,6 @@ class Exchange {
 
     /// Returns a token that is cancelled when the client disconnects or the server shuts down.
     virtual CancelToken& cancel_token() = 0;
-    /// Releases the borrowed session early, if there is one.
-    virtual void release_session() = 0;
 };
 
 }  // namespace aerolith::api

@@ -4,7 +4,7 @@
 
 #include "api/http/buffer_charge.h"
 #include "api/http/http_server.h"
-#include "api/sessions/node_gateway.h"
+#include "api/sessions/gateway.h"
 #include "wire/net/io_thread.h"
 #include "wire/net/transport.h"
 

@@ -29,11 +29,11 @@ class HttpExchange final : public Exchange {
     Status accept_websocket(std::shared_ptr<WebSocketHandler> handler,
                             std::string_view subprotocol) override;
     CancelToken& cancel_token() override { return connection_.cancel_token(); }
-    void release_session() override;
 
   private:
     // Defined in http_exchange.cpp.
     Status call_route();
+    void release_session();
     Status receive(std::uint64_t limit, std::string_view setting);
     Status parse_buffered_body();
     int status_of(const Error& error) const;

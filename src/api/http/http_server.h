@@ -8,7 +8,6 @@
 
 namespace aerolith::api {
 
-class NodeGateway;
 struct HttpThread;
 
 /// What an HttpServer serves, and its limits.
@@ -18,7 +17,7 @@ struct HttpSite {
     std::function<Result<bool>(Exchange&)> policy = {};
     /// Authenticates requests and lends sessions. Without it, routes run on the event loop, and may call only
     /// Exchange::request(), client(), cancel_token(), set_header() and respond().
-    NodeGateway* gateway = nullptr;
+    Gateway* gateway = nullptr;
     /// Returns the TLS context for a new connection, or nullptr.
     std::function<std::shared_ptr<TlsContext>()> tls = {};
     std::string_view challenge;  ///< the WWW-Authenticate header of a response with status 401

@@ -35,7 +35,7 @@ Result<std::unique_ptr<Watch>> CollectionWatch::open(Gateway& gateway,
             "aerolith.document_matches(t.doc || pg_catalog.jsonb_build_object('_id', t.id), ");
         request.condition.parameter(filter).add(")");
     }
-    return open_watch(gateway, identity, request);
+    return Watch::open(gateway, identity, request);
 }
 
 std::optional<DocumentChange> DocumentChange::of(const WatchEvent& event) {

@@ -10,7 +10,7 @@ struct CollectionWatch {
     std::string filter;  ///< MongoDB-style; empty for all documents
     std::string resume;
 
-    /// Starts the watch; see open_watch().
+    /// Starts the watch; see Watch::open().
     Result<std::unique_ptr<Watch>> open(Gateway& gateway, const IdentityPtr& identity) const;
 };
 

@@ -3,7 +3,7 @@
 #include <functional>
 #include <memory>
 
-#include "api/core/gateway.h"
+#include "api/sessions/gateway.h"
 #include "runtime/wait.h"
 
 // Watches deliver the changes of a table to a client of any protocol. See docs/api/watches.md.
@@ -38,25 +38,35 @@ struct WatchEvent {
 /// Returns "insert", "update", "delete", "reset" or "progress".
 std::string_view name_of(WatchEvent::Kind kind);
 
+class Watcher;
+class WatchHub;
+struct PlacedEvent;
+
 /// A running watch, which ends when it is destroyed. It has no session or fiber, and buffers at most one batch of events,
 /// so its consumer may be arbitrarily slow. Used by one fiber or thread at a time.
 class Watch {
   public:
-    virtual ~Watch() = default;
+    /// Starts a watch after checking its query. It reports every transaction that commits after this returns. Fails with
+    /// 42809 unless the relation is a table, 22023 for an invalid token, and 72000 for an expired one.
+    /// REQUIRES: the caller runs on a fiber and holds no session.
+    static Result<std::unique_ptr<Watch>> open(Gateway& gateway, const IdentityPtr& identity,
+                                               const WatchRequest& request);
+    ~Watch();
 
     /// Returns the next event, valid until the next call, or nullptr if there is none yet. An error ends the watch.
-    virtual Result<const WatchEvent*> poll() = 0;
+    Result<const WatchEvent*> poll();
     /// Sets a function that is called when poll() may have a new result. It runs on any thread under a lock, so it must
     /// neither block nor use a watch. It is not called after the watch has been destroyed.
-    virtual void set_listener(std::function<void()> listener) = 0;
-    /// Like poll(), but waits until `deadline` for an event. Fails if `cancel` is cancelled. Replaces the listener.
-    virtual Result<const WatchEvent*> next(Deadline deadline, CancelToken* cancel) = 0;
-};
+    void set_listener(std::function<void()> listener);
+    /// Like poll(), but waits for an event. Fails if `cancel` is cancelled. Replaces the listener.
+    Result<const WatchEvent*> next(CancelToken& cancel);
 
-/// Starts a watch after checking its query. It reports every transaction that commits after this returns. Fails with
-/// 42809 unless the relation is a table, 22023 for an invalid token, and 72000 for an expired one.
-/// REQUIRES: the caller runs on a fiber and holds no session.
-Result<std::unique_ptr<Watch>> open_watch(Gateway& gateway, const IdentityPtr& identity,
-                                          const WatchRequest& request);
+  private:
+    std::shared_ptr<WatchHub> hub_;
+    std::string key_;
+    std::shared_ptr<Watcher> watcher_;
+    std::shared_ptr<const PlacedEvent> current_;
+    bool has_waited_ = false;
+};
 
 }  // namespace aerolith::api::live

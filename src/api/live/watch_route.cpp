@@ -97,7 +97,7 @@ Status stream_event_lines(Watch& watch, Exchange& exchange) {
         Result<const WatchEvent*> event = watch.poll();
         if (event.ok() && !*event) {
             TRY(exchange.flush());
-            event = watch.next(Deadline::never(), &exchange.cancel_token());
+            event = watch.next(exchange.cancel_token());
         }
         if (!event.ok()) return exchange.write(error_message(event.error()) + '\n');
         TRY(exchange.write(event_message(**event) + '\n'));

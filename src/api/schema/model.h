@@ -47,7 +47,6 @@ struct DataType {
     Oid base = kInvalidOid;  ///< equals `oid` unless the type is a domain
     Kind kind = Kind::kOther;
     std::string schema, name;  ///< as in pg_type, such as "pg_catalog" and "int4"
-    std::string sql;           ///< the qualified and quoted name, for casts
     std::string display;       ///< as format_type() prints it, such as "integer"
     std::string comment;
     bool is_ordered = false;            ///< whether the type supports = and ORDER BY
@@ -62,7 +61,6 @@ struct DataType {
 
 struct Column {
     std::string name;
-    std::string sql;  ///< the quoted name
     std::string comment;
     const DataType* type = nullptr;
     std::int16_t number = 0;      ///< pg_attribute.attnum
@@ -107,7 +105,6 @@ struct Parameter {
 struct Function {
     Oid oid = kInvalidOid;
     std::string schema, name;
-    std::string sql;  ///< the qualified and quoted name
     std::string comment;
     std::vector<Parameter> parameters;  ///< the input parameters
     const DataType* result = nullptr;
@@ -124,7 +121,6 @@ struct Function {
 struct Table {
     Oid oid = kInvalidOid;
     std::string schema, name;
-    std::string sql;  ///< the qualified and quoted name
     std::string comment;
     bool is_view = false;
     std::vector<Column> columns;

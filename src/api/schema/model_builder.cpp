@@ -12,13 +12,6 @@
 namespace aerolith::api::schema {
 namespace {
 
-std::string qualified_sql(std::string_view schema, std::string_view name) {
-    std::string sql;
-    quote_identifier(schema, sql);
-    quote_identifier(name, sql += '.');
-    return sql;
-}
-
 DataType::Kind kind_of_type(const TypeInfo& type) {
     using Kind = DataType::Kind;
     switch (type.oid) {
@@ -119,7 +112,6 @@ class ModelBuilder {
         object.oid = head.oid;
         object.schema = schema ? schema->name : "pg_catalog";
         object.name = head.name;
-        object.sql = qualified_sql(object.schema, head.name);
         object.comment = head.comment;
     }
 
@@ -176,8 +168,6 @@ class ModelBuilder {
         if (relation && !result.element) return describe(result, *relation);
         result.name = type_info(oid).name;
         result.schema = result.element ? result.element->schema : "pg_catalog";
-        result.sql =
-            result.element ? result.element->sql + "[]" : qualified_sql(result.schema, result.name);
     }
 
     Column column(const ColumnDescriptor& stored) {
@@ -189,7 +179,6 @@ class ModelBuilder {
                       .number = stored.number,
                       .not_null = stored.not_null,
                       .can_select = true};
-        quote_identifier(stored.name, result.sql);
         if (result.type->kind == DataType::Kind::kText && stored.type.typmod > kLengthOffset)
             result.max_length = stored.type.typmod - kLengthOffset;
         const TypePtr domain = catalog_.types().find(stored.type.oid);

@@ -6,10 +6,9 @@
 namespace aerolith::api {
 
 void ReleaseSession::operator()(SqlSession* session) const {
-    auto* pooled = static_cast<PooledSession*>(session);
     FiberExecutor& home = Fiber::current()->executor();
-    const OnEventLoop on_loop(home, pooled->workers());
-    pooled->pool().release(std::unique_ptr<PooledSession>(pooled));
+    const OnEventLoop on_loop(home, session->workers());
+    session->pool().release(std::unique_ptr<SqlSession>(session));
     return_to(home);
 }
 
@@ -37,7 +36,7 @@ Status SessionPool::reserve(Oid role, CancelToken* cancel) {
         .hint("Retry later, or raise the server option --api-max-sessions.");
 }
 
-void SessionPool::end_reservation(Oid role, std::unique_ptr<PooledSession> reusable) {
+void SessionPool::end_reservation(Oid role, std::unique_ptr<SqlSession> reusable) {
     const std::lock_guard lock(mutex_);
     if (reusable) idle_.push_back({std::move(reusable), system_clock().monotonic_nanos()});
     reserved_.erase(std::ranges::find(reserved_, role));
@@ -54,17 +53,17 @@ void SessionPool::end_reservation(Oid role, std::unique_ptr<PooledSession> reusa
 
 /// Removes and returns the most recently used match, or nullptr. Calls `matches` with mutex_ held.
 template <class Predicate>
-std::unique_ptr<PooledSession> SessionPool::take_idle(const Predicate& matches) {
+std::unique_ptr<SqlSession> SessionPool::take_idle(const Predicate& matches) {
     const std::lock_guard lock(mutex_);
     const auto found = std::find_if(idle_.rbegin(), idle_.rend(), matches);
     if (found == idle_.rend()) return nullptr;
-    std::unique_ptr<PooledSession> session = std::move(found->session);
+    std::unique_ptr<SqlSession> session = std::move(found->session);
     idle_.erase(std::next(found).base());
     return session;
 }
 
-Result<std::unique_ptr<PooledSession>> SessionPool::start(const Login& login,
-                                                          FiberExecutor& executor) {
+Result<std::unique_ptr<SqlSession>> SessionPool::start(const Login& login,
+                                                       FiberExecutor& executor) {
     take_idle([&](const Idle& idle) {
         return &idle == &idle_.front() && idle_.size() + reserved_.size() > capacity_;
     }).reset();
@@ -72,7 +71,7 @@ Result<std::unique_ptr<PooledSession>> SessionPool::start(const Login& login,
         return_to(executor);
         auto started =
             instance_.start_session(login.session, executor, login.needs_login_attribute());
-        if (started.ok()) return std::make_unique<PooledSession>(*this, std::move(*started), login);
+        if (started.ok()) return std::make_unique<SqlSession>(*this, std::move(*started), login);
         if (started.error().state() != SqlState::kTooManyConnections) return started.take_error();
         // Idle sessions count towards the connection limits of the role, the database and the server.
         if (take_idle(
@@ -87,7 +86,7 @@ Result<std::unique_ptr<PooledSession>> SessionPool::start(const Login& login,
 Result<SessionLease> SessionPool::borrow(const Login& login, std::shared_ptr<const Catalog> catalog,
                                          FiberExecutor& executor, CancelToken* cancel) {
     TRY(reserve(login.role_id, cancel));
-    Result<std::unique_ptr<PooledSession>> session = take_idle([&](const Idle& idle) {
+    Result<std::unique_ptr<SqlSession>> session = take_idle([&](const Idle& idle) {
         return &idle.session->executor() == &executor && idle.session->key() == login.session_key &&
                !idle.session->is_terminated();
     });
@@ -96,13 +95,12 @@ Result<SessionLease> SessionPool::borrow(const Login& login, std::shared_ptr<con
         end_reservation(login.role_id, nullptr);
         return session.take_error();
     }
-    PooledSession& pooled = **session;
     SessionLease lease(session->release());
-    TRY(pooled.begin_request(login, std::move(catalog)));
+    TRY(lease->begin_request(login, std::move(catalog)));
     return lease;
 }
 
-void SessionPool::release(std::unique_ptr<PooledSession> session) {
+void SessionPool::release(std::unique_ptr<SqlSession> session) {
     const Oid role = session->login_role();
     if (!session->end_request()) session.reset();
     end_reservation(role, std::move(session));

@@ -3,7 +3,7 @@
 #include <list>
 #include <mutex>
 
-#include "api/sessions/pooled_session.h"
+#include "api/sessions/sql_session.h"
 
 namespace aerolith::api {
 
@@ -18,13 +18,13 @@ class SessionPool {
     Result<SessionLease> borrow(const Login& login, std::shared_ptr<const Catalog> catalog,
                                 FiberExecutor& executor, CancelToken* cancel);
     /// Takes back a session. Called by SessionLease.
-    void release(std::unique_ptr<PooledSession> session);
+    void release(std::unique_ptr<SqlSession> session);
     /// Closes the idle sessions that are terminated or have been unused for `age`.
     void close_idle(std::chrono::nanoseconds age);
 
   private:
     struct Idle {
-        std::unique_ptr<PooledSession> session;
+        std::unique_ptr<SqlSession> session;
         std::int64_t since_nanos = 0;
     };
     struct Waiter {
@@ -34,10 +34,10 @@ class SessionPool {
 
     bool try_reserve(Oid role);
     Status reserve(Oid role, CancelToken* cancel);
-    void end_reservation(Oid role, std::unique_ptr<PooledSession> reusable);
+    void end_reservation(Oid role, std::unique_ptr<SqlSession> reusable);
     template <class Predicate>
-    std::unique_ptr<PooledSession> take_idle(const Predicate& matches);
-    Result<std::unique_ptr<PooledSession>> start(const Login& login, FiberExecutor& executor);
+    std::unique_ptr<SqlSession> take_idle(const Predicate& matches);
+    Result<std::unique_ptr<SqlSession>> start(const Login& login, FiberExecutor& executor);
 
     Instance& instance_;
     const std::size_t capacity_;

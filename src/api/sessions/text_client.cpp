@@ -3,27 +3,22 @@
 #include <charconv>
 
 #include "api/core/fibers.h"
-#include "api/sessions/pooled_session.h"
+#include "api/sessions/sql_session.h"
 #include "types/type_info.h"
 
 namespace aerolith::api {
 
-/// A handler may move the fiber to its connection's thread, while the statement expects to stay on its own.
-template <class Call>
-auto TextClient::call_handler(const Call& call) {
+Status TextClient::send_rows(const Chunk& rows, std::span<const ValueFormat>) {
+    if (!each_row || !*each_row) return {};
+    // A handler may move the fiber to its connection's thread, while the statement expects to stay on its own.
     struct Return {
         FiberExecutor& executor;
         ~Return() { return_to(executor); }
     } const on_exit{Fiber::current()->executor()};
     Fiber::current()->leave_loop(session_.workers());
-    auto result = call();
-    has_handler_failed_ = !result.ok();
-    return result;
-}
-
-Status TextClient::send_rows(const Chunk& rows, std::span<const ValueFormat>) {
-    if (!each_row || !*each_row) return {};
-    return call_handler([&] { return print_rows(rows); });
+    Status printed = print_rows(rows);
+    has_handler_failed_ = !printed.ok();
+    return printed;
 }
 
 Status TextClient::print_rows(const Chunk& rows) {
@@ -60,22 +55,6 @@ Status TextClient::complete(std::string_view tag) {
     row_count = 0;
     std::from_chars(tag.data(), tag.data() + tag.size(), row_count);
     return {};
-}
-
-Status TextClient::begin_copy_in(bool, std::size_t) {
-    return copy_source ? Status() : not_supported("COPY FROM STDIN over HTTP");
-}
-
-Result<std::optional<std::string_view>> TextClient::read_copy_data() {
-    return call_handler(*copy_source);
-}
-
-Status TextClient::begin_copy_out(bool, std::size_t) {
-    return copy_sink ? Status() : not_supported("COPY TO STDOUT over HTTP");
-}
-
-Status TextClient::send_copy_data(std::string_view data) {
-    return call_handler([&] { return (*copy_sink)(data); });
 }
 
 }  // namespace aerolith::api

@@ -1,20 +1,16 @@
 #pragma once
 
-#include "api/core/sql_session.h"
+#include "api/sessions/sql_session.h"
 #include "portal/client.h"
 
 namespace aerolith::api {
 
-class PooledSession;
-
-/// Receives the responses of a session, and passes rows in text format and COPY data to the handlers that are set.
+/// Receives the responses of a session, and passes rows in text format to a handler. Rejects COPY to or from the client.
 class TextClient : public Client {
   public:
-    explicit TextClient(PooledSession& session) : session_(session) {}
+    explicit TextClient(SqlSession& session) : session_(session) {}
 
     const RowHandler* each_row = nullptr;
-    const ByteSource* copy_source = nullptr;
-    const ByteSink* copy_sink = nullptr;
     std::uint64_t row_count = 0;  ///< from the last command tag
 
     Status describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) override {
@@ -25,21 +21,23 @@ class TextClient : public Client {
     Status empty_query() override { return {}; }
     void notice(const Diagnostic&) override {}
     void parameter_status(std::string_view, std::string_view) override {}
-    Status begin_copy_in(bool, std::size_t) override;
-    Result<std::optional<std::string_view>> read_copy_data() override;
-    Status begin_copy_out(bool, std::size_t) override;
-    Status send_copy_data(std::string_view data) override;
+    Status begin_copy_in(bool, std::size_t) override {
+        return not_supported("COPY FROM STDIN over HTTP");
+    }
+    Result<std::optional<std::string_view>> read_copy_data() override { return std::nullopt; }
+    Status begin_copy_out(bool, std::size_t) override {
+        return not_supported("COPY TO STDOUT over HTTP");
+    }
+    Status send_copy_data(std::string_view) override { return {}; }
     Status end_copy_out() override { return {}; }
 
-    /// Returns whether the statement's error came from a handler.
+    /// Returns whether the statement's error came from the handler.
     bool has_handler_failed() const { return has_handler_failed_; }
 
   private:
-    template <class Call>
-    auto call_handler(const Call& call);
     Status print_rows(const Chunk& rows);
 
-    PooledSession& session_;
+    SqlSession& session_;
     bool has_handler_failed_ = false;
 };
 

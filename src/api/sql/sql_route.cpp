@@ -5,7 +5,7 @@
 #include "api/core/errors.h"
 #include "api/core/fibers.h"
 #include "api/core/json.h"
-#include "api/sessions/pooled_session.h"
+#include "api/sessions/sql_session.h"
 #include "api/sessions/text_client.h"
 
 namespace aerolith::api {
@@ -50,7 +50,7 @@ Result<SqlScript> parse_sql_script(const Json& request) {
 /// Collects the results and notices of a script as JSON text, up to a size limit.
 class ScriptResults final : public TextClient {
   public:
-    ScriptResults(PooledSession& session, std::uint64_t max_rows)
+    ScriptResults(SqlSession& session, std::uint64_t max_rows)
         : TextClient(session), max_rows_(max_rows) {
         each_row = &add_row_;
     }
@@ -105,7 +105,7 @@ class ScriptResults final : public TextClient {
     bool is_truncated_ = false;
 };
 
-Status run_sql_script(const SqlScript& script, PooledSession& pooled, ScriptResults& results) {
+Status run_sql_script(const SqlScript& script, SqlSession& pooled, ScriptResults& results) {
     Session& session = pooled.session();
     if (!script.parameters) return session.simple_query(script.text, results);
     std::vector<Session::ParameterValue> parameters;
@@ -133,7 +133,7 @@ Status handle_sql_request(Exchange& exchange) {
                      "permission denied to run SQL without a password");
     const std::string_view body = TRY(exchange.body());
     const SqlScript script = TRY(parse_sql_script(TRY(parse_request_json(body))));
-    auto& session = static_cast<PooledSession&>(*TRY(exchange.session()));
+    SqlSession& session = *TRY(exchange.session());
     session.discard();
     ScriptResults results(session, script.max_rows);
     TRY(session.call(script.text, [&] { return run_sql_script(script, session, results); }));

@@ -1,4 +1,4 @@
-#include "api/sessions/node_gateway.h"
+#include "api/sessions/gateway.h"
 
 #include "api/core/fibers.h"
 #include "session/instance_parts.h"
@@ -10,8 +10,8 @@ static Error gateway_is_stopping() {
     return Error(SqlState::kAdminShutdown, "the database system is shutting down");
 }
 
-NodeGateway::NodeGateway(const ApiOptions& options, Instance& instance, const WireShared& wire,
-                         std::vector<FiberExecutor*> threads)
+Gateway::Gateway(const ApiOptions& options, Instance& instance, const WireShared& wire,
+                 std::vector<FiberExecutor*> threads)
     : options_(options),
       instance_(instance),
       wire_(wire),
@@ -22,7 +22,7 @@ NodeGateway::NodeGateway(const ApiOptions& options, Instance& instance, const Wi
                 std::min(options.max_sessions, (instance.options().max_connections + 1) / 2)),
             std::chrono::seconds(options.timeout_seconds)) {}
 
-Status NodeGateway::open() {
+Status Gateway::open() {
     for (const std::string& schema : options_.schemas)
         if (schema.empty() || schema.starts_with("pg_") || schema == "aerolith" ||
             schema == "information_schema")
@@ -32,7 +32,7 @@ Status NodeGateway::open() {
     return authenticator_.open();
 }
 
-void NodeGateway::start() {
+void Gateway::start() {
     Fiber::start(workers(), [this] {
         constexpr std::chrono::seconds kInterval{1}, kMaxIdleTime{30};
         while (wait(closing_, Deadline::after(kInterval)) == WaitResult::kTimeout)
@@ -42,23 +42,23 @@ void NodeGateway::start() {
     });
 }
 
-void NodeGateway::close() {
+void Gateway::close() {
     closing_.set();
     wait_uninterrupted(closed_);
 }
 
-FiberExecutor& NodeGateway::workers() const {
+FiberExecutor& Gateway::workers() const {
     return *instance_.parts().workers;
 }
 
 /// Waits until this node has applied all commits, so that a revocation on another node takes effect at once.
-Status NodeGateway::catch_up() {
+Status Gateway::catch_up() {
     if (is_stopping_) return gateway_is_stopping();
     TRY(instance_.parts().await_roles({}));
     return {};
 }
 
-Result<CatalogPtr> NodeGateway::local_catalog() {
+Result<CatalogPtr> Gateway::local_catalog() {
     CatalogPtr catalog = TRY(instance_.parts().catalog(kPostgresDatabase));
     const DatabaseDescriptor* database = catalog->find_database(options_.database);
     if (database && database->oid != kPostgresDatabase) {
@@ -70,8 +70,8 @@ Result<CatalogPtr> NodeGateway::local_catalog() {
                  options_.database);
 }
 
-Result<IdentityPtr> NodeGateway::authenticate(std::string_view authorization,
-                                              const ClientAddress& client) {
+Result<IdentityPtr> Gateway::authenticate(std::string_view authorization,
+                                          const ClientAddress& client) {
     const OnEventLoop on_loop(Fiber::current()->executor(), workers());
     TRY(catch_up());
     const CatalogPtr catalog = TRY(local_catalog());
@@ -80,18 +80,18 @@ Result<IdentityPtr> NodeGateway::authenticate(std::string_view authorization,
     return IdentityPtr(std::move(login));
 }
 
-Status NodeGateway::revalidate(const Identity& identity) {
+Status Gateway::revalidate(const Identity& identity) {
     const CatalogPtr catalog = TRY(local_catalog());
     TRY(authenticator_.refresh(login_of(identity), *catalog));
     return {};
 }
 
-Result<SessionLease> NodeGateway::open_session(const Identity& identity) {
+Result<SessionLease> Gateway::open_session(const Identity& identity) {
     TRY(catch_up());
     return borrow(identity, nullptr);
 }
 
-Result<SessionLease> NodeGateway::borrow(const Identity& identity, CancelToken* cancel) {
+Result<SessionLease> Gateway::borrow(const Identity& identity, CancelToken* cancel) {
     FiberExecutor* current = &Fiber::current()->executor();
     FiberExecutor& executor = std::ranges::count(threads_, current) > 0 ? *current : workers();
     const OnEventLoop on_loop(executor, workers());
@@ -104,45 +104,28 @@ Result<SessionLease> NodeGateway::borrow(const Identity& identity, CancelToken* 
     return session;
 }
 
-bool NodeGateway::start_fiber(std::function<void()> body) {
+bool Gateway::spawn(std::function<void()> work) {
     ++fibers_;  // Counted before the check, so that shutdown cannot miss the fiber.
     if (is_stopping_) {
         --fibers_;
         return false;
     }
     const Unmetered unmetered;
-    Fiber::start(*threads_[next_thread_++ % threads_.size()],
-                 [this, body = std::move(body)]() mutable {
-                     std::exchange(body, nullptr)();
-                     --fibers_;
-                 });
+    Fiber::start(
+        *threads_[next_thread_++ % threads_.size()], [this, work = std::move(work)]() mutable {
+            const Status status = run_handler(workers(), [&] {
+                work();
+                return Status();
+            });
+            if (!status.ok())
+                wire_.log(Severity::kError, "API task failed: " + status.error().message());
+            work = nullptr;  // Its captures must be destroyed before shutdown continues.
+            --fibers_;
+        });
     return true;
 }
 
-Status NodeGateway::run(const std::function<Status()>& work) {
-    Status status;
-    Event done;
-    const bool has_started = start_fiber([&] {
-        status = run_handler(workers(), work);
-        done.set();
-    });
-    if (!has_started) return gateway_is_stopping();
-    wait_uninterrupted(done);
-    return status;
-}
-
-bool NodeGateway::spawn(std::function<void()> work) {
-    return start_fiber([this, work = std::move(work)] {
-        const Status status = run_handler(workers(), [&] {
-            work();
-            return Status();
-        });
-        if (!status.ok())
-            wire_.log(Severity::kError, "API task failed: " + status.error().message());
-    });
-}
-
-Result<std::string_view> NodeGateway::exposed_schema(std::string_view name) const {
+Result<std::string_view> Gateway::exposed_schema(std::string_view name) const {
     for (const std::string& schema : options_.schemas)
         if (name.empty() || name == schema) return std::string_view(schema);
     return error(SqlState::kInvalidSchemaName, "schema \"{}\" is not exposed", name)

@@ -1,4 +1,4 @@
-#include "api/sessions/pooled_session.h"
+#include "api/sessions/sql_session.h"
 
 #include "api/core/fibers.h"
 #include "api/core/json.h"
@@ -26,8 +26,7 @@ Status check_api_encoding(std::string_view statement) {
 
 }  // namespace
 
-PooledSession::PooledSession(SessionPool& pool, std::unique_ptr<Session> session,
-                             const Login& login)
+SqlSession::SqlSession(SessionPool& pool, std::unique_ptr<Session> session, const Login& login)
     : pool_(pool),
       session_(std::move(session)),
       backend_(static_cast<SessionImpl&>(*session_).backend()),
@@ -52,40 +51,40 @@ PooledSession::PooledSession(SessionPool& pool, std::unique_ptr<Session> session
     };
 }
 
-PooledSession::~PooledSession() {
+SqlSession::~SqlSession() {
     return_to(executor());
     statements_.clear();
     session_.reset();
     --api_counters.sessions;
 }
 
-FiberExecutor& PooledSession::executor() const {
+FiberExecutor& SqlSession::executor() const {
     return backend_.process().executor;
 }
-FiberExecutor& PooledSession::workers() const {
+FiberExecutor& SqlSession::workers() const {
     return backend_.workers();
 }
-Oid PooledSession::database() const {
+Oid SqlSession::database() const {
     return backend_.database();
 }
-Oid PooledSession::role() const {
+Oid SqlSession::role() const {
     return backend_.current_role();
 }
-bool PooledSession::is_terminated() const {
+bool SqlSession::is_terminated() const {
     return session_->cancel_token().reason() >= CancelReason::kIdleInTransactionTimeout;
 }
 
-void PooledSession::cancel() {
+void SqlSession::cancel() {
     is_cancelled_ = true;
     cancel_token().cancel(
         CancelReason::kAdministrator);  // The next statement would clear kUserRequest.
 }
 
-void PooledSession::omit_audited_reads() {
+void SqlSession::omit_audited_reads() {
     backend_.process().is_rechecking_read = true;
 }
 
-Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Catalog> catalog) {
+Status SqlSession::begin_request(const Login& login, std::shared_ptr<const Catalog> catalog) {
     return_to(executor());
     cancel_token().clear_statement();
     catalog_ = std::move(catalog);
@@ -97,7 +96,7 @@ Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Ca
     return installed;
 }
 
-bool PooledSession::has_session_state() {
+bool SqlSession::has_session_state() {
     const SessionSettings& settings = backend_.settings();
     for (const SettingSpec* spec : std::exchange(changed_settings_, {}))
         if (settings.source(*spec) == SettingSource::kSession ||
@@ -110,7 +109,7 @@ bool PooledSession::has_session_state() {
            !backend_.parts().notifications.channels_of(backend_.notifications().mailbox()).empty();
 }
 
-bool PooledSession::end_request() {
+bool SqlSession::end_request() {
     return_to(executor());
     catalog_.reset();
     if (is_discarded_ || is_terminated() || has_session_state()) return false;
@@ -121,7 +120,7 @@ bool PooledSession::end_request() {
     return true;
 }
 
-Status PooledSession::call(std::string_view statement, const std::function<Status()>& work) {
+Status SqlSession::call(std::string_view statement, const std::function<Status()>& work) {
     const OnEventLoop on_loop(executor(), workers());
     cancel_token().clear_statement();
     Status status = cancel_token().check();
@@ -147,7 +146,7 @@ Status PooledSession::call(std::string_view statement, const std::function<Statu
     return status;
 }
 
-Status PooledSession::prepare(const std::string& text) {
+Status SqlSession::prepare(const std::string& text) {
     constexpr std::size_t kMaxStatements = 64, kMaxStatementBytes = 32 * 1024;
     // A schema change may alter the inferred types of parameters, which replanning would keep.
     const std::uint64_t generation = backend_.parts().catalogs.generation();
@@ -171,7 +170,9 @@ Status PooledSession::prepare(const std::string& text) {
     return {};
 }
 
-Result<std::uint64_t> PooledSession::run(const Sql& sql, TextClient& client) {
+Result<std::uint64_t> SqlSession::execute(const Sql& sql, const RowHandler& each_row) {
+    TextClient client(*this);
+    client.each_row = &each_row;
     std::vector<Session::ParameterValue> parameters;
     parameters.reserve(sql.parameters().size());
     for (const std::optional<std::string>& value : sql.parameters()) {
@@ -196,22 +197,33 @@ Result<std::uint64_t> PooledSession::run(const Sql& sql, TextClient& client) {
     return status.take_error();
 }
 
-Result<std::uint64_t> PooledSession::execute(const Sql& sql, const RowHandler& each_row) {
-    TextClient client(*this);
-    client.each_row = &each_row;
-    return run(sql, client);
+Result<std::vector<TextRow>> SqlSession::rows(const Sql& sql) {
+    std::vector<TextRow> rows;
+    TRY(execute(sql, [&](RowView row) {
+        rows.emplace_back(row.begin(), row.end());
+        return Status();
+    }));
+    return rows;
 }
 
-Result<std::uint64_t> PooledSession::copy_in(const Sql& sql, const ByteSource& source) {
-    TextClient client(*this);
-    client.copy_source = &source;
-    return run(sql, client);
+Result<std::optional<std::string>> SqlSession::value(const Sql& sql) {
+    std::optional<std::string> value;
+    bool is_first = true;
+    TRY(execute(sql, [&](RowView row) {
+        if (std::exchange(is_first, false) && !row.empty()) value = row[0];
+        return Status();
+    }));
+    return value;
 }
 
-Result<std::uint64_t> PooledSession::copy_out(const Sql& sql, const ByteSink& sink) {
-    TextClient client(*this);
-    client.copy_sink = &sink;
-    return run(sql, client);
+Status SqlSession::transaction(const std::function<Status()>& body, AccessMode mode) {
+    TRY(execute(mode == AccessMode::kReadOnly ? Sql("BEGIN READ ONLY") : Sql("BEGIN")));
+    if (Status status = body(); !status.ok()) {
+        if (!execute(Sql("ROLLBACK")).ok()) discard();
+        return status;
+    }
+    TRY(execute(Sql("COMMIT")));
+    return {};
 }
 
 }  // namespace aerolith::api
