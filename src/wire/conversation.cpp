@@ -1,7 +1,7 @@
 #include "wire/conversation.h"
 
 #include "common/statement_boundary.h"
-#include "wire/messages/list.h"
+#include "wire/messages/message.h"
 #include "wire/protocol/diagnostics.h"
 #include "wire/protocol/message_writer.h"
 

@@ -1,7 +1,7 @@
 #include "wire/protocol/frame.h"
 
 #include "common/bytes.h"
-#include "wire/messages/list.h"
+#include "wire/messages/message.h"
 
 namespace aerolith {
 
