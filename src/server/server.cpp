@@ -14,7 +14,6 @@
 #include "runtime/fault_report.h"
 #include "server/build_info.h"
 #include "server/http/monitoring_server.h"
-#include "server/instance_backend.h"
 #include "server/log.h"
 #include "server/restart.h"
 #include "server/service_manager.h"
@@ -22,6 +21,7 @@
 #include "sysviews/list.h"
 #include "txn/placement/write_load.h"
 #include "wire/auth/hba_listing.h"
+#include "wire/backend.h"
 #include "wire/wire_server.h"
 
 namespace aerolith {
@@ -72,6 +72,34 @@ Result<uid_t> owner_of(const std::string& directory) {
     }
     return status.st_uid;
 }
+
+/// Implements the protocol server's WireBackend interface on top of an Instance.
+class InstanceBackend final : public WireBackend {
+  public:
+    /// `defaults` are the initial settings of every session. Settings that the client sends override them.
+    InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults)
+        : instance_(instance), defaults_(std::move(defaults)) {}
+
+    Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override {
+        const auto found = TRY(instance_.credentials(asked));
+        return found ? std::optional(found->password_verifier) : std::nullopt;
+    }
+    Result<std::unique_ptr<Session>> start_session(SessionOptions options,
+                                                   FiberExecutor& executor) override {
+        options.settings.insert(options.settings.begin(), defaults_.begin(), defaults_.end());
+        return instance_.start_session(std::move(options), executor);
+    }
+    void cancel(std::int32_t process_id, std::int32_t cancel_key) override {
+        instance_.cancel(process_id, cancel_key);
+    }
+    Status admit(const SessionOptions& asked, Status authenticated) override {
+        return instance_.admit_login(asked, std::move(authenticated));
+    }
+
+  private:
+    Instance& instance_;
+    std::vector<std::pair<std::string, std::string>> defaults_;
+};
 
 std::string hba_file(const ServerOptions& options) {
     return options.data_directory + "/pg_hba.conf";

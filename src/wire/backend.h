@@ -10,20 +10,14 @@
 
 namespace aerolith {
 
-/// The attributes of a role that authentication needs.
-struct RoleCredentials {
-    std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty if unset or expired
-    bool can_login = false;
-    bool superuser = false;
-};
-
 /// The interface through which the protocol server uses the database. Its methods are called on fibers of the I/O
 /// threads.
 class WireBackend {
   public:
     virtual ~WireBackend() = default;
-    /// Returns the credentials of the role `asked.user`, or `nullopt` if there is no such role.
-    virtual Result<std::optional<RoleCredentials>> credentials(const SessionOptions& asked) = 0;
+    /// Returns the stored password of the role `asked.user` (SCRAM-SHA-256$... or md5...; empty if unset or expired),
+    /// or `nullopt` if there is no such role.
+    virtual Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) = 0;
     /// Starts a session for an authenticated client.
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                            FiberExecutor& executor) = 0;

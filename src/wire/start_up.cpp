@@ -1,9 +1,13 @@
 #include "wire/start_up.h"
 
+#include <memory>
+
 #include "common/bytes.h"
+#include "common/statement_boundary.h"
 #include "security/tls.h"
+#include "session/copy_both.h"
 #include "wire/auth/authenticator.h"
-#include "wire/channel_copy_both.h"
+#include "wire/channel.h"
 #include "wire/protocol/diagnostics.h"
 #include "wire/protocol/message_writer.h"
 #include "wire/start_up_packet.h"
@@ -15,6 +19,53 @@ namespace {
 constexpr std::uint32_t kSslRequest = 80877103;
 constexpr std::uint32_t kGssRequest = 80877104;
 constexpr std::uint32_t kCancelRequest = 80877102;
+
+/// The CopyBoth mode of a replication connection. The channel must outlive it.
+class ChannelCopyBoth final : public CopyBoth {
+  public:
+    explicit ChannelCopyBoth(Channel& channel) : channel_(channel) {}
+
+    void begin() override {
+        is_done_ = false;
+        channel_.keep_frame(true);
+        MessageWriter(channel_.output(), 'W').byte(0).int16(0);
+    }
+
+    std::size_t write(std::string_view header, std::string_view body) override {
+        std::string& out = channel_.output();
+        MessageWriter(out, 'd').bytes(header).bytes(body);
+        return out.size();
+    }
+
+    void end() override { write_empty_message(channel_.output(), 'c'); }
+
+    Result<bool> flush(CancelToken& cancel, Deadline deadline) override {
+        return channel_.flush(&cancel, deadline);
+    }
+
+    Result<std::optional<std::string_view>> poll() override {
+        const std::optional<std::string_view> none;
+        if (is_done_) return none;  // further messages are commands
+        channel_.return_to_io_thread();
+        const std::optional<Frame> frame = TRY(vital([&] { return channel_.buffered_frame(); }));
+        if (!frame) return none;
+        if (frame->type == 'd') return std::optional(frame->body);
+        is_done_ = true;
+        if (frame->type == 'c') return none;
+        if (frame->type == 'X')
+            return Error(SqlState::kConnectionFailure, "the replication client has disconnected")
+                .severity(Severity::kFatal);
+        return error(SqlState::kProtocolViolation, "invalid standby message type \"{}\"",
+                     frame->type)
+            .severity(Severity::kFatal);
+    }
+
+    bool is_done() const override { return is_done_; }
+
+  private:
+    Channel& channel_;
+    bool is_done_ = false;
+};
 
 Error too_many_clients() {
     return Error(SqlState::kTooManyConnections, "sorry, too many clients already")
@@ -91,8 +142,8 @@ class StartUp {
         started.session =
             TRY(shared_.backend.start_session(std::move(packet.session), peer_.executor()));
         if (packet.is_replication)
-            started.replication =
-                TRY(started.session->open_replication(make_copy_both(peer_.channel())));
+            started.replication = TRY(started.session->open_replication(
+                std::make_unique<ChannelCopyBoth>(peer_.channel())));
         peer_.channel().return_to_io_thread();
         peer_.set_stage(FrameStage::kSession);
         return started;

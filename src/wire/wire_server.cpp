@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include <boost/algorithm/string/split.hpp>
 #include <thread>
 
 #include "runtime/disk.h"
@@ -28,20 +29,6 @@ Result<std::shared_ptr<const HbaRules>> load_rules(const std::string& file) {
         std::make_shared<HbaRules>(TRY(HbaRules::parse(text, file))));
 }
 
-std::vector<std::string> split_addresses(const std::string& text) {
-    std::vector<std::string> addresses;
-    std::string address;
-    for (char c : text + ",") {
-        if (c != ',' && c != ' ') {
-            address.push_back(c);
-        } else if (!address.empty()) {
-            addresses.push_back(std::move(address));
-            address.clear();
-        }
-    }
-    return addresses;
-}
-
 }  // namespace
 
 struct WireServer::Parts {
@@ -50,7 +37,6 @@ struct WireServer::Parts {
     WireShared shared;
     Listener::Threads threads;
     std::vector<std::unique_ptr<Listener>> listeners;
-    std::string socket_path;
 
     Status bind();
     void accept(IoThread& thread, Transport::Socket socket, PeerAddress address);
@@ -61,12 +47,16 @@ Status WireServer::Parts::bind() {
     auto accepted = [this](IoThread& thread, Transport::Socket socket, PeerAddress address) {
         accept(thread, std::move(socket), std::move(address));
     };
-    for (const std::string& address : split_addresses(options.listen_addresses)) {
-        listeners.push_back(TRY(listen_tcp(threads, address, options.port, accepted)));
+    std::vector<std::string> addresses;
+    boost::split(addresses, options.listen_addresses, [](char c) { return c == ',' || c == ' '; });
+    for (const std::string& address : addresses) {
+        if (!address.empty())
+            listeners.push_back(TRY(listen_tcp(threads, address, options.port, accepted)));
     }
     if (options.port == 0 && !listeners.empty()) options.port = listeners.front()->port();
     if (!options.socket_directory.empty()) {
-        socket_path = fmt::format("{}/.s.PGSQL.{}", options.socket_directory, options.port);
+        const std::string socket_path =
+            fmt::format("{}/.s.PGSQL.{}", options.socket_directory, options.port);
         listeners.push_back(TRY(listen_unix(threads, socket_path, accepted)));
     }
     if (listeners.empty()) {
@@ -153,11 +143,7 @@ int WireServer::connection_count() const {
     return parts_->shared.connections.load();
 }
 int WireServer::port() const {
-    bool has_tcp = !parts_->listeners.empty() && parts_->listeners.front()->port() != 0;
-    return has_tcp ? parts_->listeners.front()->port() : 0;
-}
-const std::string& WireServer::socket_path() const {
-    return parts_->socket_path;
+    return parts_->listeners.empty() ? 0 : parts_->listeners.front()->port();
 }
 const WireShared& WireServer::shared() const {
     return parts_->shared;

@@ -56,7 +56,6 @@ class WireServer {
     /// Returns the port of the first TCP listener, which the kernel chooses if WireOptions::port was 0. Returns 0 if
     /// there is no TCP listener.
     int port() const;
-    const std::string& socket_path() const;
     /// Returns the options, the current pg_hba.conf rules and the TLS context, for other protocols to share.
     const WireShared& shared() const;
 

@@ -111,11 +111,11 @@ Result<bool> FakeSession::execute(std::string_view, std::uint64_t, bool, Client&
     return false;
 }
 
-Result<std::optional<RoleCredentials>> FakeBackend::credentials(const SessionOptions& asked) {
-    if (asked.user == "postgres") return std::optional(RoleCredentials{"", true, true});
-    if (asked.user != "ann") return std::optional<RoleCredentials>();
+Result<std::optional<std::string>> FakeBackend::password_verifier(const SessionOptions& asked) {
+    if (asked.user == "postgres") return std::optional(std::string());
+    if (asked.user != "ann") return std::optional<std::string>();
     static const std::string verifier = ScramVerifier::from_password("secret").print();
-    return std::optional(RoleCredentials{verifier, true, false});
+    return std::optional(verifier);
 }
 
 Result<std::unique_ptr<Session>> FakeBackend::start_session(SessionOptions options,

@@ -72,7 +72,7 @@ class FakeSession final : public Session {
 /// Roles: ann with the password "secret", postgres without any.
 class FakeBackend final : public WireBackend {
   public:
-    Result<std::optional<RoleCredentials>> credentials(const SessionOptions& asked) override;
+    Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override;
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
     void cancel(std::int32_t process_id, std::int32_t cancel_key) override;

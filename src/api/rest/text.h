@@ -53,19 +53,4 @@ std::optional<Number> to_number(std::string_view text) {
     return failure == std::errc() && end == text.end() ? std::optional(value) : std::nullopt;
 }
 
-/// Returns `text` with each byte other than a letter, a digit or one of `kept` written as `escape` and two hex digits.
-inline std::string percent_encoded(std::string_view text, char escape = '%',
-                                   std::string_view kept = "-_.~") {
-    constexpr std::string_view kDigits = "0123456789ABCDEF";
-    std::string result;
-    for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        if ((byte < 128 && std::isalnum(byte)) || kept.find(c) != kept.npos)
-            result += c;
-        else
-            result += {escape, kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-    return result;
-}
-
 }  // namespace aerolith::api::rest

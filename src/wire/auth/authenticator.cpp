@@ -3,13 +3,17 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include <string>
+#include <string_view>
+
 #include "runtime/blocking.h"
 #include "security/hash.h"
 #include "security/md5_password.h"
+#include "security/scram.h"
 #include "security/secure_random.h"
 #include "security/tls.h"
 #include "wire/auth/hba.h"
-#include "wire/auth/scram_exchange.h"
+#include "wire/peer.h"
 #include "wire/protocol/message_reader.h"
 #include "wire/protocol/message_writer.h"
 
@@ -17,7 +21,75 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::int32_t kCleartextPassword = 3, kMd5Password = 5;
+constexpr std::string_view kMechanism = "SCRAM-SHA-256";
+constexpr std::string_view kPlusMechanism = "SCRAM-SHA-256-PLUS";
+enum AuthenticationCode : std::int32_t {
+    kCleartextPassword = 3,
+    kMd5Password = 5,
+    kSasl = 10,
+    kSaslContinue = 11,
+    kSaslFinal = 12
+};
+
+void offer(Peer& peer) {
+    MessageWriter message(peer.channel().output(), 'R');
+    message.int32(kSasl);
+    if (peer.tls()) message.text(kPlusMechanism);
+    message.text(kMechanism).byte('\0');
+}
+
+/// Returns the body of the client's next message. Fails with 08006 if the client disconnects instead of answering, as
+/// psql does to prompt for a password.
+Result<std::string> next_response(Peer& peer) {
+    auto frame = TRY(peer.channel().wait_frame(nullptr));
+    if (!frame)
+        return Error(SqlState::kConnectionFailure, "client disconnected during authentication");
+    return std::string(frame->body);
+}
+
+struct InitialResponse {
+    bool plus = false;
+    std::string data;
+};
+
+/// If the client omits the initial response, it is requested with an empty challenge.
+Result<InitialResponse> read_initial(Peer& peer) {
+    std::string response = TRY(next_response(peer));
+    MessageReader body(response);
+    std::string_view mechanism = TRY(body.text());
+    bool plus = peer.tls() && mechanism == kPlusMechanism;
+    if (!plus && mechanism != kMechanism) {
+        return Error(SqlState::kProtocolViolation,
+                     "client selected an invalid SASL authentication mechanism");
+    }
+    std::int32_t length = TRY(body.int32());
+    if (length < 0) {
+        MessageWriter(peer.channel().output(), 'R').int32(kSaslContinue);
+        return InitialResponse{plus, TRY(next_response(peer))};
+    }
+    std::string_view data = TRY(body.bytes(static_cast<std::size_t>(length)));
+    TRY(body.finish());
+    return InitialResponse{plus, std::string(data)};
+}
+
+/// Runs the SCRAM-SHA-256 SASL exchange. Returns false if the password is wrong. An unknown role, or one without a
+/// SCRAM verifier, goes through the same messages and fails at the end, so that clients cannot learn which roles exist.
+/// The caller must send `last_message` if it admits the client: that message reveals that the password is right.
+Result<bool> exchange_scram(Peer& peer, std::string_view user, const std::string& verifier_text,
+                            std::string_view mock_secret, std::string& last_message) {
+    auto verifier = ScramVerifier::parse(verifier_text);
+    offer(peer);
+    InitialResponse initial = TRY(read_initial(peer));
+    ScramServer scram(verifier ? *verifier : ScramVerifier::mock(user, mock_secret),
+                      {.channel_binding = peer.tls() ? peer.tls()->context().channel_binding() : "",
+                       .plus = initial.plus});
+    std::string challenge = TRY(scram.accept_first(initial.data));
+    MessageWriter(peer.channel().output(), 'R').int32(kSaslContinue).bytes(challenge);
+    std::string response = TRY(next_response(peer));
+    if (!TRY(scram.accept_final(response)) || !verifier) return false;
+    MessageWriter(last_message, 'R').int32(kSaslFinal).bytes(scram.final_message());
+    return true;
+}
 
 Error refused(std::string message) {
     return Error(SqlState::kInvalidAuthorizationSpecification, std::move(message));
@@ -46,10 +118,8 @@ Error password_failed(std::string_view user) {
 
 Result<std::string> ask_for_password(Peer& peer) {
     MessageWriter(peer.channel().output(), 'R').int32(kCleartextPassword);
-    auto frame = TRY(peer.channel().wait_frame(nullptr));
-    if (!frame) return peer_gone();
-    MessageReader body(frame->body);
-    return std::string(TRY(body.text()));
+    const std::string response = TRY(next_response(peer));
+    return std::string(TRY(MessageReader(response).text()));
 }
 
 Status authenticate_ldap(Peer& peer, const WireShared& shared, const LdapOptions& options,
@@ -78,19 +148,17 @@ Status authenticate_certificate(Peer& peer, const WireShared& shared, ClientCert
     return refused(fmt::format("certificate authentication failed for user \"{}\"", user));
 }
 
-Status authenticate_password(Peer& peer, const std::optional<RoleCredentials>& role,
-                             std::string_view user) {
+Status authenticate_password(Peer& peer, std::string_view stored, std::string_view user) {
     const std::string password = TRY(ask_for_password(peer));
-    if (matches_password(role ? role->password_verifier : "", user, password)) return {};
+    if (matches_password(stored, user, password)) return {};
     return password_failed(user);
 }
 
 Status authenticate_md5(Peer& peer, std::string_view stored, std::string_view user) {
     const std::string salt = secure_random_bytes(4);
     MessageWriter(peer.channel().output(), 'R').int32(kMd5Password).bytes(salt);
-    auto frame = TRY(peer.channel().wait_frame(nullptr));
-    if (!frame) return peer_gone();
-    MessageReader body(frame->body);
+    const std::string response = TRY(next_response(peer));
+    MessageReader body(response);
     if (equal_secrets(TRY(body.text()), md5_password(stored.substr(3), salt))) return {};
     return password_failed(user);
 }
@@ -103,24 +171,10 @@ Error no_rule(const Peer& peer, std::string_view user, std::string_view database
 }
 
 std::string authenticated_identity(HbaMethod method, const Peer& peer, const std::string& user) {
-    switch (method) {
-        case HbaMethod::kPeer:
-            return "peer:" + system_user_name(peer.address().user_id);
-        case HbaMethod::kScram:
-            return "scram-sha-256:" + user;
-        case HbaMethod::kMd5:
-            return "md5:" + user;
-        case HbaMethod::kPassword:
-            return "password:" + user;
-        case HbaMethod::kCertificate:
-            return "cert:CN=" + user;
-        case HbaMethod::kLdap:
-            return "ldap:" + user;
-        case HbaMethod::kTrust:
-        case HbaMethod::kReject:
-            break;
-    }
-    return {};
+    if (method == HbaMethod::kTrust) return {};
+    if (method == HbaMethod::kPeer) return "peer:" + system_user_name(peer.address().user_id);
+    if (method == HbaMethod::kCertificate) return "cert:CN=" + user;
+    return fmt::format("{}:{}", kHbaMethodNames[static_cast<int>(method)], user);
 }
 
 /// What run_hba_method() leaves for the admission of the client.
@@ -146,17 +200,17 @@ Result<std::string> run_hba_method(Peer& peer, WireShared& shared, const Session
     if (rule->certificate != ClientCertificate::kNone)
         TRY(authenticate_certificate(peer, shared, rule->certificate, user));
     if (rule->method == HbaMethod::kLdap) TRY(authenticate_ldap(peer, shared, rule->ldap, user));
-    std::optional<RoleCredentials> role = TRY(shared.backend.credentials(asked));
+    const std::optional<std::string> stored = TRY(shared.backend.password_verifier(asked));
+    const std::string verifier = stored.value_or("");
     peer.channel().return_to_io_thread();
-    if (rule->method == HbaMethod::kPassword) TRY(authenticate_password(peer, role, user));
-    if (rule->method == HbaMethod::kMd5 && role && is_md5_password(role->password_verifier)) {
-        TRY(authenticate_md5(peer, role->password_verifier, user));
+    if (rule->method == HbaMethod::kPassword) TRY(authenticate_password(peer, verifier, user));
+    if (rule->method == HbaMethod::kMd5 && is_md5_password(verifier)) {
+        TRY(authenticate_md5(peer, verifier, user));
     } else if (rule->method == HbaMethod::kScram || rule->method == HbaMethod::kMd5) {
-        std::string verifier = role ? role->password_verifier : "";
         if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret, attempt.last_message)))
             return password_failed(user);
     }
-    if (!role) return refused(fmt::format("role \"{}\" does not exist", user));
+    if (!stored) return refused(fmt::format("role \"{}\" does not exist", user));
     return authenticated_identity(rule->method, peer, user);
 }
 

@@ -1,5 +1,7 @@
 #include "wire/auth/hba.h"
 
+#include <algorithm>
+
 namespace aerolith {
 
 namespace {
@@ -9,13 +11,6 @@ bool names_database(const std::vector<HbaRule::Word>& words, const HbaRequest& r
         if (word.is("all")) return true;
         if (word.is("replication")) continue;
         if (request.database == (word.is("sameuser") ? request.user : std::string_view(word.text))) return true;
-    }
-    return false;
-}
-
-bool names_user(const std::vector<HbaRule::Word>& words, std::string_view user) {
-    for (const HbaRule::Word& word : words) {
-        if (word.is("all") || word.text == user) return true;
     }
     return false;
 }
@@ -36,7 +31,10 @@ bool HbaRule::matches(const HbaRequest& request) const {
     if (kind == Kind::kHostNoSsl && request.is_encrypted) return false;
     if (kind != Kind::kLocal && !any_address && !is_in_network(request.address, network, mask))
         return false;
-    return names_database(databases, request) && names_user(users, request.user);
+    const auto names_user = [&](const Word& word) {
+        return word.is("all") || word.text == request.user;
+    };
+    return names_database(databases, request) && std::ranges::any_of(users, names_user);
 }
 
 const HbaRule* HbaRules::find(const HbaRequest& request) const {

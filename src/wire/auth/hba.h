@@ -21,6 +21,10 @@ enum class HbaMethod : std::uint8_t {
     kLdap,
     kMd5  ///< SCRAM, or MD5 if the role's password is stored as an MD5 hash
 };
+/// The keywords of the methods, in the order of HbaMethod.
+inline constexpr std::string_view kHbaMethodNames[] = {
+    "trust", "reject", "peer", "scram-sha-256", "password", "cert", "ldap", "md5"};
+
 /// The client certificate that a rule requires in addition to its method: none, any that the CA has signed (verify-ca),
 /// or one whose common name is also the role name (verify-full).
 enum class ClientCertificate : std::uint8_t { kNone, kAny, kOfUser };
@@ -75,7 +79,6 @@ class HbaRules {
 
     /// Returns the first matching rule, or nullptr if there is none and the connection must be rejected.
     const HbaRule* find(const HbaRequest& request) const;
-    const std::vector<HbaRule>& rules() const { return rules_; }
 
   private:
     std::vector<HbaRule> rules_;

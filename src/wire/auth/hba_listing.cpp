@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 
+#include "common/uri_text.h"
 #include "runtime/disk.h"
 #include "wire/auth/hba.h"
 
@@ -22,12 +23,10 @@ std::vector<std::string> texts_of(const std::vector<HbaRule::Word>& words) {
 
 AccessRule described(const HbaRule& rule) {
     constexpr std::string_view kTypes[] = {"local", "host", "hostssl", "hostnossl"};
-    constexpr std::string_view kMethods[] = {"trust",    "reject", "peer", "scram-sha-256",
-                                             "password", "cert",   "ldap", "md5"};
     AccessRule shown{.type = std::string(kTypes[static_cast<int>(rule.kind)]),
                      .databases = texts_of(rule.databases),
                      .users = texts_of(rule.users),
-                     .method = std::string(kMethods[static_cast<int>(rule.method)]),
+                     .method = std::string(kHbaMethodNames[static_cast<int>(rule.method)]),
                      .options = rule.options};
     if (rule.any_address) shown.address = "all";
     if (!rule.network.empty()) {
@@ -44,9 +43,7 @@ Result<std::vector<AccessRule>> list_access_rules(const std::string& file) {
     std::vector<AccessRule> rules;
     std::string_view rest = text;
     for (int line = 1; !rest.empty(); ++line) {
-        const std::size_t end = std::min(rest.find('\n'), rest.size());
-        const Result<std::optional<HbaRule>> rule = parse_hba_line(rest.substr(0, end));
-        rest.remove_prefix(std::min(end + 1, rest.size()));
+        const Result<std::optional<HbaRule>> rule = parse_hba_line(take_before(rest, "\n"));
         if (rule.ok() && !*rule) continue;
         rules.push_back(rule.ok() ? described(**rule)
                                   : AccessRule{.error = std::string(rule.error().message())});

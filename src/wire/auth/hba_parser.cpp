@@ -1,7 +1,7 @@
-#include <arpa/inet.h>
 
 #include <charconv>
 
+#include "common/uri_text.h"
 #include "wire/auth/hba.h"
 
 namespace aerolith {
@@ -66,29 +66,16 @@ Result<HbaRule::Kind> parse_kind(const std::string& word) {
 }
 
 Result<HbaMethod> parse_method(const std::string& word, bool is_local) {
-    if (word == "trust") return HbaMethod::kTrust;
-    if (word == "reject") return HbaMethod::kReject;
-    if (word == "scram-sha-256") return HbaMethod::kScram;
-    if (word == "md5") return HbaMethod::kMd5;
-    if (word == "password") return HbaMethod::kPassword;
-    if (word == "peer") {
-        if (!is_local) return invalid("peer authentication is only supported on local sockets");
-        return HbaMethod::kPeer;
-    }
-    if (word == "cert") return HbaMethod::kCertificate;
-    if (word == "ldap") return HbaMethod::kLdap;
+    if (word == "peer" && !is_local)
+        return invalid("peer authentication is only supported on local sockets");
+    if (const auto* name = std::ranges::find(kHbaMethodNames, std::string_view(word));
+        name != std::end(kHbaMethodNames))
+        return static_cast<HbaMethod>(name - kHbaMethodNames);
     for (const char* known : {"ident", "gss", "sspi", "pam", "bsd", "radius"}) {
         if (word == known)
             return invalid(fmt::format("authentication method \"{}\" is not supported yet", word));
     }
     return invalid(fmt::format("invalid authentication method \"{}\"", word));
-}
-
-std::string address_bytes(const std::string& text) {
-    unsigned char bytes[16];
-    if (inet_pton(AF_INET, text.c_str(), bytes) == 1) return {reinterpret_cast<char*>(bytes), 4};
-    if (inet_pton(AF_INET6, text.c_str(), bytes) == 1) return {reinterpret_cast<char*>(bytes), 16};
-    return "";
 }
 
 std::string mask_of_bits(std::size_t bytes, int bits) {
@@ -106,7 +93,7 @@ Result<std::size_t> parse_address(HbaRule& rule, const std::vector<Field>& field
         return std::size_t{1};
     }
     std::size_t slash = word.text.find('/');
-    rule.network = address_bytes(word.text.substr(0, slash));
+    rule.network = ip_address_bytes(word.text.substr(0, slash));
     if (rule.network.empty()) {
         return invalid(fmt::format("\"{}\" is not an IP address; host names are not supported yet",
                                    word.text));
@@ -123,7 +110,7 @@ Result<std::size_t> parse_address(HbaRule& rule, const std::vector<Field>& field
         return std::size_t{1};
     }
     if (fields.size() < 5) return invalid("end-of-line before netmask specification");
-    rule.mask = address_bytes(fields[4].front().text);
+    rule.mask = ip_address_bytes(fields[4].front().text);
     if (rule.mask.size() != rule.network.size()) {
         return invalid(fmt::format("invalid IP mask \"{}\"", fields[4].front().text));
     }
@@ -200,9 +187,7 @@ Result<std::optional<HbaRule>> parse_hba_line(std::string_view line) {
 Result<HbaRules> HbaRules::parse(std::string_view text, std::string_view file_name) {
     HbaRules rules;
     for (int number = 1; !text.empty(); ++number) {
-        std::size_t end = std::min(text.find('\n'), text.size());
-        auto rule = parse_hba_line(text.substr(0, end));
-        text.remove_prefix(std::min(end + 1, text.size()));
+        auto rule = parse_hba_line(take_before(text, "\n"));
         if (!rule.ok()) {
             return std::move(rule.error())
                 .context(fmt::format("line {} of configuration file \"{}\"", number, file_name));

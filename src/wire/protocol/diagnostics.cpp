@@ -1,19 +1,16 @@
 #include "wire/protocol/diagnostics.h"
 
+#include "types/text/utf8.h"
 #include "wire/protocol/message_writer.h"
 
 namespace aerolith {
 
-int character_position(std::string_view text, int byte_offset) {
-    auto end = std::min(text.size(), static_cast<std::size_t>(byte_offset));
-    int characters = 1;
-    for (std::size_t i = 0; i < end; ++i) {
-        if ((static_cast<unsigned char>(text[i]) & 0xC0) != 0x80) ++characters;
-    }
-    return characters;
-}
-
 namespace {
+
+/// Converts a byte offset in UTF-8 `text` to a 1-based character position.
+std::size_t character_position(std::string_view text, int byte_offset) {
+    return 1 + count_characters(text.substr(0, static_cast<std::size_t>(byte_offset)));
+}
 
 Result<Diagnostic> encode(Diagnostic diagnostic, const Encoding& encoding) {
     for (std::string Diagnostic::*text :

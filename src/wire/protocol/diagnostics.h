@@ -14,7 +14,4 @@ namespace aerolith {
 void append_diagnostic(std::string& out, const Diagnostic& diagnostic, const Encoding& encoding,
                        std::string_view statement = {});
 
-/// Converts a byte offset in UTF-8 `text` to a 1-based character position.
-int character_position(std::string_view text, int byte_offset);
-
 }  // namespace aerolith

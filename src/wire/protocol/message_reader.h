@@ -25,8 +25,6 @@ class MessageReader {
     Result<std::string_view> text();
     /// Fails with 08P01 if any bytes remain unread.
     Status finish() const;
-    std::size_t left() const { return rest_.size(); }
-    bool at_end() const { return rest_.empty(); }
 
   private:
     std::string_view rest_;
