@@ -1,6 +1,7 @@
 // Amazon S3's REST API: PutObject, GetObject, DeleteObject, ListObjectsV2. libcurl signs (Signature Version 4).
 #include "backup/object_store.h"
 #include "backup/s3_response.h"
+#include "common/uri_text.h"
 #include "runtime/http_client.h"
 #include "security/digest.h"
 #include "security/hash.h"
@@ -14,38 +15,26 @@ std::string environment(const char* name, std::string_view otherwise = {}) {
     return std::string(value && *value ? value : otherwise);
 }
 
-/// Percent-encodes as Signature Version 4 requires, because libcurl signs the URL as given.
-std::string uri_encoded(std::string_view text, bool keeps_slashes) {
-    std::string encoded;
-    for (const unsigned char c : text) {
-        const bool stays = (c < 0x80 && std::isalnum(c)) || c == '-' || c == '_' || c == '.' ||
-                           c == '~' || (c == '/' && keeps_slashes);
-        encoded += stays ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
-    }
-    return encoded;
-}
-
 class S3Store final : public ObjectStore {
   public:
     S3Store(std::string_view bucket, std::string prefix, CancelToken& cancel)
         : prefix_(std::move(prefix)), cancel_(cancel) {
         std::string endpoint = environment("AWS_ENDPOINT_URL");
         while (endpoint.ends_with('/')) endpoint.pop_back();
-        bucket_url_ = endpoint.empty()
-                          ? fmt::format("https://{}.s3.{}.amazonaws.com/",
-                                        uri_encoded(bucket, false), region_)
-                          : fmt::format("{}/{}/", endpoint, uri_encoded(bucket, false));
+        bucket_url_ = endpoint.empty() ? fmt::format("https://{}.s3.{}.amazonaws.com/",
+                                                     percent_encoded(bucket), region_)
+                                       : fmt::format("{}/{}/", endpoint, percent_encoded(bucket));
     }
 
     bool has_credentials() const { return !key_id_.empty() && !secret_.empty(); }
 
     Status put(const std::string& name, std::string_view bytes) override {
-        TRY(ask("PUT", uri_encoded(prefix_ + name, true), bytes));
+        TRY(ask("PUT", object_path(name), bytes));
         return {};
     }
 
     Result<std::string> get(const std::string& name) override {
-        return ask("GET", uri_encoded(prefix_ + name, true));
+        return ask("GET", object_path(name));
     }
 
     Result<std::vector<std::string>> list(const std::string& folder) override {
@@ -53,9 +42,8 @@ class S3Store final : public ObjectStore {
         std::vector<std::string> names;
         for (;;) {
             // The parameters in the order in which they are signed.
-            std::string query = "?list-type=2&prefix=" + uri_encoded(prefix, false);
-            if (!names.empty())
-                query += "&start-after=" + uri_encoded(prefix + names.back(), false);
+            std::string query = "?list-type=2&prefix=" + percent_encoded(prefix);
+            if (!names.empty()) query += "&start-after=" + percent_encoded(prefix + names.back());
             const S3Response page = parse_s3_response(TRY(ask("GET", query)));
             const std::size_t before = names.size();
             for (const std::string_view key : page.keys)
@@ -71,7 +59,7 @@ class S3Store final : public ObjectStore {
     }
 
     Status remove(const std::string& name) override {
-        TRY(ask("DELETE", uri_encoded(prefix_ + name, true)));
+        TRY(ask("DELETE", object_path(name)));
         return {};
     }
 
@@ -80,6 +68,11 @@ class S3Store final : public ObjectStore {
         long status = 0;  // 0 if there was no response; `body` then holds the error
         std::string body;
     };
+
+    /// Percent-encodes as Signature Version 4 requires, because libcurl signs the URL as given.
+    std::string object_path(const std::string& name) const {
+        return percent_encoded(prefix_ + name, '%', "-_.~/");
+    }
 
     /// Sends a request. Retries server and network errors for about half a minute.
     Result<std::string> ask(std::string_view method, const std::string& target,
@@ -104,7 +97,7 @@ class S3Store final : public ObjectStore {
                      "could not {} {}{}: {}", method, bucket_url_, target,
                      answer.status == 0
                          ? answer.body
-                         : fmt::format("status {} {}", answer.status, uri_encoded(code, false)));
+                         : fmt::format("status {} {}", answer.status, percent_encoded(code)));
     }
 
     Answer ask_once(std::string_view method, const std::string& url, std::string_view body) const {

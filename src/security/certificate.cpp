@@ -1,5 +1,6 @@
 #include "security/certificate.h"
 
+#include "common/uri_text.h"
 #include "security/x509_tools.h"
 
 namespace aerolith {
@@ -11,7 +12,7 @@ bool fill_self_signed(X509* certificate, EVP_PKEY* key, const CertificateRequest
     std::string names;
     for (const std::string& each : request.names) {
         names += fmt::format("{}{}:{}", names.empty() ? "" : ",",
-                             is_internet_address(each) ? "IP" : "DNS", each);
+                             ip_address_bytes(each).empty() ? "DNS" : "IP", each);
     }
     return begin_certificate(certificate, key, request.days) &&
            add_name_entry(name, "CN", request.common_name) &&

@@ -4,9 +4,9 @@
 #define CRYPTOKI_GNU  // otherwise the header defines macros with names such as "value"
 #include <p11-kit-1/p11-kit/pkcs11.h>
 
-#include <charconv>
 #include <vector>
 
+#include "common/uri_text.h"
 #include "security/secure_random.h"
 
 namespace aerolith {
@@ -21,30 +21,16 @@ Error invalid_pkcs11_uri(std::string_view cause) {
         .hint("Use pkcs11:token=LABEL;object=LABEL?module-path=PATH&pin-source=PATH.");
 }
 
-Result<std::string> decode_pkcs11_value(std::string_view text) {
-    std::string decoded;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        auto byte = static_cast<unsigned char>(text[at]);
-        if (byte == '%') {
-            const char* digits = text.data() + at + 1;
-            at += 2;
-            if (at >= text.size() ||
-                std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2)
-                return invalid_pkcs11_uri("malformed percent-encoding");
-        }
-        decoded += static_cast<char>(byte);
-    }
-    return decoded;
-}
-
 Result<Pkcs11Uri> parse_pkcs11_uri(std::string_view text) {
     Pkcs11Uri uri;
     while (!text.empty()) {
         const std::string_view attribute = text.substr(0, text.find_first_of(";?&"));
         text.remove_prefix(std::min(text.size(), attribute.size() + 1));
-        const std::string_view name = attribute.substr(0, attribute.find('='));
-        const std::string value =
-            TRY(decode_pkcs11_value(attribute.substr(std::min(attribute.size(), name.size() + 1))));
+        std::string_view encoded = attribute;
+        const std::string_view name = take_before(encoded, "=");
+        const std::optional<std::string> decoded = percent_decoded(encoded);
+        if (!decoded) return invalid_pkcs11_uri("malformed percent-encoding");
+        const std::string& value = *decoded;
         if (name == "token")
             uri.token = value;
         else if (name == "object")

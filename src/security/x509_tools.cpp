@@ -1,6 +1,5 @@
 #include "security/x509_tools.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <openssl/bn.h>
 #include <unistd.h>
@@ -30,12 +29,6 @@ std::string content(BIO* memory) {
 
 Error certificate_failed() {
     return Error(SqlState::kInternalError, "could not generate certificate");
-}
-
-bool is_internet_address(const std::string& name) {
-    unsigned char bytes[16];
-    return inet_pton(AF_INET, name.c_str(), bytes) == 1 ||
-           inet_pton(AF_INET6, name.c_str(), bytes) == 1;
 }
 
 bool begin_certificate(X509* certificate, EVP_PKEY* key, int days) {

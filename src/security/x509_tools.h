@@ -28,8 +28,6 @@ using OpensslMemory = std::unique_ptr<BIO, OpensslRelease<BIO_free_all>>;
 
 /// Returns the generic error for an OpenSSL failure during certificate generation.
 Error certificate_failed();
-/// Returns true if `name` is an IPv4 or IPv6 address.
-bool is_internet_address(const std::string& name);
 
 /// Sets the certificate's version, a random serial number, the public key and a validity period of `days` days. Returns
 /// false on failure.

@@ -1,10 +1,9 @@
 #include "api/auth/role_access.h"
 
-#include <arpa/inet.h>
-
 #include "catalog/api_tokens.h"
 #include "catalog/authority.h"
 #include "catalog/global_settings.h"
+#include "common/uri_text.h"
 #include "security/hash.h"
 #include "session/settings/setting_files.h"
 #include "session/settings/setting_values.h"
@@ -15,13 +14,6 @@ namespace aerolith::api {
 namespace {
 
 constexpr SqlState kLoginRejected = SqlState::kInvalidAuthorizationSpecification;
-
-std::string packed_ip_address(const std::string& host) {
-    char bytes[16];
-    if (inet_pton(AF_INET, host.c_str(), bytes) == 1) return {bytes, 4};
-    if (inet_pton(AF_INET6, host.c_str(), bytes) == 1) return {bytes, 16};
-    return {};
-}
 
 /// Returns the "name=value" entries of ALTER ROLE and ALTER DATABASE that apply, by increasing priority.
 std::vector<std::string_view> stored_settings_of(const RoleDescriptor& role,
@@ -92,7 +84,7 @@ Status check_role_may_connect(const Login& login, const RoleDescriptor& role,
 
 Result<const HbaRule*> find_admitting_rule(const Login& login) {
     const HbaRule* rule = login.rules->find({.is_encrypted = login.client.is_encrypted,
-                                             .address = packed_ip_address(login.client.host),
+                                             .address = ip_address_bytes(login.client.host),
                                              .database = login.session.database,
                                              .user = login.role});
     if (!rule || rule->method == HbaMethod::kReject)

@@ -6,19 +6,13 @@
 #include <charconv>
 
 #include "api/core/json.h"
+#include "common/uri_text.h"
 
 namespace aerolith::api {
 namespace {
 
 Error malformed_request(std::string_view reason) {
     return error(SqlState::kProtocolViolation, "malformed HTTP request: {}", reason);
-}
-
-/// Removes and returns the text before the first `separator`, and drops the separator.
-std::string_view take_target_part(std::string_view& text, char separator) {
-    const std::string_view part = text.substr(0, text.find(separator));
-    text.remove_prefix(std::min(part.size() + 1, text.size()));
-    return part;
 }
 
 /// `plus` replaces a plus sign. As in the WHATWG URL standard, a percent sign without two digits stands for itself.
@@ -41,12 +35,12 @@ Status split_request_target(Request& request) {
     if (!request.target.starts_with('/')) return malformed_request("the target is not a path");
     std::string_view query = std::string_view(request.target).substr(1);
     request.segments.reserve(8);
-    for (std::string_view path = take_target_part(query, '?'); !path.empty();)
-        request.segments.push_back(TRY(decode_target_part(take_target_part(path, '/'), '+')));
+    for (std::string_view path = take_before(query, "?"); !path.empty();)
+        request.segments.push_back(TRY(decode_target_part(take_before(path, "/"), '+')));
     while (!query.empty()) {
-        std::string_view pair = take_target_part(query, '&');
+        std::string_view pair = take_before(query, "&");
         if (pair.empty()) continue;
-        std::string name = TRY(decode_target_part(take_target_part(pair, '='), ' '));
+        std::string name = TRY(decode_target_part(take_before(pair, "="), ' '));
         std::string value = TRY(decode_target_part(pair, ' '));
         request.query.emplace_back(std::move(name), std::move(value));
     }

@@ -113,20 +113,12 @@ Result<Payload> parse_csv_rows(std::string_view body) {
 }
 
 Result<std::string> form_decoded(std::string_view text) {
-    std::string result;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        unsigned char byte = text[at] == '+' ? ' ' : text[at];
-        if (byte == '%') {
-            const std::string_view digits = text.substr(at + 1, 2);
-            if (digits.size() != 2 ||
-                std::from_chars(digits.begin(), digits.end(), byte, 16).ptr != digits.end())
-                return pgrst<102>("Invalid percent encoding in the form");
-            at += 2;
-        }
-        result += static_cast<char>(byte);
-    }
-    TRY(check_request_text(result));
-    return result;
+    std::string spaced(text);
+    std::ranges::replace(spaced, '+', ' ');
+    std::optional<std::string> decoded = percent_decoded(spaced);
+    if (!decoded) return pgrst<102>("Invalid percent encoding in the form");
+    TRY(check_request_text(*decoded));
+    return std::move(*decoded);
 }
 
 Result<Payload> parse_form_row(std::string_view body) {

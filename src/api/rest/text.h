@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/uri_text.h"
+
 namespace aerolith::api::rest {
 
 /// Returns `text` without leading and trailing `characters`.

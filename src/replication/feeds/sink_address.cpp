@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "common/uri_text.h"
+
 namespace aerolith {
 namespace {
 
@@ -28,20 +30,13 @@ Result<std::string> decode_sink_parameter(std::string_view text) {
     return decoded;
 }
 
-/// Removes the text up to the first `separator` from `rest`, and returns it without the separator.
-std::string_view take_uri_part(std::string_view& rest, std::string_view separator) {
-    const std::string_view part = rest.substr(0, rest.find(separator));
-    rest.remove_prefix(std::min(rest.size(), part.size() + separator.size()));
-    return part;
-}
-
 }  // namespace
 
 Result<SinkAddress> SinkAddress::parse(std::string_view uri) {
     constexpr std::string_view kSchemes[] = {"kafka", "http", "https", "file", "s3"};
     SinkAddress address;
-    address.scheme = take_uri_part(uri, "://");
-    address.location = take_uri_part(uri, address.is_webhook() ? "#" : "?");
+    address.scheme = take_before(uri, "://");
+    address.location = take_before(uri, address.is_webhook() ? "#" : "?");
     const bool is_file = address.scheme == "file";
     if (std::ranges::count(kSchemes, address.scheme) == 0 || address.location.empty() ||
         address.location.starts_with('/') != is_file)
@@ -50,8 +45,8 @@ Result<SinkAddress> SinkAddress::parse(std::string_view uri) {
     if (!is_file && !address.is_webhook() && address.location.find('@') != std::string::npos)
         return invalid_sink("only a webhook can have credentials before its host");
     while (!uri.empty()) {
-        std::string_view value = take_uri_part(uri, "&");
-        const std::string name(take_uri_part(value, "="));
+        std::string_view value = take_before(uri, "&");
+        const std::string name(take_before(value, "="));
         address.parameters[name] = TRY(decode_sink_parameter(value));
     }
     return address;

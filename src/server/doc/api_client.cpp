@@ -1,4 +1,5 @@
 #include "server/doc/api_client.h"
+#include "common/uri_text.h"
 #include "types/text/utf8.h"
 
 namespace aerolith::doc {
@@ -74,11 +75,7 @@ std::string ApiClient::etag() const {
 }
 
 std::string url_encoded(std::string_view text) {
-    std::string encoded;
-    for (const unsigned char byte : text)
-        encoded += byte < 128 && std::isalnum(byte) ? std::string(1, static_cast<char>(byte))
-                                                    : fmt::format("%{:02X}", byte);
-    return encoded;
+    return percent_encoded(text, '%', "");
 }
 
 std::string collection_path(const DocOptions& options, std::string_view resource) {
