@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+// Helpers for the text of URIs and of the addresses in them.
+
 namespace aerolith {
 
 /// Removes the text up to and including the first `separator` from `rest`, and returns it without the separator. Takes

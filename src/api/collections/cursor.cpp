@@ -1,23 +1,18 @@
 #include "api/collections/cursor.h"
 #include <charconv>
 
+#include "security/digest.h"
+
 namespace aerolith::api::collections {
 
-std::string hex_digits(std::string_view bytes) {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    std::string digits;
-    for (const unsigned char byte : bytes) (digits += kDigits[byte >> 4]) += kDigits[byte & 15];
-    return digits;
-}
-
 std::string key_parameter(std::string_view field, std::string_view key) {
-    return field == "_id" ? std::string(key) : "\\x" + hex_digits(key);
+    return field == "_id" ? std::string(key) : "\\x" + to_hex(key);
 }
 
 std::string cursor_prefix(const std::vector<SortField>& order) {
     std::string fields;
     for (const SortField& field : order) (fields += field.descending ? '-' : '+') += field.path;
-    return hex_digits(fields);
+    return to_hex(fields);
 }
 
 Result<std::vector<std::string>> decode_cursor(std::string_view cursor,

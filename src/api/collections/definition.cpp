@@ -54,12 +54,10 @@ Result<Sql> field_time_sql(const std::string& field) {
     for (const FieldPathStep& step : TRY(parse_plain_field_path(field)))
         text.add(",").literal(step.name);
     text.add(")");
-    Sql time("CASE WHEN ");
-    time.add(text)
-        .add(" LIKE '____-__-__%' AND pg_input_is_valid(")
-        .add(text)
-        .add(", 'timestamptz')");
-    return time.add(" THEN ").add(text).add("::timestamptz END");
+    return compose(
+        "CASE WHEN {} LIKE '____-__-__%' AND pg_input_is_valid({}, 'timestamptz') THEN "
+        "{}::timestamptz END",
+        text, text, text);
 }
 
 Result<Sql> expiry_options_sql(const Json& definition) {

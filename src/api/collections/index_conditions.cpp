@@ -16,17 +16,13 @@ std::string stored_key(std::string_view field, JsonbView value) {
     return key;
 }
 
-std::string key_array(std::string_view field, const std::vector<JsonbView>& values) {
+Sql key_array(std::string_view field, const std::vector<JsonbView>& values) {
     std::string array = "{";
     for (const JsonbView value : values) {
-        array += array.size() > 1 ? ",\"" : "\"";
-        for (const char character : key_parameter(field, stored_key(field, value))) {
-            if (character == '"' || character == '\\') array += '\\';
-            array += character;
-        }
-        array += '"';
+        if (array.size() > 1) array += ',';
+        array += quoted_element(key_parameter(field, stored_key(field, value)));
     }
-    return array += '}';
+    return Sql().parameter(array += '}');
 }
 
 /// Returns a SQL/JSON predicate for "the field has one of the values". Lax mode enters arrays as filters do.
@@ -105,11 +101,8 @@ class IndexConditionBuilder {
         if (filter.kind == Kind::kIn && filter.values.size() == 1)
             return add_comparison(field, " = ", stored_key(field, filter.values[0]), all.sql);
         if (filter.kind == Kind::kIn)
-            all.sql.separate(" AND ")
-                .add(ordered_key_sql(field))
-                .add(" = ANY (")
-                .parameter(key_array(field, filter.values))
-                .add(")");
+            all.sql.separate(" AND ").add(
+                compose("{} = ANY ({})", ordered_key_sql(field), key_array(field, filter.values)));
         if (!filter.is_range()) return;
         KeyBounds& bounds = all.bounds[field];
         std::string key = stored_key(field, filter.values[0]);
@@ -142,16 +135,11 @@ class IndexConditionBuilder {
         // Null, which sorts first, also matches a missing field.
         const bool is_plain = !has_position && values[0].kind() != JsonKind::kNull;
         if (indexed_.multikey.contains(field) && (is_plain || !is_in_element))
-            all.sql.separate(" AND ")
-                .add(multikey_sql(field))
-                .add(" && ")
-                .parameter(key_array(field, values))
-                .add("::bytea[]");
+            all.sql.separate(" AND ").add(
+                compose("{} && {}::bytea[]", multikey_sql(field), key_array(field, values)));
         else if (indexed_.has_wildcard && is_plain && values.size() <= kMaxConditions)
-            all.sql.separate(" AND ")
-                .add("doc @@ ")
-                .parameter(wildcard_predicate(field, values))
-                .add("::jsonpath");
+            all.sql.separate(" AND ").add(
+                compose("doc @@ {}::jsonpath", Sql().parameter(wildcard_predicate(field, values))));
     }
 
     const IndexedFields& indexed_;

@@ -1,5 +1,6 @@
 #include "api/collections/cursor.h"
 #include "api/collections/query_sql.h"
+#include "security/digest.h"
 
 namespace aerolith::api::collections {
 
@@ -30,7 +31,7 @@ Sql page_sql(const QuerySql& query, std::int64_t size) {
 std::string cursor_after(const QuerySql& query, RowView row) {
     std::string cursor = cursor_prefix(query.order());
     for (const auto& key : row.subspan(kFirstSortKeyColumn)) (cursor += '.') += key.value_or("");
-    return (cursor += '.') += hex_digits(row[0].value_or(""));
+    return (cursor += '.') += to_hex(row[0].value_or(""));
 }
 
 }  // namespace

@@ -34,8 +34,7 @@ Result<QuerySql> QuerySql::build(SqlSession& session, const CollectionName& name
         built.projection_ = query.projection;
     }
     built.clauses_.add(" FROM ").name(name.schema, name.table);
-    const Sql where = TRY(built.conditions(query));
-    if (!where.empty()) built.clauses_.add(" WHERE ").add(where);
+    built.clauses_.add(clause(" WHERE ", TRY(built.conditions(query))));
     Sql order;
     for (const SortField& field : built.order_) {
         order.separate(", ").add(built.sort_key(field));
@@ -104,11 +103,8 @@ Sql QuerySql::sort_key(const SortField& field) const {
 
 Sql QuerySql::projected(SqlText document) const {
     if (projection_.empty()) return Sql(document);
-    return Sql("aerolith.document_project(")
-        .add(document)
-        .add(", ")
-        .parameter(projection_)
-        .add("::jsonb)");
+    return compose("aerolith.document_project({}, {}::jsonb)", Sql(document),
+                   Sql().parameter(projection_));
 }
 
 }  // namespace aerolith::api::collections

@@ -70,4 +70,25 @@ std::string Sql::text() const {
     return text;
 }
 
+Sql compose_all(SqlText pattern, std::initializer_list<const Sql*> parts) {
+    Sql sql;
+    for (const Sql* part : parts) {
+        SqlText before = pattern;
+        before.text = pattern.text.substr(0, pattern.text.find("{}"));
+        pattern.text = pattern.text.substr(before.text.size() + 2);
+        sql.add(before).add(*part);
+    }
+    sql.add(pattern);
+    return sql;
+}
+
+std::string quoted_element(std::string_view text) {
+    std::string quoted = "\"";
+    for (const char character : text) {
+        if (character == '"' || character == '\\') quoted += '\\';
+        quoted += character;
+    }
+    return quoted += '"';
+}
+
 }  // namespace aerolith::api

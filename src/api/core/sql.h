@@ -58,4 +58,24 @@ class Sql {
     std::vector<std::optional<std::string>> parameters_;
 };
 
+/// Returns `pattern` with each "{}" replaced by the next of `parts`.
+Sql compose_all(SqlText pattern, std::initializer_list<const Sql*> parts);
+template <class... Parts>
+Sql compose(SqlText pattern, const Parts&... parts) {
+    return compose_all(pattern, {&parts...});
+}
+
+/// Returns the qualified name of a table, function or type.
+inline Sql qualified(const auto& object) {
+    return Sql().name(object.schema, object.name);
+}
+
+/// Returns `keyword` followed by `body`, or an empty fragment if `body` is empty.
+inline Sql clause(SqlText keyword, const Sql& body) {
+    return body.empty() ? Sql() : Sql(keyword).add(body);
+}
+
+/// Returns `text` in double quotes with backslash escapes, as an element of an array constant.
+std::string quoted_element(std::string_view text);
+
 }  // namespace aerolith::api

@@ -4,6 +4,7 @@
 
 #include "api/rest/codes.h"
 #include "api/rest/expressions.h"
+#include "security/digest.h"
 #include "types/type.h"
 
 namespace aerolith::api::rest {
@@ -57,12 +58,8 @@ Sql argument_sql(const schema::Parameter& parameter, const Payload& arguments) {
             if (member.first == parameter.name) repeated.items.push_back(member.second);
         value = &repeated;
     }
-    return Sql()
-        .name(parameter.name)
-        .add(" => ")
-        .add(value_sql(value, *parameter.type, arguments.is_text))
-        .add("::")
-        .add(type_sql(*parameter.type));
+    return compose("{} => {}::{}", Sql().name(parameter.name),
+                   value_sql(value, *parameter.type, arguments.is_text), type_sql(*parameter.type));
 }
 
 /// In named notation, SQL finds a variadic function only if the last argument is marked VARIADIC and is at the
@@ -87,16 +84,13 @@ Result<Sql> argument_list_sql(const schema::Function& function, const Payload& a
 }
 
 Call call_of(const schema::Function& function, const Sql& arguments) {
-    return {&function, Sql().name(function.schema, function.name).add("(").add(arguments).add(")")};
+    return {&function, compose("{}({})", qualified(function), arguments)};
 }
 
 Call call_with_whole_body(const schema::Function& function, std::string_view body) {
     const schema::DataType& type = *function.parameters[0].type;
     std::string hex;
-    if (type.base == type_oid::kBytea) {
-        const std::span bytes(reinterpret_cast<const unsigned char*>(body.data()), body.size());
-        body = hex = fmt::format("\\x{:02x}", fmt::join(bytes, ""));
-    }
+    if (type.base == type_oid::kBytea) body = hex = "\\x" + to_hex(body);
     return call_of(function, Sql().parameter(body).add("::").add(type_sql(type)));
 }
 

@@ -48,11 +48,8 @@ Sql operand_sql(const Condition& condition, const schema::DataType& type) {
     if (!type.from_text || !condition.field.path.empty() || is_pattern) return value;
     if (kind != FilterOperator::Kind::kIn && condition.modifier.empty())
         return converted(type.from_text, value.add("::text"));
-    return Sql("SELECT ")
-        .add(converted(type.from_text, Sql("item")))
-        .add(" FROM pg_catalog.unnest(")
-        .add(value)
-        .add("::text[]) AS item");
+    return compose("SELECT {} FROM pg_catalog.unnest({}::text[]) AS item",
+                   converted(type.from_text, Sql("item")), value);
 }
 
 Sql text_search_sql(Sql document, bool is_vector, const Condition& condition) {
@@ -61,19 +58,14 @@ Sql text_search_sql(Sql document, bool is_vector, const Condition& condition) {
     if (!condition.modifier.empty()) configuration.literal(condition.modifier).add(", ");
     if (!is_vector)
         document = Sql("pg_catalog.to_tsvector(").add(configuration).add(document).add(")");
-    return document.add(" @@ ")
-        .add(condition.comparison->sql)
-        .add("(")
-        .add(configuration)
-        .parameter(condition.value)
-        .add(")");
+    return compose("{} @@ {}({}{})", document, Sql(condition.comparison->sql), configuration,
+                   Sql().parameter(condition.value));
 }
 
 }  // namespace
 
 Source Source::of(const schema::Table& table, std::string alias) {
-    return {table.name, table.columns, &table, std::move(alias),
-            Sql().name(table.schema, table.name)};
+    return {table.name, table.columns, &table, std::move(alias), qualified(table)};
 }
 
 const schema::DataType* Source::type_of(std::string_view field) const {
@@ -138,16 +130,13 @@ Sql type_sql(const schema::DataType& type) {
     return Sql().name(type.schema, type.name);
 }
 
-Sql cast_sql(Sql value, std::string_view type) {
+Sql cast_sql(const Sql& value, std::string_view type) {
     if (type.empty()) return value;
     const std::string name = lowered(type);
     const SqlText* keyword =
         std::ranges::find(kKeywordTypes, std::string_view(name), &SqlText::text);
-    return Sql("CAST(")
-        .add(value)
-        .add(" AS ")
-        .add(keyword == std::end(kKeywordTypes) ? Sql().name(name) : Sql(*keyword))
-        .add(")");
+    return compose("CAST({} AS {})", value,
+                   keyword == std::end(kKeywordTypes) ? Sql().name(name) : Sql(*keyword));
 }
 
 Sql value_sql(const Json* value, const schema::DataType& type, bool is_text) {
@@ -156,15 +145,8 @@ Sql value_sql(const Json* value, const schema::DataType& type, bool is_text) {
         return Sql().parameter(value->text);
     if (type.kind != TypeKind::kArray && type.kind != TypeKind::kComposite)
         return Sql().parameter(json_text(*value));
-    return Sql("(SELECT j.value FROM pg_catalog.json_to_record(")
-        .parameter("{\"value\":" + json_text(*value) + "}")
-        .add(") AS j(value ")
-        .add(type_sql(type))
-        .add("))");
-}
-
-Sql clause(SqlText keyword, const Sql& body) {
-    return body.empty() ? Sql() : Sql(keyword).add(body);
+    return compose("(SELECT j.value FROM pg_catalog.json_to_record({}) AS j(value {}))",
+                   Sql().parameter("{\"value\":" + json_text(*value) + "}"), type_sql(type));
 }
 
 }  // namespace aerolith::api::rest

@@ -43,10 +43,8 @@ Sql converted(const std::optional<schema::FunctionName>& function, const Sql& va
 /// Returns the qualified name of `type`.
 Sql type_sql(const schema::DataType& type);
 /// Returns `value` cast to a type that a request named, or unchanged if `type` is empty.
-Sql cast_sql(Sql value, std::string_view type);
+Sql cast_sql(const Sql& value, std::string_view type);
 /// Returns an expression for a value of a Payload, which may be null. The context must determine its type.
 Sql value_sql(const Json* value, const schema::DataType& type, bool is_text);
-/// Returns `keyword` followed by `body`, or an empty fragment if `body` is empty.
-Sql clause(SqlText keyword, const Sql& body);
 
 }  // namespace aerolith::api::rest

@@ -85,12 +85,7 @@ Result<std::string> read_list(Scanner& in) {
     if (in.accept(")")) return "{}";
     std::string array = "{";
     do {
-        array += '"';
-        for (const char c : read_element(in)) {
-            if (c == '"' || c == '\\') array += '\\';
-            array += c;
-        }
-        array += "\",";
+        array += quoted_element(read_element(in)) + ',';
     } while (in.accept(","));
     TRY(in.expect(")"));
     array.back() = '}';

@@ -26,10 +26,8 @@ Sql equal_columns(Source& left, const schema::Columns& left_columns, Source& rig
                   const schema::Columns& right_columns) {
     Sql sql;
     for (std::size_t at = 0; at < left_columns.size(); ++at)
-        sql.separate(" AND ")
-            .add(left.column(*left_columns[at]))
-            .add(" = ")
-            .add(right.column(*right_columns[at]));
+        sql.separate(" AND ").add(
+            compose("{} = {}", left.column(*left_columns[at]), right.column(*right_columns[at])));
     return sql;
 }
 
@@ -56,17 +54,14 @@ Status spread(SelectSql child, const std::string& alias, bool is_to_one, SelectS
         const std::string name = fmt::format("c{}", parent.outputs.size());
         parent.outputs.push_back({output.name, Sql().name(alias, name), output.aggregate,
                                   output.aggregate_cast, output.is_json || !is_to_one});
-        arrays.separate(", ")
-            .add("coalesce(pg_catalog.json_agg(e.")
-            .name(name)
-            .add("), '[]') AS ")
-            .name(name);
+        const Sql column = Sql().name(name);
+        arrays.separate(", ").add(
+            compose("coalesce(pg_catalog.json_agg(e.{}), '[]') AS {}", column, column));
         output.name = name;
         output.aggregate.clear();
     }
-    const Sql rows = is_to_one
-                         ? child.all()
-                         : Sql("SELECT ").add(arrays).add(" FROM (").add(child.all()).add(") AS e");
+    const Sql rows =
+        is_to_one ? child.all() : compose("SELECT {} FROM ({}) AS e", arrays, child.all());
     parent.joins.add(" LEFT JOIN LATERAL (").add(rows).add(") AS ").name(alias).add(" ON true");
     return {};
 }
@@ -87,13 +82,8 @@ Sql unordered_sql(const SelectSql& query) {
         }
         list.add(" AS ").name(output.name);
     }
-    return Sql("SELECT ")
-        .add(list)
-        .add(" FROM ")
-        .add(query.from)
-        .add(query.joins)
-        .add(clause(" WHERE ", query.where))
-        .add(clause(" GROUP BY ", groups));
+    return compose("SELECT {} FROM {}{}{}{}", list, query.from, query.joins,
+                   clause(" WHERE ", query.where), clause(" GROUP BY ", groups));
 }
 
 }  // namespace
@@ -206,13 +196,8 @@ Status ReadBuilder::add_embedded(Source& parent, const SelectItem& item, SelectS
 
 Result<Sql> ReadBuilder::subquery(const Sql& value, Source& source, const Selection& selection) {
     const Sql conditions = TRY(where(source, selection));
-    return Sql("(SELECT ")
-        .add(value)
-        .add(" FROM ")
-        .add(source.item())
-        .add(clause(" WHERE ", conditions))
-        .add(range_sql(selection.range))
-        .add(")");
+    return compose("(SELECT {} FROM {}{}{})", value, source.item(), clause(" WHERE ", conditions),
+                   range_sql(selection.range));
 }
 
 Result<Sql> ReadBuilder::exists(Source& parent, const SelectItem& item) {

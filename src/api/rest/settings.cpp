@@ -84,16 +84,11 @@ Result<Configuration> begin_request(SqlSession& session, const Request& request,
                                     const Operation& operation) {
     Sql list;
     for (const ConfigurationParameter& parameter : kConfigurationParameters)
-        list.separate(", ")
-            .add("pg_catalog.current_setting(")
-            .literal(parameter.name)
-            .add(", true)");
+        list.separate(", ").add(
+            compose("pg_catalog.current_setting({}, true)", Sql().literal(parameter.name)));
     const auto set = [&](std::string_view name, std::string_view value) {
-        list.add(", pg_catalog.set_config(")
-            .literal(name)
-            .add(", ")
-            .parameter(value)
-            .add(", true)");
+        list.add(compose(", pg_catalog.set_config({}, {}, true)", Sql().literal(name),
+                         Sql().parameter(value)));
     };
     set("request.method", request.method);
     set("request.path", fmt::format("/{}", fmt::join(request.segments, "/")));

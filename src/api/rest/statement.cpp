@@ -71,13 +71,13 @@ Statement assemble(const Operation& operation, const StatementParts& parts) {
         return statement;
     }
     // The outer join returns the counts, from the same snapshot, even if the page is empty.
-    statement.sql.add("SELECT page.*, counts.* FROM (SELECT ")
-        .add(parts.total.empty() ? Sql("NULL") : parts.total)
-        .add(" AS total, ")
-        .add(parts.counts_source ? count_sql(Sql("SELECT 1 FROM pgrst_source")) : Sql("NULL"))
-        .add(" AS affected) AS counts LEFT JOIN (")
-        .add(page)
-        .add(") AS page ON true");
+    const Sql total = parts.total.empty() ? Sql("NULL") : parts.total;
+    const Sql affected =
+        parts.counts_source ? count_sql(Sql("SELECT 1 FROM pgrst_source")) : Sql("NULL");
+    statement.sql.add(
+        compose("SELECT page.*, counts.* FROM (SELECT {} AS total, {} AS affected) AS counts LEFT "
+                "JOIN ({}) AS page ON true",
+                total, affected, page));
     return statement;
 }
 
@@ -162,11 +162,8 @@ Result<Statement> write_statement(const Operation& operation, ReadBuilder& reads
     Sql returned;
     for (const schema::Column* column : source.used)
         returned.separate(", ").name(kWriteAlias, column->name);
-    parts.with.add("WITH pgrst_source AS (")
-        .add(write)
-        .add(" RETURNING ")
-        .add(returned.empty() ? Sql("1") : returned)
-        .add(") ");
+    parts.with = compose("WITH pgrst_source AS ({} RETURNING {}) ", write,
+                         returned.empty() ? Sql("1") : returned);
     return assemble(operation, parts);
 }
 

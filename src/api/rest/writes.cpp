@@ -65,12 +65,8 @@ class WriteBuilder {
             if (!operation_.payload.keys.contains(filter.field.name)) return primary_key_mismatch();
             matches.separate(" AND ").add(TRY(body.comparison(filter)));
         }
-        return insert_into()
-            .add(" SELECT * FROM (")
-            .add(unpacked_rows())
-            .add(") AS body WHERE ")
-            .add(matches)
-            .add(on_conflict(table_.primary_key, true));
+        return compose("{} SELECT * FROM ({}) AS body WHERE {}{}", insert_into(), unpacked_rows(),
+                       matches, on_conflict(table_.primary_key, true));
     }
 
     Result<Sql> update() {
@@ -151,13 +147,8 @@ class WriteBuilder {
             values.add(" AS ").name(column->name);
             definitions.separate(", ").name(column->name).add(" ").add(type);
         }
-        return Sql(" SELECT ")
-            .add(values)
-            .add(" FROM pg_catalog.json_to_recordset(")
-            .add(json)
-            .add(") AS body(")
-            .add(definitions)
-            .add(")");
+        return compose(" SELECT {} FROM pg_catalog.json_to_recordset({}) AS body({})", values, json,
+                       definitions);
     }
 
     Sql on_conflict(const schema::Columns& key, bool merges) const {
@@ -211,17 +202,10 @@ class WriteBuilder {
         // The conditions also stay outside the subquery, where they are rechecked after a concurrent update.
         const Sql key = name_list(table_.primary_key);
         Sql order = TRY(reads_.order(target_, root_));
-        const Sql page = Sql("SELECT ")
-                             .add(key)
-                             .add(" FROM ")
-                             .add(target_.item())
-                             .add(clause(" WHERE ", conditions))
-                             .add(" ORDER BY ")
-                             .add(order.separate(", ").add(key))
-                             .add(range_sql(root_.range));
-        return clause(
-            " WHERE ",
-            conditions.separate(" AND ").add("(").add(key).add(") IN (").add(page).add(")"));
+        const Sql page = compose("SELECT {} FROM {}{} ORDER BY {}{}", key, target_.item(),
+                                 clause(" WHERE ", conditions), order.separate(", ").add(key),
+                                 range_sql(root_.range));
+        return compose(" WHERE {}({}) IN ({})", conditions.separate(" AND "), key, page);
     }
 
     const Operation& operation_;

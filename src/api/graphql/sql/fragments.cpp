@@ -15,33 +15,12 @@ std::optional<std::string> parameter_text(const Value& value) {
     std::string array = "{";
     for (const Value& item : value.items) {
         if (array.size() > 1) array += ',';
-        if (item.is_null()) {
-            array += "NULL";
-            continue;
-        }
-        array += '"';
-        for (const char c : item.text) {
-            if (c == '"' || c == '\\') array += '\\';
-            array += c;
-        }
-        array += '"';
+        array += item.is_null() ? "NULL" : quoted_element(item.text);
     }
     return array + '}';
 }
 
 }  // namespace
-
-Sql compose_all(SqlText pattern, std::initializer_list<const Sql*> parts) {
-    Sql sql;
-    for (const Sql* part : parts) {
-        SqlText before = pattern;
-        before.text = pattern.text.substr(0, pattern.text.find("{}"));
-        pattern.text = pattern.text.substr(before.text.size() + 2);
-        sql.add(before).add(*part);
-    }
-    sql.add(pattern);
-    return sql;
-}
 
 Sql parameter_of(const Value& value) {
     return Sql().parameter(parameter_text(value));
@@ -76,10 +55,6 @@ Sql null_test(const schema::Column& column, const Sql& value, bool is_null) {
     const bool is_row = column.type->kind == schema::DataType::Kind::kComposite;
     return compose("{}{} IS {}NULL", value, is_row ? Sql("::pg_catalog.text") : Sql(),
                    is_null ? Sql() : Sql("NOT "));
-}
-
-Sql where_clause(const Sql& condition) {
-    return condition.empty() ? condition : compose(" WHERE {}", condition);
 }
 
 Sql tuple_of(std::span<const Sql> values) {

@@ -8,22 +8,11 @@
 
 namespace aerolith::api::graphql {
 
-/// Returns `pattern` with each "{}" replaced by the next of `parts`.
-Sql compose_all(SqlText pattern, std::initializer_list<const Sql*> parts);
-template <class... Parts>
-Sql compose(SqlText pattern, const Parts&... parts) {
-    return compose_all(pattern, {&parts...});
-}
-
 /// Returns a placeholder for a coerced value. For a Value::Kind::kVariable, bind_variables() supplies the value later.
 Sql parameter_of(const Value& value);
 /// Returns `statement` with the values of its variables.
 Sql bind_variables(Sql statement, const Variables& variables);
 
-/// Returns the qualified name of a table, function or type.
-inline Sql qualified(const auto& object) {
-    return Sql().name(object.schema, object.name);
-}
 /// Returns the operator `symbol` of the type of `column`, between spaces. That of an extension is qualified if the role
 /// may use its schema: outside the search path, citext would silently be compared as text.
 Sql operator_for(const schema::Column& column, const Sql& symbol);
@@ -31,8 +20,6 @@ Sql operator_for(const schema::Column& column, const Sql& symbol);
 Sql operand_for(const schema::Column& column, const Sql& operand, bool is_list = false);
 /// Returns a test for null. Unlike IS NULL, it does not look at the fields of a composite value.
 Sql null_test(const schema::Column& column, const Sql& value, bool is_null);
-/// Returns " WHERE condition", or an empty fragment for an empty condition.
-Sql where_clause(const Sql& condition);
 
 /// A function takes at most 100 arguments. A tuple with more values than this ends with a tuple of the others.
 inline constexpr std::size_t kTupleWidth = 99;

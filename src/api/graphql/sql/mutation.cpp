@@ -81,13 +81,8 @@ Sql read_written_rows(const RowScope& rows, bool is_list) {
     Sql columns;
     std::int64_t position = 0;
     for (const schema::Column* column : rows.used_columns)
-        columns.separate(", ")
-            .add("(w.fields ->> ")
-            .number(position++)
-            .add(")::")
-            .add(qualified(*column->type))
-            .add(" AS ")
-            .name(column->name);
+        columns.separate(", ").add(compose("(w.fields ->> {})::{} AS {}", Sql().number(position++),
+                                           qualified(*column->type), Sql().name(column->name)));
     const Sql query = compose(
         "{}(SELECT {} FROM pg_catalog.jsonb_array_elements({}) WITH ORDINALITY w(fields, n), "
         "LATERAL (SELECT {}) {} ORDER BY w.n)",
@@ -123,7 +118,7 @@ Result<MutationStep> compile_mutation(const SelectedField& selected, SelectionCo
     if (field.function) {
         Sql condition;
         const Sql source = TRY(row_source(selected, root, rows, condition));
-        step.write = compose("SELECT {} FROM {}{}", returned, source, where_clause(condition));
+        step.write = compose("SELECT {} FROM {}{}", returned, source, clause(" WHERE ", condition));
     } else if (field.source != Source::kInsert ||
                !selected.arguments.find("objects")->items.empty()) {
         step.write = TRY(write_statement(selected, rows, compiler.scopes()));

@@ -157,7 +157,7 @@ Sql order_clause(const Page& page, RowScope& rows) {
         if (key.has_nulls_first != key.is_descending)
             list.add(key.has_nulls_first ? Sql(" NULLS FIRST") : Sql(" NULLS LAST"));
     }
-    return list.empty() ? list : compose(" ORDER BY {}", list);
+    return clause(" ORDER BY ", list);
 }
 
 Sql cursor_condition(const Page& page, bool is_before, RowScope& rows) {

@@ -45,9 +45,8 @@ Result<Sql> function_call(const SelectedField& selected, RowScope& parent) {
         list.separate(", ");
         if (parameter.is_variadic) list.add("VARIADIC ");
         if (has_gap) list.name(parameter.name).add(" => ");
-        list.add(value ? parameter_of(*value) : Sql("NULL"))
-            .add("::")
-            .add(qualified(*parameter.type));
+        list.add(compose("{}::{}", value ? parameter_of(*value) : Sql("NULL"),
+                         qualified(*parameter.type)));
     }
     return compose("{}({})", qualified(function), list);
 }
@@ -63,7 +62,7 @@ Sql page_rows(const Page& page, std::uint64_t limit, const Sql& source, Sql cond
     for (const bool is_before : {false, true})
         condition = conjunction(std::move(condition), cursor_condition(page, is_before, rows));
     const Sql order = order_clause(page, rows);
-    Sql from = compose("{}{}{} LIMIT ", source, where_clause(condition), order);
+    Sql from = compose("{}{}{} LIMIT ", source, clause(" WHERE ", condition), order);
     from.number(static_cast<std::int64_t>(limit));
     if (page.offset > 0) from.add(" OFFSET ").parameter(fmt::to_string(page.offset));
     if (!rows.has_subqueries)
@@ -145,7 +144,8 @@ Result<Sql> SelectionCompiler::single_row(const SelectedField& selected, RowScop
     TRY(add_fields(selected.children, row));
     Sql condition;
     const Sql source = TRY(row_source(selected, parent, row, condition));
-    return compose("(SELECT {} FROM {}{})", tuple_of(row.values), source, where_clause(condition));
+    return compose("(SELECT {} FROM {}{})", tuple_of(row.values), source,
+                   clause(" WHERE ", condition));
 }
 
 /// All selections of nodes and edges of a connection share one tuple for each row.
@@ -184,15 +184,15 @@ Result<Sql> SelectionCompiler::connection(const SelectedField& selected, RowScop
     RowScope parts;
     parts.add(needs_rows ? page_rows(page, limit, source, condition, rows) : Sql("false"));
     if (selected.selects("totalCount"))
-        layout.count_slot = parts.add(
-            compose("(SELECT pg_catalog.count(*) FROM {}{})", source, where_clause(condition)));
+        layout.count_slot = parts.add(compose("(SELECT pg_catalog.count(*) FROM {}{})", source,
+                                              clause(" WHERE ", condition)));
     const Sql ahead = cursor_condition(page, page.is_backward, rows);
     if (!ahead.empty() &&
         selects_within(selected, page.is_backward ? "hasNextPage" : "hasPreviousPage")) {
         // If any row is behind the cursor, then the first one is.
         layout.behind_slot =
             parts.add(compose("(SELECT ({}) IS NOT TRUE FROM {}{}{} LIMIT 1)", ahead, source,
-                              where_clause(condition), order_clause(page, rows)));
+                              clause(" WHERE ", condition), order_clause(page, rows)));
     }
     return tuple_of(parts.values);
 }

@@ -37,9 +37,7 @@ std::string parameter_name(const std::string& name) {
     const auto reserves = [&](const SharedParameter& shared) { return shared.name == name; };
     if (component_name(name) == name && std::ranges::none_of(kSharedParameters, reserves))
         return name;
-    std::string quoted = "\"";
-    for (const char c : name) quoted.append(c == '"' || c == '\\' ? "\\" : "") += c;
-    return quoted + '"';
+    return quoted_element(name);
 }
 
 Node type_schema(const schema::DataType& type) {
