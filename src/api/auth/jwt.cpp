@@ -57,11 +57,6 @@ Error invalid_jwt(std::string_view reason) {
     return error(SqlState::kInvalidAuthorizationSpecification, "JWT is not valid: {}", reason);
 }
 
-std::string jose_string(const Json& object, std::string_view key) {
-    const Json* member = find_member(object, key);
-    return member && member->kind == JsonKind::kString ? member->text : std::string();
-}
-
 std::string decode_base64url(std::string_view text) {
     if (text.find_first_of("+/=") != std::string_view::npos) return {};
     std::string standard(text);
@@ -80,7 +75,7 @@ Result<Jwt> decode_jwt(std::string_view text) {
     if (find_member(header, "crit")) return invalid_jwt("critical extensions are not supported");
     if (decode_base64url(text.substr(second + 1)).empty())
         return invalid_jwt("its signature is missing or malformed");
-    return Jwt{jose_string(header, "alg"), jose_string(header, "kid"), std::move(claims),
+    return Jwt{string_member(header, "alg"), string_member(header, "kid"), std::move(claims),
                text.substr(0, second), text.substr(second + 1)};
 }
 
@@ -91,7 +86,7 @@ Result<VerifiedJwt> check_jwt_claims(const Json& claims, const JwtOptions& optio
     if (TRY(time_claim(claims, "nbf", 0)) > now_micros + kIssuerClockSkewMicros)
         return invalid_jwt("its validity has not begun");
     if (!options.issuer.empty()) {
-        if (jose_string(claims, "iss") != options.issuer)
+        if (string_member(claims, "iss") != options.issuer)
             return invalid_jwt("it has another issuer");
         if (expiry == INT64_MAX) return invalid_jwt("claim \"exp\" is missing");
     }

@@ -27,8 +27,6 @@ struct VerifiedJwt {
 
 /// Returns the 28000 error for a token that is rejected for `reason`.
 Error invalid_jwt(std::string_view reason);
-/// Returns the string member `key` of `object`, or an empty string.
-std::string jose_string(const Json& object, std::string_view key);
 /// Decodes base64url without padding. Returns an empty string if `text` is malformed.
 std::string decode_base64url(std::string_view text);
 

@@ -49,11 +49,11 @@ std::string public_key_pem(const char* type, OSSL_PARAM_BLD* builder) {
 std::string pem_of_jwk(const Json& key) {
     const OpenSslPtr<OSSL_PARAM_BLD> builder(OSSL_PARAM_BLD_new(), OSSL_PARAM_BLD_free);
     const auto bytes = [&](std::string_view name) {
-        return decode_base64url(jose_string(key, name));
+        return decode_base64url(string_member(key, name));
     };
-    const std::string type = jose_string(key, "kty");
+    const std::string type = string_member(key, "kty");
     if (type == "EC") {
-        const std::string curve = jose_string(key, "crv"), point = '\4' + bytes("x") + bytes("y");
+        const std::string curve = string_member(key, "crv"), point = '\4' + bytes("x") + bytes("y");
         OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.c_str(),
                                         0);
         OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(),
@@ -102,9 +102,9 @@ Result<std::vector<JwtPublicKey>> parse_key_set(const Json& set) {
         return Error(SqlState::kInvalidAuthorizationSpecification, "key set has no array \"keys\"");
     std::vector<JwtPublicKey> keys;
     for (const Json& key : listed->items) {
-        if (find_member(key, "use") && jose_string(key, "use") != "sig") continue;
+        if (find_member(key, "use") && string_member(key, "use") != "sig") continue;
         if (std::string pem = pem_of_jwk(key); !pem.empty())
-            keys.push_back({jose_string(key, "kid"), jose_string(key, "alg"), std::move(pem)});
+            keys.push_back({string_member(key, "kid"), string_member(key, "alg"), std::move(pem)});
     }
     ERR_clear_error();
     return keys;

@@ -112,11 +112,11 @@ Result<std::vector<JwtPublicKey>> JwtVerifier::download_keys() const {
         const std::string& issuer = options_.issuer;
         const Json provider = TRY(download_json(issuer + (issuer.ends_with('/') ? "" : "/") +
                                                 ".well-known/openid-configuration"));
-        if (jose_string(provider, "issuer") != issuer)
+        if (string_member(provider, "issuer") != issuer)
             return error(SqlState::kConfigFileError,
                          "the discovery document is for the issuer \"{}\"",
-                         jose_string(provider, "issuer"));
-        url = jose_string(provider, "jwks_uri");
+                         string_member(provider, "issuer"));
+        url = string_member(provider, "jwks_uri");
         TRY(check_key_url(url));
     }
     return parse_key_set(TRY(download_json(url)));

@@ -88,6 +88,11 @@ const Json* find_member(const Json& object, std::string_view key) {
     return nullptr;
 }
 
+std::string string_member(const Json& object, std::string_view key) {
+    const Json* member = find_member(object, key);
+    return member && member->kind == JsonKind::kString ? member->text : std::string();
+}
+
 void append_json(const Json& value, std::string& out) {
     switch (value.kind) {
         case JsonKind::kNull:

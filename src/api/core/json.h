@@ -24,6 +24,9 @@ Result<Json> parse_request_json(std::string_view text);
 Status check_json_expansion(std::string_view text);
 /// Returns the last member named `key`, or nullptr if there is none or `object` is not an object.
 const Json* find_member(const Json& object, std::string_view key);
+/// Returns the string member `key` of `object`, or an empty string.
+std::string string_member(const Json& object, std::string_view key);
+
 /// Appends `value` to `out` without white space, and with members in their stored order.
 void append_json(const Json& value, std::string& out);
 /// Returns `value` as append_json() writes it.

@@ -8,12 +8,6 @@ namespace {
 constexpr std::string_view kSubprotocol = "graphql-transport-ws";
 constexpr std::size_t kMaxOperations = 100, kMaxIdBytes = 256;
 
-std::string_view string_member(const Json& object, std::string_view name) {
-    const Json* member = find_member(object, name);
-    return member && member->kind == JsonKind::kString ? std::string_view(member->text)
-                                                       : std::string_view();
-}
-
 class SocketProtocol final : public WebSocketHandler {
   public:
     SocketProtocol(Exchange& exchange, OperationCache& cache)
@@ -33,12 +27,12 @@ class SocketProtocol final : public WebSocketHandler {
         if (is_closing_) return {};
         const Result<Json> message = parse_request_json(text);
         if (!message.ok()) return close(4400, "Invalid message");
-        const std::string_view type = string_member(*message, "type");
+        const std::string type = string_member(*message, "type");
         const Json* payload = find_member(*message, "payload");
         if (type == "connection_init") return initialize(payload ? *payload : Json());
         if (type == "ping") socket_->send(R"({"type":"pong"})");
         if (type == "ping" || type == "pong") return {};
-        const std::string id(string_member(*message, "id"));
+        const std::string id = string_member(*message, "id");
         if (id.empty() || id.size() > kMaxIdBytes) return close(4400, "Invalid message");
         if (type == "subscribe" && payload) return subscribe(id, *payload);
         if (type != "complete") return close(4400, "Invalid message");

@@ -109,28 +109,14 @@ Result<Value> value_from_json(const JsonTree& json, int position, int depth, Wor
     using enum Value::Kind;
     TRY(check_nesting(depth, position));
     TRY(budget.charge_value(json.text.size()));
-    Value value{.text = json.text, .position = position};
-    switch (json.kind) {
-        case JsonKind::kNull:
-            break;
-        case JsonKind::kFalse:
-        case JsonKind::kTrue:
-            value.kind = kBoolean;
-            value.text = fmt::to_string(json.kind == JsonKind::kTrue);
-            break;
-        case JsonKind::kNumber:
-            value.kind = json.text.find_first_of(".eE") == std::string::npos ? kInt : kFloat;
-            break;
-        case JsonKind::kString:
-            value.kind = kString;
-            break;
-        case JsonKind::kArray:
-            value.kind = kList;
-            break;
-        case JsonKind::kObject:
-            value.kind = kObject;
-            break;
-    }
+    // In the order of JsonKind.
+    constexpr Value::Kind kKinds[] = {kNull, kBoolean, kBoolean, kInt, kString, kList, kObject};
+    Value value{.kind = kKinds[static_cast<std::size_t>(json.kind)],
+                .text = json.text,
+                .position = position};
+    if (value.kind == kBoolean) value.text = fmt::to_string(json.kind == JsonKind::kTrue);
+    if (value.kind == kInt && json.text.find_first_of(".eE") != std::string::npos)
+        value.kind = kFloat;
     for (const JsonTree& item : json.items)
         value.items.push_back(TRY(value_from_json(item, position, depth + 1, budget)));
     for (const JsonMember& member : json.members) {
