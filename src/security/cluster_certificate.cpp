@@ -10,10 +10,6 @@ namespace aerolith {
 
 namespace {
 
-OpensslMemory memory_of(const std::string& text) {
-    return OpensslMemory(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
-}
-
 OpensslKey new_node_key() {
     return OpensslKey(EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519"));
 }
@@ -110,9 +106,7 @@ Result<NodeRequest> make_node_request(const std::string& cluster, std::uint64_t 
         X509_REQ_sign(request.get(), key.get(), nullptr) <= 0 ||
         PEM_write_bio_X509_REQ(text.get(), request.get()) != 1)
         return certificate_failed();
-    char* data = nullptr;
-    long size = BIO_get_mem_data(text.get(), &data);
-    return NodeRequest{std::string(data, static_cast<std::size_t>(size)), TRY(key_pem(key.get()))};
+    return NodeRequest{memory_content(text.get()), TRY(key_pem(key.get()))};
 }
 
 Result<std::string> sign_node_request(const CertificatePair& authority,

@@ -19,4 +19,12 @@ inline std::string_view bytes_of(const Digest& digest) {
 /// Returns `bytes` as lowercase hexadecimal digits.
 std::string to_hex(std::string_view bytes);
 
+/// Returns the bytes of a string as the pointer type that OpenSSL and libsodium take.
+inline const unsigned char* octets(std::string_view bytes) {
+    return reinterpret_cast<const unsigned char*>(bytes.data());
+}
+inline unsigned char* octets(std::string& bytes) {
+    return reinterpret_cast<unsigned char*>(bytes.data());
+}
+
 }  // namespace aerolith

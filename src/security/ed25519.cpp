@@ -4,17 +4,10 @@
 #include <sodium.h>
 
 #include "common/assert.h"
+#include "security/digest.h"
 #include "security/x509_tools.h"
 
 namespace aerolith {
-
-namespace {
-
-const unsigned char* octets_of(std::string_view bytes) {
-    return reinterpret_cast<const unsigned char*>(bytes.data());
-}
-
-}  // namespace
 
 SigningKey SigningKey::from_seed(const std::array<std::uint8_t, 32>& seed) {
     SigningKey key;
@@ -23,8 +16,7 @@ SigningKey SigningKey::from_seed(const std::array<std::uint8_t, 32>& seed) {
 }
 
 Result<SigningKey> SigningKey::from_pem(const std::string& pem) {
-    OpensslMemory text(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-    OpensslKey key(PEM_read_bio_PrivateKey(text.get(), nullptr, nullptr, nullptr));
+    OpensslKey key(PEM_read_bio_PrivateKey(memory_of(pem).get(), nullptr, nullptr, nullptr));
     std::array<std::uint8_t, 32> seed;
     std::size_t size = seed.size();
     if (!key || !EVP_PKEY_is_a(key.get(), "ED25519") ||
@@ -41,14 +33,13 @@ SigningKey::~SigningKey() {
 
 Ed25519Signature SigningKey::sign(std::string_view bytes) const {
     Ed25519Signature signature;
-    ASSERT(crypto_sign_detached(signature.data(), nullptr, octets_of(bytes), bytes.size(),
+    ASSERT(crypto_sign_detached(signature.data(), nullptr, octets(bytes), bytes.size(),
                                 secret_.data()) == 0);
     return signature;
 }
 
 Result<PublicKey> public_key_of(const std::string& pem) {
-    OpensslMemory text(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-    OpensslKey key(PEM_read_bio_PUBKEY(text.get(), nullptr, nullptr, nullptr));
+    OpensslKey key(PEM_read_bio_PUBKEY(memory_of(pem).get(), nullptr, nullptr, nullptr));
     PublicKey result;
     std::size_t size = result.size();
     if (key && EVP_PKEY_is_a(key.get(), "ED25519") &&
@@ -59,8 +50,8 @@ Result<PublicKey> public_key_of(const std::string& pem) {
 }
 
 bool is_signed_by(const PublicKey& key, std::string_view bytes, const Ed25519Signature& signature) {
-    return crypto_sign_verify_detached(signature.data(), octets_of(bytes), bytes.size(),
-                                       key.data()) == 0;
+    return crypto_sign_verify_detached(signature.data(), octets(bytes), bytes.size(), key.data()) ==
+           0;
 }
 
 }  // namespace aerolith

@@ -9,17 +9,6 @@
 
 namespace aerolith {
 
-namespace {
-
-unsigned char* octets(std::string& bytes) {
-    return reinterpret_cast<unsigned char*>(bytes.data());
-}
-const unsigned char* octets(std::string_view bytes) {
-    return reinterpret_cast<const unsigned char*>(bytes.data());
-}
-
-}  // namespace
-
 std::string sha256(std::string_view bytes) {
     const Digest digest = digest_of(bytes);
     return {digest.begin(), digest.end()};

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/uri_text.h"
+#include "security/digest.h"
 #include "security/secure_random.h"
 
 namespace aerolith {
@@ -62,7 +63,7 @@ class Pkcs11Key final : public MasterKey {
         const ck_slot_id_t slot = TRY(find_token(uri.token));
         TRY(check("open a session",
                   module_->C_OpenSession(slot, CKF_SERIAL_SESSION, nullptr, nullptr, &session_)));
-        TRY(check("log in", module_->C_Login(session_, CKU_USER, bytes(pin), pin.size())));
+        TRY(check("log in", module_->C_Login(session_, CKU_USER, octets(pin), pin.size())));
         return find_key(uri.object);
     }
 
@@ -78,10 +79,6 @@ class Pkcs11Key final : public MasterKey {
 
   private:
     static constexpr std::size_t kNonceSize = 12, kTagSize = 16;
-
-    static unsigned char* bytes(std::string& text) {
-        return reinterpret_cast<unsigned char*>(text.data());
-    }
     static Status check(std::string_view operation, ck_rv_t code) {
         if (code == CKR_OK) return {};
         return error(
@@ -136,7 +133,7 @@ class Pkcs11Key final : public MasterKey {
     }
 
     Result<std::string> apply(bool wraps, std::string& nonce, std::string& from) {
-        ck_gcm_params parameters{bytes(nonce), nonce.size(), nonce.size() * 8, nullptr, 0,
+        ck_gcm_params parameters{octets(nonce), nonce.size(), nonce.size() * 8, nullptr, 0,
                                  kTagSize * 8};
         ck_mechanism mechanism{CKM_AES_GCM, &parameters, sizeof parameters};
         std::string to(from.size() + kTagSize, '\0');
@@ -145,7 +142,7 @@ class Pkcs11Key final : public MasterKey {
         const auto run = wraps ? module_->C_Encrypt : module_->C_Decrypt;
         TRY(check("use the key with AES-GCM", begin(session_, &mechanism, key_)));
         TRY(check(wraps ? "wrap a data key" : "unwrap a data key",
-                  run(session_, bytes(from), from.size(), bytes(to), &size)));
+                  run(session_, octets(from), from.size(), octets(to), &size)));
         to.resize(size);
         return to;
     }

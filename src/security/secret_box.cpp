@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "security/digest.h"
 #include "security/secure_random.h"
 
 namespace aerolith {
@@ -10,14 +11,6 @@ namespace {
 constexpr std::size_t kBoxNonceBytes = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
 constexpr std::size_t kBoxOverhead = kBoxNonceBytes + crypto_aead_xchacha20poly1305_ietf_ABYTES;
 static_assert(SecretBox::kSaltBytes == crypto_pwhash_SALTBYTES);
-
-const unsigned char* input_of(std::string_view bytes) {
-    return reinterpret_cast<const unsigned char*>(bytes.data());
-}
-unsigned char* output_of(std::string& bytes) {
-    return reinterpret_cast<unsigned char*>(bytes.data());
-}
-
 }  // namespace
 
 Result<SecretBox> SecretBox::derive(std::string_view passphrase, std::string_view salt) {
@@ -25,8 +18,8 @@ Result<SecretBox> SecretBox::derive(std::string_view passphrase, std::string_vie
     constexpr std::size_t kMemoryBytes = 64 << 20;
     std::string key(crypto_aead_xchacha20poly1305_ietf_KEYBYTES, '\0');
     if (sodium_init() < 0 || salt.size() != kSaltBytes ||
-        crypto_pwhash(output_of(key), key.size(), passphrase.data(), passphrase.size(),
-                      input_of(salt), kPasses, kMemoryBytes, crypto_pwhash_ALG_ARGON2ID13) != 0)
+        crypto_pwhash(octets(key), key.size(), passphrase.data(), passphrase.size(), octets(salt),
+                      kPasses, kMemoryBytes, crypto_pwhash_ALG_ARGON2ID13) != 0)
         return Error(SqlState::kSystemError, "could not derive an encryption key from the passphrase");
     return SecretBox(std::move(key));
 }
@@ -34,19 +27,19 @@ Result<SecretBox> SecretBox::derive(std::string_view passphrase, std::string_vie
 std::string SecretBox::seal(std::string_view plain, std::string_view label) const {
     std::string sealed = secure_random_bytes(kBoxNonceBytes);
     sealed.resize(plain.size() + kBoxOverhead);
-    crypto_aead_xchacha20poly1305_ietf_encrypt(
-        output_of(sealed) + kBoxNonceBytes, nullptr, input_of(plain), plain.size(), input_of(label),
-        label.size(), nullptr, input_of(sealed), input_of(key_));
+    crypto_aead_xchacha20poly1305_ietf_encrypt(octets(sealed) + kBoxNonceBytes, nullptr,
+                                               octets(plain), plain.size(), octets(label),
+                                               label.size(), nullptr, octets(sealed), octets(key_));
     return sealed;
 }
 
 std::optional<std::string> SecretBox::open(std::string_view sealed, std::string_view label) const {
     if (sealed.size() < kBoxOverhead) return std::nullopt;
     std::string plain(sealed.size() - kBoxOverhead, '\0');
-    if (crypto_aead_xchacha20poly1305_ietf_decrypt(
-            output_of(plain), nullptr, nullptr, input_of(sealed) + kBoxNonceBytes,
-            sealed.size() - kBoxNonceBytes, input_of(label), label.size(), input_of(sealed),
-            input_of(key_)) != 0)
+    if (crypto_aead_xchacha20poly1305_ietf_decrypt(octets(plain), nullptr, nullptr,
+                                                   octets(sealed) + kBoxNonceBytes,
+                                                   sealed.size() - kBoxNonceBytes, octets(label),
+                                                   label.size(), octets(sealed), octets(key_)) != 0)
         return std::nullopt;
     return plain;
 }

@@ -9,16 +9,13 @@ namespace aerolith {
 SetHash::Lanes SetHash::expand(std::string_view key, std::string_view value) {
     static_assert(std::endian::native == std::endian::little);
     const std::uint64_t key_size = key.size();
-    auto bytes = [](std::string_view text) {
-        return reinterpret_cast<const unsigned char*>(text.data());
-    };
     unsigned char seed[crypto_stream_chacha20_KEYBYTES];
     crypto_generichash_state state;
     crypto_generichash_init(&state, nullptr, 0, sizeof seed);
     crypto_generichash_update(&state, reinterpret_cast<const unsigned char*>(&key_size),
                               sizeof key_size);
-    crypto_generichash_update(&state, bytes(key), key.size());
-    crypto_generichash_update(&state, bytes(value), value.size());
+    crypto_generichash_update(&state, octets(key), key.size());
+    crypto_generichash_update(&state, octets(value), value.size());
     crypto_generichash_final(&state, seed, sizeof seed);
     constexpr unsigned char kNonce[crypto_stream_chacha20_NONCEBYTES] = {};
     Lanes lanes;

@@ -19,12 +19,6 @@ bool set_random_serial(X509* certificate) {
            BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr;
 }
 
-std::string content(BIO* memory) {
-    char* data = nullptr;
-    long size = BIO_get_mem_data(memory, &data);
-    return {data, static_cast<std::size_t>(size)};
-}
-
 }  // namespace
 
 Error certificate_failed() {
@@ -58,22 +52,20 @@ std::string fingerprint_of(X509* certificate) {
     unsigned char hash[EVP_MAX_MD_SIZE];
     unsigned size = 0;
     X509_digest(certificate, EVP_sha256(), hash, &size);
-    std::string text;
-    for (unsigned i = 0; i < size; ++i) text += fmt::format("{}{:02X}", i ? ":" : "", hash[i]);
-    return text;
+    return fmt::format("{:02X}", fmt::join(hash, hash + size, ":"));
 }
 
 Result<std::string> certificate_pem(X509* certificate) {
     OpensslMemory text(BIO_new(BIO_s_mem()));
     if (PEM_write_bio_X509(text.get(), certificate) != 1) return certificate_failed();
-    return content(text.get());
+    return memory_content(text.get());
 }
 
 Result<std::string> key_pem(EVP_PKEY* key) {
     OpensslMemory text(BIO_new(BIO_s_mem()));
     if (PEM_write_bio_PrivateKey(text.get(), key, nullptr, nullptr, 0, nullptr, nullptr) != 1)
         return certificate_failed();
-    return content(text.get());
+    return memory_content(text.get());
 }
 
 Result<CertificatePair> pem_pair(X509* certificate, EVP_PKEY* key) {
@@ -99,6 +91,16 @@ Status write_new_file(const std::string& path, const std::string& text, int mode
                      std::generic_category().message(failure));
     const std::size_t slash = path.rfind('/');
     return system_disk().sync_directory(slash == path.npos ? "." : path.substr(0, slash + 1));
+}
+
+OpensslMemory memory_of(const std::string& text) {
+    return OpensslMemory(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
+}
+
+std::string memory_content(BIO* memory) {
+    char* data = nullptr;
+    long size = BIO_get_mem_data(memory, &data);
+    return {data, static_cast<std::size_t>(size)};
 }
 
 }  // namespace aerolith

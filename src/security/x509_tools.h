@@ -26,6 +26,11 @@ using OpensslCertificate = std::unique_ptr<X509, OpensslRelease<X509_free>>;
 using OpensslRequest = std::unique_ptr<X509_REQ, OpensslRelease<X509_REQ_free>>;
 using OpensslMemory = std::unique_ptr<BIO, OpensslRelease<BIO_free_all>>;
 
+/// Returns a stream that reads `text`, which must outlive it.
+OpensslMemory memory_of(const std::string& text);
+/// Returns the text that was written to a memory stream.
+std::string memory_content(BIO* memory);
+
 /// Returns the generic error for an OpenSSL failure during certificate generation.
 Error certificate_failed();
 

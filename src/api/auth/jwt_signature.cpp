@@ -5,6 +5,7 @@
 #include <jwt/algorithm.hpp>
 
 #include "api/auth/jwt.h"
+#include "security/digest.h"
 #include "security/hash.h"
 
 namespace aerolith::api {
@@ -63,9 +64,7 @@ std::string pem_of_jwk(const Json& key) {
     if (type != "RSA") return {};
     const auto number = [](const std::string& big_endian) {
         return OpenSslPtr<BIGNUM>(
-            BN_bin2bn(reinterpret_cast<const unsigned char*>(big_endian.data()),
-                      static_cast<int>(big_endian.size()), nullptr),
-            BN_free);
+            BN_bin2bn(octets(big_endian), static_cast<int>(big_endian.size()), nullptr), BN_free);
     };
     const auto modulus = number(bytes("n")), exponent = number(bytes("e"));
     OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get());

@@ -1,6 +1,7 @@
 #include "server/doc/sealed_value.h"
 #include <sodium.h>
 #include "security/base64.h"
+#include "security/digest.h"
 #include "types/text/utf8.h"
 
 namespace aerolith::doc {
@@ -16,10 +17,6 @@ struct ValueKey {
     ~ValueKey() { sodium_memzero(bytes, sizeof bytes); }
     unsigned char bytes[kValueKeyBytes];
 };
-
-unsigned char* octets(std::string& text) {
-    return reinterpret_cast<unsigned char*>(text.data());
-}
 
 std::string associated_data(const FieldLocation& location, const Recipients& recipients) {
     std::string data = fmt::format("{}:{}{}:{}", location.id.size(), location.id,
