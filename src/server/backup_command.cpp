@@ -121,12 +121,8 @@ CLI::App* add_repository_command(CLI::App& app, const char* name, const char* su
                         "Target time for point-in-time recovery or verification, such as "
                         "'2026-12-27 03:15:00+01' (default: the end of the commit archive)");
     add_client_options(*command, request->client);
-    command->callback([request, &exit_code] {
-        Status done = run_backup_request(*request);
-        if (done.ok()) return;
-        report_failure(done.error());
-        exit_code = 1;
-    });
+    command->callback(
+        [request, &exit_code] { exit_code = report_outcome(run_backup_request(*request)); });
     return command;
 }
 

@@ -5,6 +5,7 @@
 #include "runtime/disk.h"
 #include "security/certificate.h"
 #include "security/cluster_certificate.h"
+#include "server/cluster/node_setup.h"
 #include "server/commands.h"
 #include "server/report.h"
 
@@ -71,10 +72,8 @@ Status make_authority(const AuthorityOptions& options) {
 }
 
 Status make_node(const NodeCertificateOptions& options) {
-    const std::string& from = options.authority_directory;
-    CertificatePair authority;
-    authority.certificate_pem = TRY(system_disk().read_file(from + "/ca.crt"));
-    authority.key_pem = TRY(system_disk().read_file(from + "/ca.key"));
+    const CertificatePair authority =
+        TRY(read_authority(system_disk(), options.authority_directory));
     if (TRY(system_disk().exists(options.directory + "/ca.key")) &&
         TRY(system_disk().read_file(options.directory + "/ca.key")) != authority.key_pem)
         return error(SqlState::kObjectNotInPrerequisiteState,
@@ -92,17 +91,6 @@ Status make_node(const NodeCertificateOptions& options) {
     return {};
 }
 
-template <class Options>
-void run_with(CLI::App& command, const std::shared_ptr<Options>& options, int& exit_code,
-              Status (*make)(const Options&)) {
-    command.callback([options, make, &exit_code] {
-        Status made = make(*options);
-        if (made.ok()) return;
-        report_failure(made.error());
-        exit_code = 1;
-    });
-}
-
 void add_days_option(CLI::App& command, int& days) {
     command.add_option("--days", days, "Validity period of the certificate in days")
         ->check(CLI::Range(1, 3650))
@@ -117,7 +105,8 @@ void add_authority_command(CLI::App& parent, int& exit_code) {
         ->capture_default_str();
     command->add_option("--cluster", options->cluster, "Name of the cluster")->required();
     add_days_option(*command, options->days);
-    run_with(*command, options, exit_code, make_authority);
+    command->callback(
+        [options, &exit_code] { exit_code = report_outcome(make_authority(*options)); });
 }
 
 void add_node_command(CLI::App& parent, int& exit_code) {
@@ -137,7 +126,7 @@ void add_node_command(CLI::App& parent, int& exit_code) {
                      "DATA/cluster")
         ->capture_default_str();
     add_days_option(*command, options->days);
-    run_with(*command, options, exit_code, make_node);
+    command->callback([options, &exit_code] { exit_code = report_outcome(make_node(*options)); });
 }
 
 }  // namespace
@@ -164,10 +153,7 @@ void add_certificate_command(CLI::App& app, int& exit_code) {
     command->callback([command, options, &exit_code] {
         if (!command->get_subcommands().empty()) return;
         options->request.common_name = options->request.names.front();
-        Status made = make_client_certificate(*options);
-        if (made.ok()) return;
-        report_failure(made.error());
-        exit_code = 1;
+        exit_code = report_outcome(make_client_certificate(*options));
     });
 }
 

@@ -193,12 +193,7 @@ Status run_recover(RecoveryOptions options) {
 
 template <class Run>
 void run_command(CLI::App& command, int& exit_code, const Run& run) {
-    command.callback([run, &exit_code] {
-        Status ran = run();
-        if (ran.ok()) return;
-        report_failure(ran.error());
-        exit_code = 1;
-    });
+    command.callback([run, &exit_code] { exit_code = report_outcome(run()); });
 }
 
 void add_setup_options(CLI::App& command, SetupOptions& options) {

@@ -17,7 +17,7 @@ void add_demo_command(CLI::App& app, int& exit_code);
 void add_doc_command(CLI::App& app, int& exit_code);
 void add_completion_command(CLI::App& app);
 void add_verify_command(CLI::App& app, int& exit_code);
-void add_version_command(CLI::App& app, int& exit_code);
+void add_version_command(CLI::App& app);
 /// Also takes the arguments of main(), in which the command overwrites its connection strings.
 void add_migrate_command(CLI::App& app, int& exit_code, char** argv);
 

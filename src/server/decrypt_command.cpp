@@ -35,12 +35,7 @@ void add_decrypt_command(CLI::App& app, int& exit_code) {
         ->required();
     command->add_option("--master-key", options->master_key,
                         "Source of the master key (default: the recorded one)");
-    command->callback([options, &exit_code] {
-        const Status ran = run_decrypt(*options);
-        if (ran.ok()) return;
-        report_failure(ran.error());
-        exit_code = 1;
-    });
+    command->callback([options, &exit_code] { exit_code = report_outcome(run_decrypt(*options)); });
 }
 
 }  // namespace aerolith

@@ -57,10 +57,7 @@ void add_demo_command(CLI::App& app, int& exit_code) {
         if (!options->directory.empty())
             options->directory =
                 std::filesystem::absolute(options->directory).lexically_normal().string();
-        Status ran = run_demo(*options);
-        if (ran.ok()) return;
-        report_failure(ran.error());
-        exit_code = 1;
+        exit_code = report_outcome(run_demo(*options));
     });
 }
 

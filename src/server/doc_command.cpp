@@ -127,10 +127,7 @@ class DocCommands {
     CLI::App& local(const char* name, const char* help, Action action) {
         return *parent_.add_subcommand(name, help)
                     ->callback([action, options = options_, &exit_code = exit_code_] {
-                        const Status status = invoke(action, *options);
-                        if (status.ok()) return;
-                        report_failure(status.error());
-                        exit_code = 1;
+                        exit_code = report_outcome(invoke(action, *options));
                     });
     }
 

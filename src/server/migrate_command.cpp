@@ -87,10 +87,7 @@ void add_migrate_command(CLI::App& app, int& exit_code, char** argv) {
             throw CLI::ValidationError("migrate", "unknown option or unexpected argument");
         hide_process_argument(argv, options->from);
         hide_process_argument(argv, options->to);
-        const Status migrated = migrate::run_migration(*options);
-        if (migrated.ok()) return;
-        report_failure(migrated.error());
-        exit_code = 1;
+        exit_code = report_outcome(migrate::run_migration(*options));
     });
 }
 

@@ -41,7 +41,7 @@ int run_program(int argc, char** argv) {
     add_doc_command(app, exit_code);
     add_migrate_command(app, exit_code, argv);
     add_verify_command(app, exit_code);
-    add_version_command(app, exit_code);
+    add_version_command(app);
     add_completion_command(app);
     if (argc < 2) {
         fmt::print("{}", app.help());

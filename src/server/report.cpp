@@ -13,4 +13,10 @@ void report_failure(const Error& error) {
     if (!diagnostic.hint.empty()) std::fprintf(stderr, "  Hint: %s\n", diagnostic.hint.c_str());
 }
 
+int report_outcome(const Status& outcome) {
+    if (outcome.ok()) return 0;
+    report_failure(outcome.error());
+    return 1;
+}
+
 }  // namespace aerolith

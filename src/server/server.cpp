@@ -1,9 +1,14 @@
 #include "server/server.h"
 
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
+#include <cstddef>
+#include <cstdlib>
+#include <string_view>
 #include <thread>
 
 #include "api/api_server.h"
@@ -16,7 +21,6 @@
 #include "server/http/monitoring_server.h"
 #include "server/log.h"
 #include "server/restart.h"
-#include "server/service_manager.h"
 #include "session/instance.h"
 #include "sysviews/list.h"
 #include "txn/placement/write_load.h"
@@ -254,6 +258,23 @@ Error restart_server(WireServer& wire, Instance& instance) {
     instance.terminate_sessions();
     (void)wire.wait_until_idle(kRestartLimit);
     return restart_process();
+}
+
+/// Notifies systemd that startup is complete, using the sd_notify(3) protocol. Does nothing if NOTIFY_SOCKET is not
+/// set.
+void notify_service_manager() {
+    constexpr std::string_view kReady = "READY=1";
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
+    const char* path = std::getenv("NOTIFY_SOCKET");
+    if (!path) return;
+    sockaddr_un address{AF_UNIX};
+    const std::size_t size = std::string_view(path).copy(address.sun_path, sizeof address.sun_path);
+    if (path[0] == '@') address.sun_path[0] = '\0';
+    const int descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (descriptor < 0) return;
+    sendto(descriptor, kReady.data(), kReady.size(), 0, reinterpret_cast<sockaddr*>(&address),
+           static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + size));
+    close(descriptor);
 }
 
 }  // namespace

@@ -40,11 +40,14 @@ std::string absolute(const std::string& path) {
     return path.empty() ? path : std::filesystem::absolute(path).lexically_normal().string();
 }
 
+CLI::Option* add_number(CLI::App& command, const char* name, int& value, int min, int max,
+                        const char* help) {
+    return command.add_option(name, value, help)->check(CLI::Range(min, max));
+}
+
 void add_network_options(CLI::App& command, ServerOptions& options) {
-    command
-        .add_option("--port", options.port,
-                    "TCP port for clients; also part of the Unix socket's name")
-        ->check(CLI::Range(1, 65535))
+    add_number(command, "--port", options.port, 1, 65535,
+               "TCP port for clients; also part of the Unix socket's name")
         ->capture_default_str();
     command
         .add_option("--listen", options.listen,
@@ -82,69 +85,48 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
 }
 
 void add_resource_options(CLI::App& command, ServerOptions& options) {
-    command
-        .add_option("--max-connections", options.max_connections,
-                    "Maximum number of concurrent client connections")
-        ->check(CLI::Range(1, 100000))
+    const auto add_size = [&](const char* name, auto& bytes, const char* help) {
+        return command.add_option(name, bytes, help)->transform(CLI::AsSizeValue(false));
+    };
+    add_number(command, "--max-connections", options.max_connections, 1, 100000,
+               "Maximum number of concurrent client connections")
         ->capture_default_str();
-    command
-        .add_option("--io-threads", options.io_threads,
-                    "Number of threads that serve client connections (default: one per core)")
-        ->check(CLI::Range(1, 256));
-    command
-        .add_option(
-            "--cache-size", options.cache_bytes,
-            "Size of the block cache, for example 512MB (default: a quarter of the memory limit)")
-        ->transform(CLI::AsSizeValue(false));
-    command
-        .add_option("--memory-limit", options.memory_bytes,
-                    "Memory limit of the server, for example 4GB; when it is reached, the "
-                    "statement that uses the most memory is canceled (default: 80% of the "
-                    "machine's memory or cgroup limit)")
-        ->transform(CLI::AsSizeValue(false));
-    command
-        .add_option(
-            "--write-memory", options.write_memory_bytes,
-            "Memory for the uncommitted writes of one transaction, for example 64MB; larger "
-            "transactions spill to disk (default: a sixteenth of the memory limit, at most 256MB)")
-        ->transform(CLI::AsSizeValue(false))
+    add_number(command, "--io-threads", options.io_threads, 1, 256,
+               "Number of threads that serve client connections (default: one per core)");
+    add_size("--cache-size", options.cache_bytes,
+             "Size of the block cache, for example 512MB (default: a quarter of the memory limit)");
+    add_size("--memory-limit", options.memory_bytes,
+             "Memory limit of the server, for example 4GB; when it is reached, the "
+             "statement that uses the most memory is canceled (default: 80% of the "
+             "machine's memory or cgroup limit)");
+    add_size("--write-memory", options.write_memory_bytes,
+             "Memory for the uncommitted writes of one transaction, for example 64MB; larger "
+             "transactions spill to disk (default: a sixteenth of the memory limit, at most 256MB)")
         ->check(CLI::Range(std::uint64_t{8} << 10, std::uint64_t{1} << 30));
-    command
-        .add_option("--segment-memory", options.segment_bytes,
-                    "Memory for the columnar segments that speed up table scans, for example 2GB; "
-                    "0 disables them (default: a quarter of the memory limit)")
-        ->transform(CLI::AsSizeValue(false));
-    command
-        .add_option("--segment-disk", options.segment_disk_bytes,
-                    "Disk space in the data directory for columnar segments that do not fit in "
-                    "memory; 0 keeps them in memory only (default: four times --segment-memory, at "
-                    "most a tenth of the free space)")
-        ->transform(CLI::AsSizeValue(false));
-    command
-        .add_option("--work-mem", options.work_mem_bytes,
-                    "Memory for one sort or hash operation before it spills to disk, for example "
-                    "16MB (default: 4MB)")
-        ->transform(CLI::AsSizeValue(false));
-    command
-        .add_option("--shard-size", options.shard_bytes,
-                    "Size above which a shard is split in a cluster; 0 disables splitting by size "
-                    "(default: 512MB)")
-        ->transform(CLI::AsSizeValue(false));
+    add_size("--segment-memory", options.segment_bytes,
+             "Memory for the columnar segments that speed up table scans, for example 2GB; "
+             "0 disables them (default: a quarter of the memory limit)");
+    add_size("--segment-disk", options.segment_disk_bytes,
+             "Disk space in the data directory for columnar segments that do not fit in "
+             "memory; 0 keeps them in memory only (default: four times --segment-memory, at "
+             "most a tenth of the free space)");
+    add_size("--work-mem", options.work_mem_bytes,
+             "Memory for one sort or hash operation before it spills to disk, for example "
+             "16MB (default: 4MB)");
+    add_size("--shard-size", options.shard_bytes,
+             "Size above which a shard is split in a cluster; 0 disables splitting by size "
+             "(default: 512MB)");
     command
         .add_option("--shard-writes", options.shard_writes,
                     "Rows and index entries written per second above which a shard is split in a "
                     "cluster; 0 disables splitting by load (default: 5000)")
         ->check(CLI::NonNegativeNumber);
-    command
-        .add_option("--digest-interval", options.digest_seconds,
-                    "Seconds between consistency checks, in which the nodes of a cluster compare "
-                    "digests of all rows; 0 disables automatic checks (default: 300)")
-        ->check(CLI::Range(0, 365 * 24 * 3600));
-    command
-        .add_option("--scrub-interval", options.scrub_seconds,
-                    "Seconds between scrubs, which check a node's stored data for corruption; 0 "
-                    "disables automatic scrubs (default: 604800, one week)")
-        ->check(CLI::Range(0, 365 * 24 * 3600));
+    add_number(command, "--digest-interval", options.digest_seconds, 0, 365 * 24 * 3600,
+               "Seconds between consistency checks, in which the nodes of a cluster compare "
+               "digests of all rows; 0 disables automatic checks (default: 300)");
+    add_number(command, "--scrub-interval", options.scrub_seconds, 0, 365 * 24 * 3600,
+               "Seconds between scrubs, which check a node's stored data for corruption; 0 "
+               "disables automatic scrubs (default: 604800, one week)");
     command
         .add_option(
             "--commit-groups", configured_commit_groups,
@@ -209,10 +191,7 @@ void add_start_command(CLI::App& app, int& exit_code) {
         options->socket_directory = absolute(options->socket_directory);
         if (command->count("--failpoints") > 0)
             set_failpoint_directory(options->data_directory + "/failpoints");
-        Status ran = run_server(*options);
-        if (ran.ok()) return;
-        report_failure(ran.error());
-        exit_code = 1;
+        exit_code = report_outcome(run_server(*options));
     });
 }
 

@@ -1,14 +1,21 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <string>
 
 #include "cluster/signing/receipt.h"
+#include "common/result.h"
+#include "replication/ledger/ledger_entry.h"
+#include "replication/ledger/ledger_verifier.h"
 #include "runtime/disk.h"
+#include "security/base64.h"
 #include "server/commands.h"
 #include "server/report.h"
-#include "server/verify_ledger.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 
@@ -21,6 +28,12 @@ constexpr const char* kVerifyFooter =
     "Example, with a receipt obtained in psql after a COMMIT:\n"
     "  psql ... -Atc \"BEGIN; INSERT ...; COMMIT; SELECT aerolith.receipt()\" > receipt.json\n"
     "  aerolith verify receipt.json --ca /srv/prod-ca/ca.crt";
+
+/// The arguments of `aerolith verify`. The strings are file names.
+struct VerifyOptions {
+    std::string file, authority, since, since_authority;
+    std::uint64_t quorum = 1;
+};
 
 void print_row(const RowProof& proof, const RowWrite& written) {
     fmt::print(
@@ -36,9 +49,6 @@ Status run_verify(const std::string& receipt_file, const std::string& authority_
     const Receipt receipt = TRY(receipt_from_json(TRY(disk.read_file(receipt_file))));
     const std::string authority = TRY(disk.read_file(authority_file));
     const std::vector<RaftNode> signers = TRY(verify_receipt(receipt, authority));
-    std::string names;
-    for (const RaftNode signer : signers)
-        names += (names.empty() ? "" : ", ") + std::to_string(signer);
     fmt::print(
         "The receipt is valid.\n"
         "cluster     {}, group {}\n"
@@ -47,9 +57,57 @@ Status run_verify(const std::string& receipt_file, const std::string& authority_
         "signed by   nodes {}\n",
         receipt.cluster, receipt.group, receipt.index, receipt.entry.term,
         receipt.data.empty() ? "" : fmt::format(", {} bytes", receipt.data.size()),
-        to_hex(bytes_of(receipt.entry.content)), names);
+        to_hex(bytes_of(receipt.entry.content)), fmt::join(signers, ", "));
     if (receipt.row) print_row(*receipt.row, TRY(row_of_receipt(receipt)));
     return {};
+}
+
+Result<VerifiedLedger> verify_ledger_file(const std::string& file, const std::string& authority,
+                                          LedgerTrust trust) {
+    trust.authority = TRY(system_disk().read_file(authority));
+    std::ifstream document(file);
+    if (!document) return error(SqlState::kUndefinedFile, "could not open file \"{}\"", file);
+    return verify_ledger_document(document, trust);
+}
+
+std::string ledger_time_text(std::int64_t time) {
+    std::string text;
+    type_info(type_oid::kTimestamptz).print(Datum::of(time), ledger_format(), text);
+    return text;
+}
+
+Status print_ledger_entry(std::string_view bytes) {
+    const LedgerEntry entry = TRY(LedgerEntry::decode(bytes));
+    const std::string values = entry.is_erased ? "erased or withheld" : TRY(entry.fields_as_json());
+    const std::string time = ledger_time_text(entry.time());
+    fmt::print(
+        "entry       {}: {} in table {}\ncommitted   {} by {} in transaction {}\nvalues      {}\n",
+        entry.position, entry.operation(), entry.table, time, entry.role, entry.xid, values);
+    return {};
+}
+
+/// Verifies a ledger checkpoint, proof or export, and prints the facts that it proves.
+Status run_verify_ledger(const VerifyOptions& options) {
+    LedgerTrust trust;
+    if (!options.since.empty()) {
+        const std::string& authority =
+            options.since_authority.empty() ? options.authority : options.since_authority;
+        trust.earlier = TRY(verify_ledger_file(options.since, authority, {})).checkpoint;
+    }
+    trust.quorum = options.quorum;
+    const VerifiedLedger valid = TRY(verify_ledger_file(options.file, options.authority, trust));
+    fmt::print(
+        "The ledger {} is valid.\nledger      {}\nsize        {} entries\nsigned by   nodes {}\n",
+        valid.exported > 0                         ? "export"
+        : !valid.included.empty() || trust.earlier ? "proof"
+                                                   : "checkpoint",
+        base64_encode(bytes_of(valid.checkpoint.ledger)), valid.checkpoint.tree.size,
+        fmt::join(valid.signers, ", "));
+    if (trust.earlier) fmt::print("unchanged   the first {} entries\n", trust.earlier->tree.size);
+    if (valid.first_new_time)
+        fmt::print("new since   {}\n", ledger_time_text(*valid.first_new_time));
+    if (valid.exported > 0) fmt::print("erased      {} entries\n", valid.erased);
+    return valid.included.empty() ? Status() : print_ledger_entry(valid.included);
 }
 
 bool is_about_ledger(const VerifyOptions& options) {
@@ -82,11 +140,9 @@ void add_verify_command(CLI::App& app, int& exit_code) {
                      "Minimum number of nodes that signed the ledger checkpoint")
         ->check(CLI::PositiveNumber);
     command->callback([options, &exit_code] {
-        Status verified = is_about_ledger(*options) ? run_verify_ledger(*options)
-                                                    : run_verify(options->file, options->authority);
-        if (verified.ok()) return;
-        report_failure(verified.error());
-        exit_code = 1;
+        exit_code = report_outcome(is_about_ledger(*options)
+                                       ? run_verify_ledger(*options)
+                                       : run_verify(options->file, options->authority));
     });
 }
 

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-void add_version_command(CLI::App& app, int&) {
+void add_version_command(CLI::App& app) {
     static const std::string kVersion = fmt::format(
         "AerolithDB " AEROLITH_VERSION " ({}), compatible with PostgreSQL 15", build_description());
     app.set_version_flag("--version", kVersion);

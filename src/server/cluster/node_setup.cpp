@@ -39,13 +39,6 @@ Status check_empty(Disk& disk, const std::string& path) {
     return {};
 }
 
-Result<CertificatePair> read_authority(Disk& disk, const std::string& directory) {
-    CertificatePair authority;
-    authority.certificate_pem = TRY(disk.read_file(directory + "/ca.crt"));
-    authority.key_pem = TRY(disk.read_file(directory + "/ca.key"));
-    return authority;
-}
-
 Result<CertificatePair> make_or_read_authority(Disk& disk, const NodeSetup& setup) {
     const std::string& directory = setup.authority_directory;
     if (!TRY(disk.exists(directory + "/ca.crt"))) {
@@ -87,6 +80,13 @@ Status write_identity(Disk& disk, const NodeSetup& setup, const CertificatePair&
 }
 
 }  // namespace
+
+Result<CertificatePair> read_authority(Disk& disk, const std::string& directory) {
+    CertificatePair authority;
+    authority.certificate_pem = TRY(disk.read_file(directory + "/ca.crt"));
+    authority.key_pem = TRY(disk.read_file(directory + "/ca.key"));
+    return authority;
+}
 
 Status set_up_first_node(const NodeSetup& setup) {
     umask(0077);

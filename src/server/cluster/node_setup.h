@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cluster/membership/node_identity.h"
+#include "security/certificate.h"
 
 namespace aerolith {
 
@@ -19,6 +20,9 @@ struct NodeSetup {
     ReplicationMode replication = ReplicationMode::kCrash;
     NodeLabels labels;
 };
+
+/// Reads ca.crt and ca.key from `directory`.
+Result<CertificatePair> read_authority(Disk& disk, const std::string& directory);
 
 /// Sets up the first node of a new cluster, in a new directory or in that of a stopped standalone server, whose data is
 /// kept. Creates the certificate authority if it does not exist.

@@ -3,6 +3,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "security/cluster_certificate.h"
+#include "server/cluster/node_setup.h"
 #include "txn/node/data_directory.h"
 
 namespace aerolith {
@@ -38,17 +39,10 @@ Result<std::string> new_directory() {
 }
 
 Result<CertificatePair> authority_of(Disk& disk, const std::string& directory) {
-    std::string certificate = directory + "/ca.crt";
-    std::string key = directory + "/ca.key";
-    CertificatePair authority;
-    if (TRY(disk.exists(certificate))) {
-        authority.certificate_pem = TRY(disk.read_file(certificate));
-        authority.key_pem = TRY(disk.read_file(key));
-        return authority;
-    }
+    if (TRY(disk.exists(directory + "/ca.crt"))) return read_authority(disk, directory);
     TRY(disk.create_directories(directory));
-    authority = TRY(make_cluster_authority(kClusterName, kCertificateDays));
-    TRY(write_certificate(authority, certificate, key));
+    CertificatePair authority = TRY(make_cluster_authority(kClusterName, kCertificateDays));
+    TRY(write_certificate(authority, directory + "/ca.crt", directory + "/ca.key"));
     return authority;
 }
 

@@ -24,12 +24,6 @@ std::vector<std::string> start_arguments(const DemoCluster& cluster, const DemoN
     return arguments;
 }
 
-std::string command_line(const std::vector<std::string>& arguments) {
-    std::string line;
-    for (const std::string& each : arguments) line += (line.empty() ? "" : " ") + each;
-    return line;
-}
-
 /// Supervises the node processes and prints their output.
 class DemoRun {
   public:
@@ -122,7 +116,7 @@ class DemoRun {
         if (signals_received_ > 0) return;
         say(fmt::format("node {} has exited ({}). To restart it, run:\n  {}", child.node.number,
                         child.process.exit_description(),
-                        command_line(start_arguments(cluster_, child.node))));
+                        fmt::join(start_arguments(cluster_, child.node), " ")));
     }
 
     void say(const std::string& text) {
