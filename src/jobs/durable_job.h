@@ -2,6 +2,7 @@
 
 #include "jobs/job_table.h"
 #include "storage/encoding/fields.h"
+#include "storage/encoding/stored_fields.h"
 #include "txn/node/node_storage.h"
 
 namespace aerolith {
@@ -17,7 +18,9 @@ class DurableJob {
     DurableJob(NodeStorage& storage, std::string kind, std::string target, JobOrigin origin,
                const auto& task, Oid copied_table = kInvalidOid)
         : DurableJob(storage, jobs().begin(std::move(kind), std::move(target)),
-                     {.origin = std::move(origin), .table = copied_table, .task = encode(task)}) {}
+                     {.origin = std::move(origin),
+                      .table = copied_table,
+                      .task = encode_stored_fields(task)}) {}
     /// Resumes a stored job that has been assigned to this node, with a new fencing token (StoredJob::claim).
     DurableJob(NodeStorage& storage, const StoredJob& claimed)
         : DurableJob(storage, jobs().resume(claimed.record), claimed) {}
@@ -42,11 +45,11 @@ class DurableJob {
 
     /// Stores `progress` if a checkpoint is due. The interval is at least 500 ms and grows with the encoded size.
     Status checkpoint(const auto& progress) {
-        return next_checkpoint_.passed() ? store(encode(progress), true) : Status();
+        return next_checkpoint_.passed() ? store(encode_stored_fields(progress), true) : Status();
     }
     /// Stores `progress` immediately. If the write fails, the job continues without durability; only cancellation or
     /// loss of the job is reported as an error.
-    Status save(const auto& progress) { return store(encode(progress), false); }
+    Status save(const auto& progress) { return store(encode_stored_fields(progress), false); }
     /// Checks that this runner still owns the job, and locks the job's row so that this stays true until `transaction`
     /// ends.
     Status guard(Transaction& transaction) const;
@@ -55,12 +58,6 @@ class DurableJob {
 
   private:
     DurableJob(NodeStorage& storage, Job job, StoredJob stored);
-
-    static std::string encode(const auto& value) {
-        FieldWriter writer;
-        writer(value);
-        return writer.take();
-    }
     static Status decode(std::string_view bytes, auto& value) {
         FieldReader reader(bytes);
         reader(value);

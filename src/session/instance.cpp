@@ -13,7 +13,7 @@
 #include "ddl/catalog/used_storages.h"
 #include "functions/registry.h"
 #include "jobs/job_scheduler.h"
-#include "replication/stream/stream_host.h"
+#include "replication/stream/change_stream.h"
 #include "runtime/wall_clock.h"
 #include "security/md5_password.h"
 #include "session/feature.h"
@@ -237,9 +237,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);
     const auto leads = [parts = parts.get()] { return parts->has_joined.load() && parts->leads(); };
     const auto report = std::bind_front(&Parts::report, parts.get());
-    parts->changes = open_change_stream(
-        {parts->storage->transactions(), std::bind_front(&Parts::catalog, parts.get()),
-         std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});
+    parts->changes = std::make_shared<ChangeStream>(ChangeStreamHost{
+        parts->storage->transactions(), std::bind_front(&Parts::catalog, parts.get()),
+        std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});
     parts->notification_reader =
         std::make_shared<NotificationReader>(parts->storage->transactions(), parts->notifications);
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));

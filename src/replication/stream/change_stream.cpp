@@ -1,6 +1,6 @@
 #include "replication/stream/change_stream.h"
 
-#include "replication/stream/held_slot.h"
+#include "replication/stream/slot_lock.h"
 #include "replication/stream/slot_maintenance.h"
 #include "replication/stream/slot_rows.h"
 #include "runtime/statement_cancel.h"
@@ -28,50 +28,26 @@ Status check_slot_database(const SlotState& slot, Oid database) {
                  "replication slot \"{}\" was not created in this database", slot.definition.name);
 }
 
-class NodeChangeStream final : public ChangeStream {
-  public:
-    using Acquired = Result<std::unique_ptr<AcquiredSlot>>;
+}  // namespace
 
-    explicit NodeChangeStream(ChangeStreamHost host) : host_(std::move(host)) {}
+ChangeStream::ChangeStream(ChangeStreamHost host)
+    : host_(std::move(host)), maintenance_(std::make_unique<SlotMaintenance>(host_)) {}
 
-    Acquired create_slot(const SlotDefinition& definition, const SlotUser& user) override;
-    Acquired copy_slot(std::string_view source, const SlotDefinition& definition,
-                       const SlotUser& user) override;
-    Acquired acquire_slot(std::string_view name, const SlotUser& user) override {
-        std::unique_ptr<AcquiredSlot> slot = TRY(open(name, user, false));
-        TRY(check_slot_database(slot->state(), user.database));
-        return slot;
-    }
-    Status drop_slot(std::string_view name, const SlotUser& user, bool waits) override {
-        return TRY(open(name, user, waits))->drop();
-    }
-    void drop_temporary_slots(std::int32_t process_id) override;
-    Result<std::vector<SlotStatus>> slots() override;
-    Status reset_statistics(std::string_view name, CancelToken& cancel) override;
-    Timestamp resolved() const override { return transactions_.visible(); }
-    Result<std::vector<SlotStatus>> local_slots() override;
+ChangeStream::~ChangeStream() = default;
 
-  private:
-    using TemporaryKey = std::pair<std::int32_t, std::string>;
+Result<std::unique_ptr<AcquiredSlot>> ChangeStream::acquire_slot(std::string_view name,
+                                                                 const SlotUser& user) {
+    std::unique_ptr<AcquiredSlot> slot = TRY(open(name, user, false));
+    TRY(check_slot_database(slot->state(), user.database));
+    return slot;
+}
 
-    /// Commits the row of a new slot, which `initialize` completes.
-    Result<std::unique_ptr<HeldSlot>> insert(const SlotDefinition& definition, const SlotUser& user,
-                                             const SlotUpdate& initialize);
-    Result<std::unique_ptr<HeldSlot>> open(std::string_view name, const SlotUser& user, bool waits);
-    /// Fails with 55006 if another process holds the slot and `waits` is false.
-    Result<std::shared_ptr<SlotLock>> lock_slot(std::string_view name, const SlotUser& user,
-                                                bool waits);
-    std::unique_ptr<HeldSlot> hold(std::shared_ptr<SlotLock> lock, SlotState state);
+Status ChangeStream::drop_slot(std::string_view name, const SlotUser& user, bool waits) {
+    return TRY(open(name, user, waits))->drop();
+}
 
-    const ChangeStreamHost host_;
-    TransactionManager& transactions_ = host_.transactions;
-    std::mutex mutex_;
-    std::map<TemporaryKey, std::shared_ptr<SlotLock>> temporary_;
-    SlotMaintenance maintenance_{host_};
-};
-
-Result<std::shared_ptr<SlotLock>> NodeChangeStream::lock_slot(std::string_view name,
-                                                              const SlotUser& user, bool waits) {
+Result<std::shared_ptr<SlotLock>> ChangeStream::lock_slot(std::string_view name,
+                                                          const SlotUser& user, bool waits) {
     // The holder may be about to release the lock: maintenance, or a consumer that has just disconnected.
     const Deadline deadline = Deadline::after(std::chrono::seconds(1));
     auto lock = std::make_shared<SlotLock>(transactions_, name, user);
@@ -88,19 +64,19 @@ Result<std::shared_ptr<SlotLock>> NodeChangeStream::lock_slot(std::string_view n
     return lock;
 }
 
-std::unique_ptr<HeldSlot> NodeChangeStream::hold(std::shared_ptr<SlotLock> lock, SlotState state) {
+std::unique_ptr<AcquiredSlot> ChangeStream::hold(std::shared_ptr<SlotLock> lock, SlotState state) {
     const TemporaryKey key(lock->session().process_id(), state.definition.name);
     if (state.definition.temporary) {
         const std::lock_guard guard(mutex_);
         temporary_.try_emplace(key, lock);
     }
-    return std::make_unique<HeldSlot>(host_, std::move(lock), std::move(state), [this, key] {
+    return std::make_unique<AcquiredSlot>(host_, std::move(lock), std::move(state), [this, key] {
         const std::lock_guard guard(mutex_);
         temporary_.erase(key);
     });
 }
 
-Result<std::unique_ptr<HeldSlot>> NodeChangeStream::insert(const SlotDefinition& definition,
+Result<std::unique_ptr<AcquiredSlot>> ChangeStream::insert(const SlotDefinition& definition,
                                                            const SlotUser& user,
                                                            const SlotUpdate& initialize) {
     const std::string& name = definition.name;
@@ -127,22 +103,23 @@ Result<std::unique_ptr<HeldSlot>> NodeChangeStream::insert(const SlotDefinition&
     return hold(lock, *TRY(update_slot(transactions_, lock->session(), name, create)));
 }
 
-NodeChangeStream::Acquired NodeChangeStream::create_slot(const SlotDefinition& definition,
-                                                         const SlotUser& user) {
-    std::unique_ptr<HeldSlot> held = TRY(insert(definition, user, [&](auto& slot, Transaction&) {
-        slot->confirmed = end_lsn(resolved());
-        return Status();
-    }));
+Result<std::unique_ptr<AcquiredSlot>> ChangeStream::create_slot(const SlotDefinition& definition,
+                                                                const SlotUser& user) {
+    std::unique_ptr<AcquiredSlot> held =
+        TRY(insert(definition, user, [&](auto& slot, Transaction&) {
+            slot->confirmed = end_lsn(resolved());
+            return Status();
+        }));
     if (Status found = held->find_consistent_point(); !found.ok()) {
         (void)held->drop();  // otherwise maintenance drops it
         return found.take_error();
     }
-    return std::unique_ptr<AcquiredSlot>(std::move(held));
+    return held;
 }
 
-NodeChangeStream::Acquired NodeChangeStream::copy_slot(std::string_view source,
-                                                       const SlotDefinition& definition,
-                                                       const SlotUser& user) {
+Result<std::unique_ptr<AcquiredSlot>> ChangeStream::copy_slot(std::string_view source,
+                                                              const SlotDefinition& definition,
+                                                              const SlotUser& user) {
     const auto copy = [&](std::optional<SlotState>& slot, Transaction& transaction) -> Status {
         const std::optional<SlotState> original = TRY(lock_slot_row(transaction, source));
         if (!original || !original->definition.tables.includes(definition.tables))
@@ -156,10 +133,10 @@ NodeChangeStream::Acquired NodeChangeStream::copy_slot(std::string_view source,
         slot->confirmed = original->confirmed;
         return {};
     };
-    return std::unique_ptr<AcquiredSlot>(TRY(insert(definition, user, copy)));
+    return insert(definition, user, copy);
 }
 
-Result<std::unique_ptr<HeldSlot>> NodeChangeStream::open(std::string_view name,
+Result<std::unique_ptr<AcquiredSlot>> ChangeStream::open(std::string_view name,
                                                          const SlotUser& user, bool waits) {
     std::shared_ptr<SlotLock> lock;
     {
@@ -175,7 +152,7 @@ Result<std::unique_ptr<HeldSlot>> NodeChangeStream::open(std::string_view name,
     return hold(std::move(lock), std::move(slot));
 }
 
-void NodeChangeStream::drop_temporary_slots(std::int32_t process_id) {
+void ChangeStream::drop_temporary_slots(std::int32_t process_id) {
     for (;;) {
         std::unique_lock guard(mutex_);
         const auto found = temporary_.lower_bound({process_id, ""});
@@ -188,7 +165,7 @@ void NodeChangeStream::drop_temporary_slots(std::int32_t process_id) {
     }
 }
 
-Result<std::vector<SlotStatus>> NodeChangeStream::local_slots() {
+Result<std::vector<SlotStatus>> ChangeStream::local_slots() {
     std::vector<SlotStatus> all;
     for (const SlotState& slot : TRY(read_slots(transactions_.store())))
         all.push_back(status_of(
@@ -196,7 +173,7 @@ Result<std::vector<SlotStatus>> NodeChangeStream::local_slots() {
     return all;
 }
 
-Result<std::vector<SlotStatus>> NodeChangeStream::slots() {
+Result<std::vector<SlotStatus>> ChangeStream::slots() {
     std::vector<SlotStatus> all;
     for (const SlotState& slot : TRY(read_slots(transactions_.store())))
         all.push_back(TRY(measure_slot(transactions_, slot, statement_cancel_token())));
@@ -210,7 +187,7 @@ Result<std::vector<SlotStatus>> NodeChangeStream::slots() {
     return all;
 }
 
-Status NodeChangeStream::reset_statistics(std::string_view name, CancelToken& cancel) {
+Status ChangeStream::reset_statistics(std::string_view name, CancelToken& cancel) {
     const auto session = transactions_.attach_session(0, &cancel);
     TRY(update_slot(transactions_, *session, name, [&](auto& slot, Transaction&) -> Status {
         if (!slot) return no_such_slot(name);
@@ -219,12 +196,6 @@ Status NodeChangeStream::reset_statistics(std::string_view name, CancelToken& ca
         return {};
     }));
     return {};
-}
-
-}  // namespace
-
-std::unique_ptr<ChangeStream> open_change_stream(ChangeStreamHost host) {
-    return std::make_unique<NodeChangeStream>(std::move(host));
 }
 
 }  // namespace aerolith

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replication/stream/stream_host.h"
+#include "replication/stream/change_stream.h"
 #include "txn/journal/journals.h"
 
 namespace aerolith {

@@ -1,6 +1,7 @@
 #include "replication/stream/slot_rows.h"
 
 #include "storage/encoding/fields.h"
+#include "storage/encoding/stored_fields.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/slot_holds.h"
 
@@ -18,16 +19,13 @@ Result<SlotState> state_of_hold(const SlotHold& hold) {
 /// Returns the empty string for a slot that does not exist.
 std::string encode_slot_row(const std::optional<SlotState>& slot) {
     if (!slot) return {};
-    FieldWriter state, row;
-    state(*slot);
     SlotHold hold{slot->definition.name,
                   slot->definition.database,
                   {},
-                  state.take(),
+                  encode_stored_fields(*slot),
                   slot->definition.tables};
     if (!slot->invalidated) hold.after = timestamp_before(slot->confirmed);
-    row(hold);
-    return row.take();
+    return encode_stored_fields(hold);
 }
 
 }  // namespace

@@ -25,8 +25,6 @@ Result<SlotState> read_slot(MvccStore& store, std::string_view name);
 /// Locks the row of a slot until the transaction ends, and returns its latest version.
 Result<std::optional<SlotState>> lock_slot_row(Transaction& transaction, std::string_view name);
 
-/// Modifies a slot in place; nullopt stands for a slot that does not exist. May be called more than once.
-using SlotUpdate = std::function<Status(std::optional<SlotState>& slot, Transaction& transaction)>;
 /// Applies `update` in a new transaction of `session`, and returns the committed state.
 Result<std::optional<SlotState>> update_slot(TransactionManager& transactions, SessionSlot& session,
                                              std::string_view name, const SlotUpdate& update);

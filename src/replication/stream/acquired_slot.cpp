@@ -1,14 +1,23 @@
-#include "replication/stream/held_slot.h"
 
 #include "catalog/inheritance.h"
 #include "catalog/publications.h"
 #include "executor/rows/change_capture.h"
+#include "replication/stream/slot_lock.h"
+#include "replication/stream/slot_reader.h"
 #include "replication/stream/slot_rows.h"
 
 namespace aerolith {
 
+AcquiredSlot::AcquiredSlot(const ChangeStreamHost& host, std::shared_ptr<SlotLock> lock,
+                           SlotState state, std::function<void()> dropped)
+    : host_(host),
+      lock_(std::move(lock)),
+      state_(std::move(state)),
+      dropped_(std::move(dropped)),
+      progress_(std::make_shared<ReadProgress>()) {}
+
 // A writer looks for slots after it has locked its table. It has therefore either seen this slot, or holds its lock now.
-Status HeldSlot::await_unrecorded_writers() {
+Status AcquiredSlot::await_unrecorded_writers() {
     TransactionManager& transactions = host_.transactions;
     const Oid database = state_.definition.database;
     const RecordedTables& tables = state_.definition.tables;
@@ -49,7 +58,7 @@ Status HeldSlot::await_unrecorded_writers() {
     return {};
 }
 
-Status HeldSlot::find_consistent_point() {
+Status AcquiredSlot::find_consistent_point() {
     DEBUG_ASSERT(lock_ && state_.consistent == Timestamp());
     TRY(await_unrecorded_writers());
     snapshot_session_ = host_.transactions.attach_session(0, &lock_->session().cancel());
@@ -61,7 +70,7 @@ Status HeldSlot::find_consistent_point() {
     });
 }
 
-Status HeldSlot::update(SessionSlot& session, const std::function<void(SlotState&)>& change) {
+Status AcquiredSlot::update(SessionSlot& session, const std::function<void(SlotState&)>& change) {
     const std::string name = state_.definition.name;
     const auto checked = [&](std::optional<SlotState>& slot, Transaction&) -> Status {
         if (!slot || slot->consistent != state_.consistent) return no_such_slot(name);
@@ -73,7 +82,7 @@ Status HeldSlot::update(SessionSlot& session, const std::function<void(SlotState
     return {};
 }
 
-Result<std::unique_ptr<ChangeReader>> HeldSlot::read(Lsn start) {
+Result<std::unique_ptr<ChangeReader>> AcquiredSlot::read(Lsn start) {
     DEBUG_ASSERT(lock_);
     snapshot_.reset();
     CancelToken& cancel = lock_->session().cancel();
@@ -85,7 +94,7 @@ Result<std::unique_ptr<ChangeReader>> HeldSlot::read(Lsn start) {
     return open_slot_reader(host_.transactions, state_, progress_, cancel);
 }
 
-Status HeldSlot::confirm(Lsn position, CancelToken* cancel) {
+Status AcquiredSlot::confirm(Lsn position, CancelToken* cancel) {
     TRY(check_slot_valid(state_));
     const bool has_reader = progress_.use_count() > 1;
     position = std::min(position,
@@ -102,7 +111,7 @@ Status HeldSlot::confirm(Lsn position, CancelToken* cancel) {
     return {};
 }
 
-Status HeldSlot::drop() {
+Status AcquiredSlot::drop() {
     DEBUG_ASSERT(lock_);
     dropped_();
     const std::shared_ptr<SlotLock> lock = std::move(lock_);
