@@ -14,29 +14,15 @@ namespace {
 
 DataType::Kind kind_of_type(const TypeInfo& type) {
     using Kind = DataType::Kind;
-    switch (type.oid) {
-        case type_oid::kBool:
-            return Kind::kBoolean;
-        case type_oid::kInt2:
-        case type_oid::kInt4:
-            return Kind::kInteger;
-        case type_oid::kInt8:
-            return Kind::kBigInt;
-        case type_oid::kFloat4:
-        case type_oid::kFloat8:
-            return Kind::kFloat;
-        case type_oid::kNumeric:
-            return Kind::kNumeric;
-        case type_oid::kJson:
-        case type_oid::kJsonb:
-            return Kind::kJson;
-        case type_oid::kVoid:
-            return Kind::kVoid;
-        case type_oid::kRecord:
-            return Kind::kComposite;
-        default:
-            break;
-    }
+    constexpr std::pair<Oid, Kind> kBuiltIn[] = {
+        {type_oid::kBool, Kind::kBoolean},    {type_oid::kInt2, Kind::kInteger},
+        {type_oid::kInt4, Kind::kInteger},    {type_oid::kInt8, Kind::kBigInt},
+        {type_oid::kFloat4, Kind::kFloat},    {type_oid::kFloat8, Kind::kFloat},
+        {type_oid::kNumeric, Kind::kNumeric}, {type_oid::kJson, Kind::kJson},
+        {type_oid::kJsonb, Kind::kJson},      {type_oid::kVoid, Kind::kVoid},
+        {type_oid::kRecord, Kind::kComposite}};
+    for (const auto& [oid, kind] : kBuiltIn)
+        if (oid == type.oid) return kind;
     if (type.is_array()) return Kind::kArray;
     if (type.kind == 'e') return Kind::kEnum;
     if (type.kind == 'c') return Kind::kComposite;

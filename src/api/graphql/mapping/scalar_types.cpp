@@ -42,27 +42,14 @@ const NamedType* ScalarTypes::enum_type(const schema::DataType& type) {
 const NamedType* ScalarTypes::named_type(const schema::DataType& type) {
     using Kind = schema::DataType::Kind;
     if (const auto known = by_oid_.find(type.base); known != by_oid_.end()) return known->second;
-    switch (type.kind) {
-        case Kind::kVoid:
-        case Kind::kBoolean:
-            return types_.find("Boolean");
-        case Kind::kInteger:
-            return types_.find("Int");
-        case Kind::kBigInt:
-            return types_.find("BigInt");
-        case Kind::kFloat:
-            return types_.find("Float");
-        case Kind::kNumeric:
-            return types_.find("Decimal");
-        case Kind::kText:
-            return types_.find("String");
-        case Kind::kJson:
-            return types_.find("JSON");
-        case Kind::kEnum:
-            return enum_type(type);
-        default:
-            return types_.find("Opaque");
-    }
+    if (type.kind == Kind::kEnum) return enum_type(type);
+    constexpr std::pair<Kind, std::string_view> kScalars[] = {
+        {Kind::kVoid, "Boolean"},  {Kind::kBoolean, "Boolean"}, {Kind::kInteger, "Int"},
+        {Kind::kBigInt, "BigInt"}, {Kind::kFloat, "Float"},     {Kind::kNumeric, "Decimal"},
+        {Kind::kText, "String"},   {Kind::kJson, "JSON"}};
+    for (const auto& [kind, name] : kScalars)
+        if (kind == type.kind) return types_.find(name);
+    return types_.find("Opaque");
 }
 
 TypeRef ScalarTypes::type_of(const schema::DataType& type) {
