@@ -8,6 +8,7 @@
 #include "api/http/browser_policy.h"
 #include "api/http/http_server.h"
 #include "api/sessions/gateway.h"
+#include "common/process_memory.h"
 #include "wire/shared.h"
 
 namespace aerolith::api {

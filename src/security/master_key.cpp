@@ -10,11 +10,9 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <string>
 #include <system_error>
 #include <thread>
 
-#include "common/result.h"
 #include "runtime/disk.h"
 #include "security/digest.h"
 #include "security/file_cipher.h"

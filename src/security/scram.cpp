@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <charconv>
 #include <memory>
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "security/base64.h"

@@ -2,13 +2,10 @@
 #include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
-#include <cstdint>
 #include <filesystem>
 #include <fstream>
-#include <string>
 
 #include "cluster/signing/receipt.h"
-#include "common/result.h"
 #include "replication/ledger/ledger_entry.h"
 #include "replication/ledger/ledger_verifier.h"
 #include "runtime/disk.h"

@@ -1,7 +1,7 @@
-
 #include "catalog/inheritance.h"
 #include "catalog/publications.h"
 #include "executor/rows/change_capture.h"
+#include "replication/stream/change_stream.h"
 #include "replication/stream/slot_lock.h"
 #include "replication/stream/slot_reader.h"
 #include "replication/stream/slot_rows.h"

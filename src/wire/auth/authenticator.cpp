@@ -3,9 +3,6 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include <string>
-#include <string_view>
-
 #include "runtime/blocking.h"
 #include "security/hash.h"
 #include "security/md5_password.h"
