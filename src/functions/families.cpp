@@ -18,7 +18,6 @@ Families all_families() {
         number_cast_functions(),
         text_cast_functions(),
         numeric_functions(),
-        datetime_order_functions(),
         math_functions(),
         degrees_functions(),
         probability_functions(),

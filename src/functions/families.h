@@ -115,7 +115,6 @@ std::span<const SetFunctionSpec> json_set_functions();
 std::span<const SetFunctionSpec> json_path_set_functions();
 std::span<const SetFunctionSpec> json_record_set_functions();
 std::span<const AggregateSpec> json_aggregates();
-std::span<const FunctionSpec> datetime_order_functions();
 std::span<const AggregateSpec> sum_aggregates();
 std::span<const AggregateSpec> regression_aggregates();
 std::span<const AggregateSpec> extreme_aggregates();

@@ -25,6 +25,9 @@ struct IsGreaterEqual {
     static bool of(auto left, auto right) { return left >= right; }
 };
 
+template <class Is>
+constexpr bool kIsEquality = std::is_same_v<Is, IsEqual> || std::is_same_v<Is, IsNotEqual>;
+
 /// Returns the three-way comparison behind the built-in operators of `type`. Fails with 42883 if the type has none; for an
 /// array, the error names the element type. With `is_for_equality`, the sign of a result may be meaningless.
 Result<int (*)(Datum, Datum)> comparison_of(const TypeInfo& type, bool is_for_equality);
@@ -35,8 +38,7 @@ Status order_typed(EvalContext&, std::span<const Vector> arguments, std::size_t 
                    Vector& out) {
     bool has_nulls = detail::propagate_nulls(arguments, count, out);
     bool* results = out.data<bool>();
-    constexpr bool kIsEquality = std::is_same_v<Is, IsEqual> || std::is_same_v<Is, IsNotEqual>;
-    const auto compare = TRY(comparison_of(type_info(arguments[0].type().oid), kIsEquality));
+    const auto compare = TRY(comparison_of(type_info(arguments[0].type().oid), kIsEquality<Is>));
     for (std::size_t row = 0; row < count; ++row) {
         if (has_nulls && out.is_null(row))
             results[row] = false;

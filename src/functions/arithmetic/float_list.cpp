@@ -1,6 +1,7 @@
 #include "functions/arithmetic/float_arithmetic.h"
 #include "functions/arithmetic/integer_arithmetic.h"
 #include "functions/families.h"
+#include "functions/operator_group.h"
 #include "functions/spec.h"
 
 namespace aerolith {
@@ -74,15 +75,11 @@ Status float_kernel(EvalContext&, std::span<const Vector> arguments, std::size_t
 }
 
 template <class L, class R>
-constexpr ScalarKernel kFloatAdd = float_kernel<FloatOperator<L, R, FloatOperation::kAdd>>;
-template <class L, class R>
-constexpr ScalarKernel kFloatSubtract =
-    float_kernel<FloatOperator<L, R, FloatOperation::kSubtract>>;
-template <class L, class R>
-constexpr ScalarKernel kFloatMultiply =
-    float_kernel<FloatOperator<L, R, FloatOperation::kMultiply>>;
-template <class L, class R>
-constexpr ScalarKernel kFloatDivide = float_kernel<FloatOperator<L, R, FloatOperation::kDivide>>;
+constexpr std::array<ScalarKernel, 4> kFloatOperators = {
+    float_kernel<FloatOperator<L, R, FloatOperation::kAdd>>,
+    float_kernel<FloatOperator<L, R, FloatOperation::kSubtract>>,
+    float_kernel<FloatOperator<L, R, FloatOperation::kMultiply>>,
+    float_kernel<FloatOperator<L, R, FloatOperation::kDivide>>};
 
 template <class T>
 T float_negate(T value) {
@@ -97,35 +94,20 @@ T float_absolute(T value) {
     return std::abs(value);
 }
 
+constexpr OperatorGroup<4> kFloatGroups[] = {
+    {"float4{}(real, real) -> real", {204, 205, 202, 203}, kFloatOperators<float, float>},
+    {"float8{}(double precision, double precision) -> double precision",
+     {218, 219, 216, 217},
+     kFloatOperators<double, double>},
+    {"float48{}(real, double precision) -> double precision",
+     {281, 282, 279, 280},
+     kFloatOperators<float, double>},
+    {"float84{}(double precision, real) -> double precision",
+     {285, 286, 283, 284},
+     kFloatOperators<double, float>},
+};
+
 constexpr FunctionSpec kFloatArithmetic[] = {
-    internal(204, "float4pl(real, real) -> real", kFloatAdd<float, float>),
-    internal(218, "float8pl(double precision, double precision) -> double precision",
-             kFloatAdd<double, double>),
-    internal(281, "float48pl(real, double precision) -> double precision",
-             kFloatAdd<float, double>),
-    internal(285, "float84pl(double precision, real) -> double precision",
-             kFloatAdd<double, float>),
-    internal(205, "float4mi(real, real) -> real", kFloatSubtract<float, float>),
-    internal(219, "float8mi(double precision, double precision) -> double precision",
-             kFloatSubtract<double, double>),
-    internal(282, "float48mi(real, double precision) -> double precision",
-             kFloatSubtract<float, double>),
-    internal(286, "float84mi(double precision, real) -> double precision",
-             kFloatSubtract<double, float>),
-    internal(202, "float4mul(real, real) -> real", kFloatMultiply<float, float>),
-    internal(216, "float8mul(double precision, double precision) -> double precision",
-             kFloatMultiply<double, double>),
-    internal(279, "float48mul(real, double precision) -> double precision",
-             kFloatMultiply<float, double>),
-    internal(283, "float84mul(double precision, real) -> double precision",
-             kFloatMultiply<double, float>),
-    internal(203, "float4div(real, real) -> real", kFloatDivide<float, float>),
-    internal(217, "float8div(double precision, double precision) -> double precision",
-             kFloatDivide<double, double>),
-    internal(280, "float48div(real, double precision) -> double precision",
-             kFloatDivide<float, double>),
-    internal(284, "float84div(double precision, real) -> double precision",
-             kFloatDivide<double, float>),
     internal(206, "float4um(real) -> real", vectorise<float_negate<float>>),
     internal(1913, "float4up(real) -> real", vectorise<float_identity<float>>),
     internal(207, "float4abs(real) -> real", vectorise<float_absolute<float>>),
@@ -144,7 +126,9 @@ constexpr FunctionSpec kFloatArithmetic[] = {
 }  // namespace
 
 std::span<const FunctionSpec> float_arithmetic_functions() {
-    return kFloatArithmetic;
+    static const auto* const all =
+        new ExpandedGroups(kArithmeticNames, kFloatGroups, kFloatArithmetic);
+    return all->specs();
 }
 
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "functions/arithmetic/integer_arithmetic.h"
 #include "functions/families.h"
+#include "functions/operator_group.h"
 #include "functions/spec.h"
 
 namespace aerolith {
@@ -9,7 +10,9 @@ template <auto fn>
 constexpr ScalarKernel kChecked =
     vectorise_checked<fn, integer_out_of_range<typename detail::Plain<decltype(fn)>::Return>>;
 template <class L, class R>
-constexpr ScalarKernel kDivide = vectorise<divide<L, R>>;
+constexpr std::array<ScalarKernel, 4> kIntegerOperators = {
+    kChecked<add<L, R>>, kChecked<subtract<L, R>>, kChecked<multiply<L, R>>,
+    vectorise<divide<L, R>>};
 
 template <class T>
 T identity(T value) {
@@ -69,64 +72,37 @@ Result<T> min_multiple(T left, T right) {
     return absolute(multiple);
 }
 
+constexpr OperatorGroup<4> kIntegerGroups[] = {
+    {"int2{}(smallint, smallint) -> smallint",
+     {176, 180, 152, 153},
+     kIntegerOperators<std::int16_t, std::int16_t>},
+    {"int4{}(integer, integer) -> integer",
+     {177, 181, 141, 154},
+     kIntegerOperators<std::int32_t, std::int32_t>},
+    {"int8{}(bigint, bigint) -> bigint",
+     {463, 464, 465, 466},
+     kIntegerOperators<std::int64_t, std::int64_t>},
+    {"int24{}(smallint, integer) -> integer",
+     {178, 182, 170, 172},
+     kIntegerOperators<std::int16_t, std::int32_t>},
+    {"int42{}(integer, smallint) -> integer",
+     {179, 183, 171, 173},
+     kIntegerOperators<std::int32_t, std::int16_t>},
+    {"int48{}(integer, bigint) -> bigint",
+     {1278, 1279, 1280, 1281},
+     kIntegerOperators<std::int32_t, std::int64_t>},
+    {"int84{}(bigint, integer) -> bigint",
+     {1274, 1275, 1276, 1277},
+     kIntegerOperators<std::int64_t, std::int32_t>},
+    {"int28{}(smallint, bigint) -> bigint",
+     {841, 942, 943, 948},
+     kIntegerOperators<std::int16_t, std::int64_t>},
+    {"int82{}(bigint, smallint) -> bigint",
+     {837, 838, 839, 840},
+     kIntegerOperators<std::int64_t, std::int16_t>},
+};
+
 constexpr FunctionSpec kIntegerArithmetic[] = {
-    internal(176, "int2pl(smallint, smallint) -> smallint",
-             kChecked<add<std::int16_t, std::int16_t>>),
-    internal(177, "int4pl(integer, integer) -> integer", kChecked<add<std::int32_t, std::int32_t>>),
-    internal(463, "int8pl(bigint, bigint) -> bigint", kChecked<add<std::int64_t, std::int64_t>>),
-    internal(178, "int24pl(smallint, integer) -> integer",
-             kChecked<add<std::int16_t, std::int32_t>>),
-    internal(179, "int42pl(integer, smallint) -> integer",
-             kChecked<add<std::int32_t, std::int16_t>>),
-    internal(1278, "int48pl(integer, bigint) -> bigint", kChecked<add<std::int32_t, std::int64_t>>),
-    internal(1274, "int84pl(bigint, integer) -> bigint", kChecked<add<std::int64_t, std::int32_t>>),
-    internal(841, "int28pl(smallint, bigint) -> bigint", kChecked<add<std::int16_t, std::int64_t>>),
-    internal(837, "int82pl(bigint, smallint) -> bigint", kChecked<add<std::int64_t, std::int16_t>>),
-    internal(180, "int2mi(smallint, smallint) -> smallint",
-             kChecked<subtract<std::int16_t, std::int16_t>>),
-    internal(181, "int4mi(integer, integer) -> integer",
-             kChecked<subtract<std::int32_t, std::int32_t>>),
-    internal(464, "int8mi(bigint, bigint) -> bigint",
-             kChecked<subtract<std::int64_t, std::int64_t>>),
-    internal(182, "int24mi(smallint, integer) -> integer",
-             kChecked<subtract<std::int16_t, std::int32_t>>),
-    internal(183, "int42mi(integer, smallint) -> integer",
-             kChecked<subtract<std::int32_t, std::int16_t>>),
-    internal(1279, "int48mi(integer, bigint) -> bigint",
-             kChecked<subtract<std::int32_t, std::int64_t>>),
-    internal(1275, "int84mi(bigint, integer) -> bigint",
-             kChecked<subtract<std::int64_t, std::int32_t>>),
-    internal(942, "int28mi(smallint, bigint) -> bigint",
-             kChecked<subtract<std::int16_t, std::int64_t>>),
-    internal(838, "int82mi(bigint, smallint) -> bigint",
-             kChecked<subtract<std::int64_t, std::int16_t>>),
-    internal(152, "int2mul(smallint, smallint) -> smallint",
-             kChecked<multiply<std::int16_t, std::int16_t>>),
-    internal(141, "int4mul(integer, integer) -> integer",
-             kChecked<multiply<std::int32_t, std::int32_t>>),
-    internal(465, "int8mul(bigint, bigint) -> bigint",
-             kChecked<multiply<std::int64_t, std::int64_t>>),
-    internal(170, "int24mul(smallint, integer) -> integer",
-             kChecked<multiply<std::int16_t, std::int32_t>>),
-    internal(171, "int42mul(integer, smallint) -> integer",
-             kChecked<multiply<std::int32_t, std::int16_t>>),
-    internal(1280, "int48mul(integer, bigint) -> bigint",
-             kChecked<multiply<std::int32_t, std::int64_t>>),
-    internal(1276, "int84mul(bigint, integer) -> bigint",
-             kChecked<multiply<std::int64_t, std::int32_t>>),
-    internal(943, "int28mul(smallint, bigint) -> bigint",
-             kChecked<multiply<std::int16_t, std::int64_t>>),
-    internal(839, "int82mul(bigint, smallint) -> bigint",
-             kChecked<multiply<std::int64_t, std::int16_t>>),
-    internal(153, "int2div(smallint, smallint) -> smallint", kDivide<std::int16_t, std::int16_t>),
-    internal(154, "int4div(integer, integer) -> integer", kDivide<std::int32_t, std::int32_t>),
-    internal(466, "int8div(bigint, bigint) -> bigint", kDivide<std::int64_t, std::int64_t>),
-    internal(172, "int24div(smallint, integer) -> integer", kDivide<std::int16_t, std::int32_t>),
-    internal(173, "int42div(integer, smallint) -> integer", kDivide<std::int32_t, std::int16_t>),
-    internal(1281, "int48div(integer, bigint) -> bigint", kDivide<std::int32_t, std::int64_t>),
-    internal(1277, "int84div(bigint, integer) -> bigint", kDivide<std::int64_t, std::int32_t>),
-    internal(948, "int28div(smallint, bigint) -> bigint", kDivide<std::int16_t, std::int64_t>),
-    internal(840, "int82div(bigint, smallint) -> bigint", kDivide<std::int64_t, std::int16_t>),
     internal(155, "int2mod(smallint, smallint) -> smallint", vectorise<modulo<std::int16_t>>),
     internal(213, "int2um(smallint) -> smallint", vectorise<negate<std::int16_t>>),
     internal(1911, "int2up(smallint) -> smallint", vectorise<identity<std::int16_t>>),
@@ -191,7 +167,9 @@ constexpr FunctionSpec kIntegerArithmetic[] = {
 }  // namespace
 
 std::span<const FunctionSpec> integer_arithmetic_functions() {
-    return kIntegerArithmetic;
+    static const auto* const all =
+        new ExpandedGroups(kArithmeticNames, kIntegerGroups, kIntegerArithmetic);
+    return all->specs();
 }
 
 }  // namespace aerolith

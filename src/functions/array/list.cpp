@@ -4,7 +4,6 @@
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
-#include "functions/typed_order.h"
 #include "types/array/array.h"
 
 namespace aerolith {
@@ -401,20 +400,6 @@ constexpr FunctionSpec kArrayFunctions[] = {
     on_null(
         internal(15914, "aerolith_shape_assign(box, point, integer[]) -> box", assign_shape_part)),
     internal(15915, "aerolith_fixed_array(name) -> \"char\"[]", vectorise<name_bytes>),
-    internal(744, "array_eq(anyarray, anyarray) -> boolean", order_typed<IsEqual>),
-    internal(390, "array_ne(anyarray, anyarray) -> boolean", order_typed<IsNotEqual>),
-    internal(391, "array_lt(anyarray, anyarray) -> boolean", order_typed<IsLess>),
-    internal(393, "array_le(anyarray, anyarray) -> boolean", order_typed<IsLessEqual>),
-    internal(392, "array_gt(anyarray, anyarray) -> boolean", order_typed<IsGreater>),
-    internal(396, "array_ge(anyarray, anyarray) -> boolean", order_typed<IsGreaterEqual>),
-    internal(382, "btarraycmp(anyarray, anyarray) -> integer", compare_typed),
-    internal(404, "btoidvectorcmp(oidvector, oidvector) -> integer", compare_typed),
-    internal(677, "oidvectorlt(oidvector, oidvector) -> boolean", order_typed<IsLess>),
-    internal(678, "oidvectorle(oidvector, oidvector) -> boolean", order_typed<IsLessEqual>),
-    internal(680, "oidvectorge(oidvector, oidvector) -> boolean", order_typed<IsGreaterEqual>),
-    internal(681, "oidvectorgt(oidvector, oidvector) -> boolean", order_typed<IsGreater>),
-    internal(679, "oidvectoreq(oidvector, oidvector) -> boolean", order_typed<IsEqual>),
-    internal(619, "oidvectorne(oidvector, oidvector) -> boolean", order_typed<IsNotEqual>),
     function(2176, "array_length(anyarray, integer) -> integer", vectorise<array_length>,
              "Length of the given array dimension.", {"SELECT array_length(ARRAY[1,2,3], 1)", "3"}),
     function(2091, "array_lower(anyarray, integer) -> integer", vectorise<array_lower>,

@@ -3,7 +3,6 @@
 #include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/bits/bits.h"
 #include "types/integer/integer.h"
@@ -162,15 +161,17 @@ void integer_to_bits(Integer number, std::int32_t length, std::string& out) {
 }
 
 constexpr FunctionSpec kBitFunctions[] = {
-    function(1681, "length(bit) -> integer", vectorise<number_of_bits>, "Number of bits in a bit string.",
-             {"SELECT length(B'10111')", "5"}),
-    function(1812, "bit_length(bit) -> integer", vectorise<number_of_bits>, "Number of bits in a bit string."),
+    function(1681, "length(bit) -> integer", vectorise<number_of_bits>,
+             "Number of bits in a bit string.", {"SELECT length(B'10111')", "5"}),
+    function(1812, "bit_length(bit) -> integer", vectorise<number_of_bits>,
+             "Number of bits in a bit string."),
     function(1682, "octet_length(bit) -> integer", vectorise<bytes_of_bits>,
              "Number of bytes in a bit string.", {"SELECT octet_length(B'1011111011')", "2"}),
-    function(6162, "bit_count(bit) -> bigint", vectorise<ones>, "Number of bits that are set in a bit string.",
-             {"SELECT bit_count(B'10111')", "4"}),
+    function(6162, "bit_count(bit) -> bigint", vectorise<ones>,
+             "Number of bits that are set in a bit string.", {"SELECT bit_count(B'10111')", "4"}),
     function(1680, "substring(bit, integer, integer) -> bit", vectorise<substring_of_bits>,
-             "Extracts the given number of bits, starting at a position.", {"SELECT substring(B'110010111' FROM 3 FOR 2)", "00"}),
+             "Extracts the given number of bits, starting at a position.",
+             {"SELECT substring(B'110010111' FROM 3 FOR 2)", "00"}),
     function(1699, "substring(bit, integer) -> bit", vectorise<rest_of_bits>,
              "Extracts the bits from a position to the end."),
     function(3030, "overlay(bit, bit, integer, integer) -> bit", vectorise<overlay_bits_for>,
@@ -179,13 +180,16 @@ constexpr FunctionSpec kBitFunctions[] = {
               "0111110101010101010"}),
     function(3031, "overlay(bit, bit, integer) -> bit", vectorise<overlay_bits>,
              "Overwrites the bits starting at a position with another bit string."),
-    function(1698, "position(bit, bit) -> integer", vectorise<position_of_bits>,
-             "Position of the first occurrence of a substring in a bit string, or 0 if there is none.",
-             {"SELECT position(B'010' IN B'000001101011')", "8"}),
+    function(
+        1698, "position(bit, bit) -> integer", vectorise<position_of_bits>,
+        "Position of the first occurrence of a substring in a bit string, or 0 if there is none.",
+        {"SELECT position(B'010' IN B'000001101011')", "8"}),
     function(3032, "get_bit(bit, integer) -> integer", vectorise<get_one_bit>,
-             "Extracts the bit at a position; the leftmost bit is bit 0.", {"SELECT get_bit(B'101010', 2)", "1"}),
+             "Extracts the bit at a position; the leftmost bit is bit 0.",
+             {"SELECT get_bit(B'101010', 2)", "1"}),
     function(3033, "set_bit(bit, integer, integer) -> bit", vectorise<set_one_bit>,
-             "Sets the bit at a position; the leftmost bit is bit 0.", {"SELECT set_bit(B'101010', 2, 0)", "100010"}),
+             "Sets the bit at a position; the leftmost bit is bit 0.",
+             {"SELECT set_bit(B'101010', 2, 0)", "100010"}),
     internal(1673, "bitand(bit, bit) -> bit", vectorise<combine_bit_strings<kAnd>>),
     internal(1674, "bitor(bit, bit) -> bit", vectorise<combine_bit_strings<kOr>>),
     internal(1675, "bitxor(bit, bit) -> bit", vectorise<combine_bit_strings<kXor>>),
@@ -197,20 +201,6 @@ constexpr FunctionSpec kBitFunctions[] = {
     internal(2075, "bit(bigint, integer) -> bit", vectorise<integer_to_bits<std::int64_t>>),
     internal(1684, "int4(bit) -> integer", vectorise<bits_to_integer<std::int32_t>>),
     internal(2076, "int8(bit) -> bigint", vectorise<bits_to_integer<std::int64_t>>),
-    internal(1581, "biteq(bit, bit) -> boolean", order_typed<IsEqual>),
-    internal(1582, "bitne(bit, bit) -> boolean", order_typed<IsNotEqual>),
-    internal(1595, "bitlt(bit, bit) -> boolean", order_typed<IsLess>),
-    internal(1594, "bitle(bit, bit) -> boolean", order_typed<IsLessEqual>),
-    internal(1593, "bitgt(bit, bit) -> boolean", order_typed<IsGreater>),
-    internal(1592, "bitge(bit, bit) -> boolean", order_typed<IsGreaterEqual>),
-    internal(1596, "bitcmp(bit, bit) -> integer", compare_typed),
-    internal(1666, "varbiteq(bit varying, bit varying) -> boolean", order_typed<IsEqual>),
-    internal(1667, "varbitne(bit varying, bit varying) -> boolean", order_typed<IsNotEqual>),
-    internal(1671, "varbitlt(bit varying, bit varying) -> boolean", order_typed<IsLess>),
-    internal(1670, "varbitle(bit varying, bit varying) -> boolean", order_typed<IsLessEqual>),
-    internal(1669, "varbitgt(bit varying, bit varying) -> boolean", order_typed<IsGreater>),
-    internal(1668, "varbitge(bit varying, bit varying) -> boolean", order_typed<IsGreaterEqual>),
-    internal(1672, "varbitcmp(bit varying, bit varying) -> integer", compare_typed),
 };
 
 }  // namespace

@@ -3,11 +3,15 @@
 
 #include "functions/families.h"
 #include "functions/numeric/decimals.h"
+#include "functions/operator_group.h"
 #include "functions/spec.h"
 #include "functions/typed_order.h"
 #include "functions/vectorise.h"
+#include "types/datetime/calendar.h"
+#include "types/datetime/zone.h"
 #include "types/floating/floating.h"
 #include "types/numeric/numeric.h"
+#include "types/record/record.h"
 #include "types/text/text.h"
 #include "types/type_info.h"
 
@@ -25,15 +29,11 @@ std::int32_t compare_integers(L left, R right) {
 }
 template <class L, class R>
 constexpr ScalarKernel kCompareIntegers = vectorise_pure<compare_integers<L, R>>;
-template <class Is, class L, class R>
-constexpr ScalarKernel kOrder = vectorise_pure<order_integers<Is, L, R>>;
 
 template <class Is>
 bool order_oids(std::int32_t left, std::int32_t right) {
     return Is::of(static_cast<std::uint32_t>(left), static_cast<std::uint32_t>(right));
 }
-template <class Is>
-constexpr ScalarKernel kOidOrder = vectorise_pure<order_oids<Is>>;
 
 /// NaN equals NaN and is greater than every other value. Branch-free, so that the compiler can vectorize it.
 template <class Is, class L, class R>
@@ -53,8 +53,6 @@ bool order_floats(L left, R right) {
     else
         return (l >= r) | left_nan;
 }
-template <class Is, class L, class R>
-constexpr ScalarKernel kFloatOrder = vectorise_pure<order_floats<Is, L, R>>;
 
 template <class Is>
 bool order_bytes(std::string_view left, std::string_view right) {
@@ -65,15 +63,11 @@ bool order_bytes(std::string_view left, std::string_view right) {
     else
         return Is::of(compare_bytes(left, right), 0);
 }
-template <class Is>
-constexpr ScalarKernel kBytesOrder = vectorise<order_bytes<Is>>;
 
 template <class Is>
 bool order_padded(std::string_view left, std::string_view right) {
     return order_bytes<Is>(trim_padding(left), trim_padding(right));
 }
-template <class Is>
-constexpr ScalarKernel kPaddedOrder = vectorise<order_padded<Is>>;
 
 template <class Is>
 bool order_numerics(std::string_view left, std::string_view right) {
@@ -102,11 +96,206 @@ Status order_all_numerics(EvalContext& context, std::span<const Vector> argument
     }
     return vectorise<order_numerics<Is>>(context, arguments, count, out);
 }
-template <class Is>
-constexpr ScalarKernel kNumericOrder = order_all_numerics<Is>;
 
+// Dates and timestamps of different types are compared as local times, or in UTC if one of them has a time zone.
+struct DateOperand {
+    using Value = std::int32_t;
+    static constexpr bool kHasZone = false;
+    static std::int64_t local(std::int32_t date) {
+        if (is_infinite_date(date)) return date < 0 ? kTimestampMinusInfinity : kTimestampInfinity;
+        // Dates beyond every timestamp are still finite.
+        return date >= kTimestampEnd / kMicrosPerDay ? kTimestampInfinity - 1
+                                                     : date * kMicrosPerDay;
+    }
+};
+struct TimestampOperand {
+    using Value = std::int64_t;
+    static constexpr bool kHasZone = false;
+    static std::int64_t local(std::int64_t timestamp) { return timestamp; }
+};
+struct TimestamptzOperand {
+    using Value = std::int64_t;
+    static constexpr bool kHasZone = true;
+    static std::int64_t local(std::int64_t timestamp) { return timestamp; }
+};
+
+template <class Is, class Left, class Right>
+bool compare_datetime_operands(EvalContext& context, typename Left::Value left,
+                               typename Right::Value right) {
+    std::int64_t l = Left::local(left), r = Right::local(right);
+    if constexpr (Left::kHasZone != Right::kHasZone) {
+        std::int64_t& without_zone = Left::kHasZone ? r : l;
+        if (is_valid_timestamp(without_zone))
+            without_zone = session_zone(context.format()).to_utc(without_zone);
+    }
+    return Is::of(l, r);
+}
+
+template <class Is, RecordComparison by>
+Result<bool> order_records(std::string_view left, std::string_view right) {
+    return Is::of(TRY(compare_records(left, right, by)), 0);
+}
+
+/// Equality also applies to records whose fields have no order.
 template <class Is>
-constexpr ScalarKernel kTypedOrder = order_typed<Is>;
+constexpr RecordComparison kByValues =
+    kIsEquality<Is> ? RecordComparison::kEquality : RecordComparison::kValues;
+
+/// The kernels of the operators `Is` for each kind of operands.
+template <class... Is>
+struct ComparisonKernels {
+    using Kernels = std::array<ScalarKernel, sizeof...(Is)>;
+
+    /// Also for the other types whose values sort like the integers that store them.
+    template <class L, class R>
+    static constexpr Kernels kIntegers = {vectorise_pure<order_integers<Is, L, R>>...};
+    template <class L, class R>
+    static constexpr Kernels kFloats = {vectorise_pure<order_floats<Is, L, R>>...};
+    template <class L, class R>
+    static constexpr Kernels kDatetimes = {vectorise<compare_datetime_operands<Is, L, R>>...};
+    static constexpr Kernels kOids = {vectorise_pure<order_oids<Is>>...};
+    static constexpr Kernels kBytes = {vectorise<order_bytes<Is>>...};
+    static constexpr Kernels kPadded = {vectorise<order_padded<Is>>...};
+    static constexpr Kernels kNumerics = {order_all_numerics<Is>...};
+    static constexpr Kernels kRecords = {vectorise<order_records<Is, kByValues<Is>>>...};
+    static constexpr Kernels kRecordImages = {
+        vectorise<order_records<Is, RecordComparison::kImages>>...};
+    static constexpr Kernels kTyped = {order_typed<Is>...};
+};
+
+using Order =
+    ComparisonKernels<IsEqual, IsNotEqual, IsLess, IsLessEqual, IsGreater, IsGreaterEqual>;
+constexpr std::string_view kComparisonNames[] = {"eq", "ne", "lt", "le", "gt", "ge"};
+constexpr bool kInSessionZone = true;
+
+constexpr OperatorGroup<6> kComparisonGroups[] = {
+    {"int2{}(smallint, smallint) -> boolean",
+     {63, 145, 64, 148, 146, 151},
+     Order::kIntegers<std::int16_t, std::int16_t>},
+    {"int4{}(integer, integer) -> boolean",
+     {65, 144, 66, 149, 147, 150},
+     Order::kIntegers<std::int32_t, std::int32_t>},
+    {"int8{}(bigint, bigint) -> boolean",
+     {467, 468, 469, 471, 470, 472},
+     Order::kIntegers<std::int64_t, std::int64_t>},
+    {"int24{}(smallint, integer) -> boolean",
+     {158, 164, 160, 166, 162, 168},
+     Order::kIntegers<std::int16_t, std::int32_t>},
+    {"int42{}(integer, smallint) -> boolean",
+     {159, 165, 161, 167, 163, 169},
+     Order::kIntegers<std::int32_t, std::int16_t>},
+    {"int48{}(integer, bigint) -> boolean",
+     {852, 853, 854, 856, 855, 857},
+     Order::kIntegers<std::int32_t, std::int64_t>},
+    {"int84{}(bigint, integer) -> boolean",
+     {474, 475, 476, 478, 477, 479},
+     Order::kIntegers<std::int64_t, std::int32_t>},
+    {"int28{}(smallint, bigint) -> boolean",
+     {1850, 1851, 1852, 1854, 1853, 1855},
+     Order::kIntegers<std::int16_t, std::int64_t>},
+    {"int82{}(bigint, smallint) -> boolean",
+     {1856, 1857, 1858, 1860, 1859, 1861},
+     Order::kIntegers<std::int64_t, std::int16_t>},
+    {"float4{}(real, real) -> boolean",
+     {287, 288, 289, 290, 291, 292},
+     Order::kFloats<float, float>},
+    {"float8{}(double precision, double precision) -> boolean",
+     {293, 294, 295, 296, 297, 298},
+     Order::kFloats<double, double>},
+    {"float48{}(real, double precision) -> boolean",
+     {299, 300, 301, 302, 303, 304},
+     Order::kFloats<float, double>},
+    {"float84{}(double precision, real) -> boolean",
+     {305, 306, 307, 308, 309, 310},
+     Order::kFloats<double, float>},
+    {"bool{}(boolean, boolean) -> boolean",
+     {60, 84, 56, 1691, 57, 1692},
+     Order::kIntegers<bool, bool>},
+    {"oid{}(oid, oid) -> boolean", {184, 185, 716, 717, 1638, 1639}, Order::kOids},
+    {"bpchar{}(character, character) -> boolean",
+     {1048, 1053, 1049, 1050, 1051, 1052},
+     Order::kPadded},
+    {"bytea{}(bytea, bytea) -> boolean", {1948, 1953, 1949, 1950, 1951, 1952}, Order::kBytes},
+    {"name{}(name, name) -> boolean", {62, 659, 655, 656, 657, 658}, Order::kBytes},
+    {"char{}(\"char\", \"char\") -> boolean", {61, 70, 1246, 72, 73, 74}, Order::kBytes},
+    {"name{}text(name, text) -> boolean", {240, 245, 241, 242, 244, 243}, Order::kBytes},
+    {"text{}name(text, name) -> boolean", {247, 252, 248, 249, 251, 250}, Order::kBytes},
+    {"uuid_{}(uuid, uuid) -> boolean", {2956, 2959, 2954, 2955, 2958, 2957}, Order::kTyped},
+    {"pg_lsn_{}(pg_lsn, pg_lsn) -> boolean", {3233, 3236, 3231, 3232, 3235, 3234}, Order::kTyped},
+    {"xid8{}(xid8, xid8) -> boolean", {5084, 5085, 5034, 5036, 5035, 5037}, Order::kTyped},
+    {"tid{}(tid, tid) -> boolean", {1292, 1265, 2791, 2793, 2790, 2792}, Order::kTyped},
+    {"numeric_{}(numeric, numeric) -> boolean",
+     {1718, 1719, 1722, 1723, 1720, 1721},
+     Order::kNumerics},
+    {"date_{}(date, date) -> boolean",
+     {1086, 1091, 1087, 1088, 1089, 1090},
+     Order::kIntegers<std::int32_t, std::int32_t>},
+    {"time_{}(time, time) -> boolean",
+     {1145, 1106, 1102, 1103, 1104, 1105},
+     Order::kIntegers<std::int64_t, std::int64_t>},
+    {"timetz_{}(timetz, timetz) -> boolean", {1352, 1353, 1354, 1355, 1357, 1356}, Order::kTyped},
+    {"timestamp_{}(timestamp, timestamp) -> boolean",
+     {2052, 2053, 2054, 2055, 2057, 2056},
+     Order::kIntegers<std::int64_t, std::int64_t>},
+    {"timestamptz_{}(timestamptz, timestamptz) -> boolean",
+     {1152, 1153, 1154, 1155, 1157, 1156},
+     Order::kIntegers<std::int64_t, std::int64_t>},
+    {"interval_{}(interval, interval) -> boolean",
+     {1162, 1163, 1164, 1165, 1167, 1166},
+     Order::kTyped},
+    {"date_{}_timestamp(date, timestamp) -> boolean",
+     {2340, 2343, 2338, 2339, 2341, 2342},
+     Order::kDatetimes<DateOperand, TimestampOperand>},
+    {"date_{}_timestamptz(date, timestamptz) -> boolean",
+     {2353, 2356, 2351, 2352, 2354, 2355},
+     Order::kDatetimes<DateOperand, TimestamptzOperand>,
+     kInSessionZone},
+    {"timestamp_{}_date(timestamp, date) -> boolean",
+     {2366, 2369, 2364, 2365, 2367, 2368},
+     Order::kDatetimes<TimestampOperand, DateOperand>},
+    {"timestamp_{}_timestamptz(timestamp, timestamptz) -> boolean",
+     {2522, 2525, 2520, 2521, 2523, 2524},
+     Order::kDatetimes<TimestampOperand, TimestamptzOperand>,
+     kInSessionZone},
+    {"timestamptz_{}_date(timestamptz, date) -> boolean",
+     {2379, 2382, 2377, 2378, 2380, 2381},
+     Order::kDatetimes<TimestamptzOperand, DateOperand>,
+     kInSessionZone},
+    {"timestamptz_{}_timestamp(timestamptz, timestamp) -> boolean",
+     {2529, 2532, 2527, 2528, 2530, 2531},
+     Order::kDatetimes<TimestamptzOperand, TimestampOperand>,
+     kInSessionZone},
+    {"array_{}(anyarray, anyarray) -> boolean", {744, 390, 391, 393, 392, 396}, Order::kTyped},
+    {"oidvector{}(oidvector, oidvector) -> boolean", {679, 619, 677, 678, 681, 680}, Order::kTyped},
+    {"bit{}(bit, bit) -> boolean", {1581, 1582, 1595, 1594, 1593, 1592}, Order::kTyped},
+    {"varbit{}(bit varying, bit varying) -> boolean",
+     {1666, 1667, 1671, 1670, 1669, 1668},
+     Order::kTyped},
+    {"enum_{}(anyenum, anyenum) -> boolean", {3508, 3509, 3510, 3512, 3511, 3513}, Order::kTyped},
+    {"cash_{}(money, money) -> boolean", {888, 889, 890, 891, 892, 893}, Order::kTyped},
+    {"network_{}(inet, inet) -> boolean", {920, 925, 921, 922, 923, 924}, Order::kTyped},
+    {"macaddr_{}(macaddr, macaddr) -> boolean", {830, 835, 831, 832, 833, 834}, Order::kTyped},
+    {"macaddr8_{}(macaddr8, macaddr8) -> boolean",
+     {4113, 4118, 4114, 4115, 4116, 4117},
+     Order::kTyped},
+    {"range_{}(anyrange, anyrange) -> boolean",
+     {3855, 3856, 3871, 3872, 3874, 3873},
+     Order::kTyped},
+    {"multirange_{}(anymultirange, anymultirange) -> boolean",
+     {4244, 4245, 4274, 4275, 4277, 4276},
+     Order::kTyped},
+    {"record_{}(record, record) -> boolean", {2981, 2982, 2983, 2985, 2984, 2986}, Order::kRecords},
+    {"record_image_{}(record, record) -> boolean",
+     {3181, 3182, 3183, 3185, 3184, 3186},
+     Order::kRecordImages},
+    {"jsonb_{}(jsonb, jsonb) -> boolean", {4043, 4038, 4039, 4041, 4040, 4042}, Order::kTyped},
+    {"tsquery_{}(tsquery, tsquery) -> boolean",
+     {3664, 3665, 3662, 3663, 3667, 3666},
+     Order::kTyped},
+    {"tsvector_{}(tsvector, tsvector) -> boolean",
+     {3618, 3619, 3616, 3617, 3621, 3620},
+     Order::kTyped},
+};
 
 /// An operator class names this support function to declare that its equal values are identical.
 bool equal_image(std::int32_t) {
@@ -120,251 +309,30 @@ Result<bool> string_equal_image(std::int32_t) {
 }
 
 constexpr FunctionSpec kComparisons[] = {
-    internal(63, "int2eq(smallint, smallint) -> boolean",
-             kOrder<IsEqual, std::int16_t, std::int16_t>),
-    internal(145, "int2ne(smallint, smallint) -> boolean",
-             kOrder<IsNotEqual, std::int16_t, std::int16_t>),
-    internal(64, "int2lt(smallint, smallint) -> boolean",
-             kOrder<IsLess, std::int16_t, std::int16_t>),
-    internal(148, "int2le(smallint, smallint) -> boolean",
-             kOrder<IsLessEqual, std::int16_t, std::int16_t>),
-    internal(146, "int2gt(smallint, smallint) -> boolean",
-             kOrder<IsGreater, std::int16_t, std::int16_t>),
-    internal(151, "int2ge(smallint, smallint) -> boolean",
-             kOrder<IsGreaterEqual, std::int16_t, std::int16_t>),
-    internal(65, "int4eq(integer, integer) -> boolean",
-             kOrder<IsEqual, std::int32_t, std::int32_t>),
-    internal(144, "int4ne(integer, integer) -> boolean",
-             kOrder<IsNotEqual, std::int32_t, std::int32_t>),
-    internal(66, "int4lt(integer, integer) -> boolean", kOrder<IsLess, std::int32_t, std::int32_t>),
-    internal(149, "int4le(integer, integer) -> boolean",
-             kOrder<IsLessEqual, std::int32_t, std::int32_t>),
-    internal(147, "int4gt(integer, integer) -> boolean",
-             kOrder<IsGreater, std::int32_t, std::int32_t>),
-    internal(150, "int4ge(integer, integer) -> boolean",
-             kOrder<IsGreaterEqual, std::int32_t, std::int32_t>),
-    internal(467, "int8eq(bigint, bigint) -> boolean", kOrder<IsEqual, std::int64_t, std::int64_t>),
-    internal(468, "int8ne(bigint, bigint) -> boolean",
-             kOrder<IsNotEqual, std::int64_t, std::int64_t>),
-    internal(469, "int8lt(bigint, bigint) -> boolean", kOrder<IsLess, std::int64_t, std::int64_t>),
-    internal(471, "int8le(bigint, bigint) -> boolean",
-             kOrder<IsLessEqual, std::int64_t, std::int64_t>),
-    internal(470, "int8gt(bigint, bigint) -> boolean",
-             kOrder<IsGreater, std::int64_t, std::int64_t>),
-    internal(472, "int8ge(bigint, bigint) -> boolean",
-             kOrder<IsGreaterEqual, std::int64_t, std::int64_t>),
-    internal(158, "int24eq(smallint, integer) -> boolean",
-             kOrder<IsEqual, std::int16_t, std::int32_t>),
-    internal(164, "int24ne(smallint, integer) -> boolean",
-             kOrder<IsNotEqual, std::int16_t, std::int32_t>),
-    internal(160, "int24lt(smallint, integer) -> boolean",
-             kOrder<IsLess, std::int16_t, std::int32_t>),
-    internal(166, "int24le(smallint, integer) -> boolean",
-             kOrder<IsLessEqual, std::int16_t, std::int32_t>),
-    internal(162, "int24gt(smallint, integer) -> boolean",
-             kOrder<IsGreater, std::int16_t, std::int32_t>),
-    internal(168, "int24ge(smallint, integer) -> boolean",
-             kOrder<IsGreaterEqual, std::int16_t, std::int32_t>),
-    internal(159, "int42eq(integer, smallint) -> boolean",
-             kOrder<IsEqual, std::int32_t, std::int16_t>),
-    internal(165, "int42ne(integer, smallint) -> boolean",
-             kOrder<IsNotEqual, std::int32_t, std::int16_t>),
-    internal(161, "int42lt(integer, smallint) -> boolean",
-             kOrder<IsLess, std::int32_t, std::int16_t>),
-    internal(167, "int42le(integer, smallint) -> boolean",
-             kOrder<IsLessEqual, std::int32_t, std::int16_t>),
-    internal(163, "int42gt(integer, smallint) -> boolean",
-             kOrder<IsGreater, std::int32_t, std::int16_t>),
-    internal(169, "int42ge(integer, smallint) -> boolean",
-             kOrder<IsGreaterEqual, std::int32_t, std::int16_t>),
-    internal(852, "int48eq(integer, bigint) -> boolean",
-             kOrder<IsEqual, std::int32_t, std::int64_t>),
-    internal(853, "int48ne(integer, bigint) -> boolean",
-             kOrder<IsNotEqual, std::int32_t, std::int64_t>),
-    internal(854, "int48lt(integer, bigint) -> boolean",
-             kOrder<IsLess, std::int32_t, std::int64_t>),
-    internal(856, "int48le(integer, bigint) -> boolean",
-             kOrder<IsLessEqual, std::int32_t, std::int64_t>),
-    internal(855, "int48gt(integer, bigint) -> boolean",
-             kOrder<IsGreater, std::int32_t, std::int64_t>),
-    internal(857, "int48ge(integer, bigint) -> boolean",
-             kOrder<IsGreaterEqual, std::int32_t, std::int64_t>),
-    internal(474, "int84eq(bigint, integer) -> boolean",
-             kOrder<IsEqual, std::int64_t, std::int32_t>),
-    internal(475, "int84ne(bigint, integer) -> boolean",
-             kOrder<IsNotEqual, std::int64_t, std::int32_t>),
-    internal(476, "int84lt(bigint, integer) -> boolean",
-             kOrder<IsLess, std::int64_t, std::int32_t>),
-    internal(478, "int84le(bigint, integer) -> boolean",
-             kOrder<IsLessEqual, std::int64_t, std::int32_t>),
-    internal(477, "int84gt(bigint, integer) -> boolean",
-             kOrder<IsGreater, std::int64_t, std::int32_t>),
-    internal(479, "int84ge(bigint, integer) -> boolean",
-             kOrder<IsGreaterEqual, std::int64_t, std::int32_t>),
-    internal(1850, "int28eq(smallint, bigint) -> boolean",
-             kOrder<IsEqual, std::int16_t, std::int64_t>),
-    internal(1851, "int28ne(smallint, bigint) -> boolean",
-             kOrder<IsNotEqual, std::int16_t, std::int64_t>),
-    internal(1852, "int28lt(smallint, bigint) -> boolean",
-             kOrder<IsLess, std::int16_t, std::int64_t>),
-    internal(1854, "int28le(smallint, bigint) -> boolean",
-             kOrder<IsLessEqual, std::int16_t, std::int64_t>),
-    internal(1853, "int28gt(smallint, bigint) -> boolean",
-             kOrder<IsGreater, std::int16_t, std::int64_t>),
-    internal(1855, "int28ge(smallint, bigint) -> boolean",
-             kOrder<IsGreaterEqual, std::int16_t, std::int64_t>),
-    internal(1856, "int82eq(bigint, smallint) -> boolean",
-             kOrder<IsEqual, std::int64_t, std::int16_t>),
-    internal(1857, "int82ne(bigint, smallint) -> boolean",
-             kOrder<IsNotEqual, std::int64_t, std::int16_t>),
-    internal(1858, "int82lt(bigint, smallint) -> boolean",
-             kOrder<IsLess, std::int64_t, std::int16_t>),
-    internal(1860, "int82le(bigint, smallint) -> boolean",
-             kOrder<IsLessEqual, std::int64_t, std::int16_t>),
-    internal(1859, "int82gt(bigint, smallint) -> boolean",
-             kOrder<IsGreater, std::int64_t, std::int16_t>),
-    internal(1861, "int82ge(bigint, smallint) -> boolean",
-             kOrder<IsGreaterEqual, std::int64_t, std::int16_t>),
-    internal(287, "float4eq(real, real) -> boolean", kFloatOrder<IsEqual, float, float>),
-    internal(288, "float4ne(real, real) -> boolean", kFloatOrder<IsNotEqual, float, float>),
-    internal(289, "float4lt(real, real) -> boolean", kFloatOrder<IsLess, float, float>),
-    internal(290, "float4le(real, real) -> boolean", kFloatOrder<IsLessEqual, float, float>),
-    internal(291, "float4gt(real, real) -> boolean", kFloatOrder<IsGreater, float, float>),
-    internal(292, "float4ge(real, real) -> boolean", kFloatOrder<IsGreaterEqual, float, float>),
-    internal(293, "float8eq(double precision, double precision) -> boolean",
-             kFloatOrder<IsEqual, double, double>),
-    internal(294, "float8ne(double precision, double precision) -> boolean",
-             kFloatOrder<IsNotEqual, double, double>),
-    internal(295, "float8lt(double precision, double precision) -> boolean",
-             kFloatOrder<IsLess, double, double>),
-    internal(296, "float8le(double precision, double precision) -> boolean",
-             kFloatOrder<IsLessEqual, double, double>),
-    internal(297, "float8gt(double precision, double precision) -> boolean",
-             kFloatOrder<IsGreater, double, double>),
-    internal(298, "float8ge(double precision, double precision) -> boolean",
-             kFloatOrder<IsGreaterEqual, double, double>),
-    internal(299, "float48eq(real, double precision) -> boolean",
-             kFloatOrder<IsEqual, float, double>),
-    internal(300, "float48ne(real, double precision) -> boolean",
-             kFloatOrder<IsNotEqual, float, double>),
-    internal(301, "float48lt(real, double precision) -> boolean",
-             kFloatOrder<IsLess, float, double>),
-    internal(302, "float48le(real, double precision) -> boolean",
-             kFloatOrder<IsLessEqual, float, double>),
-    internal(303, "float48gt(real, double precision) -> boolean",
-             kFloatOrder<IsGreater, float, double>),
-    internal(304, "float48ge(real, double precision) -> boolean",
-             kFloatOrder<IsGreaterEqual, float, double>),
-    internal(305, "float84eq(double precision, real) -> boolean",
-             kFloatOrder<IsEqual, double, float>),
-    internal(306, "float84ne(double precision, real) -> boolean",
-             kFloatOrder<IsNotEqual, double, float>),
-    internal(307, "float84lt(double precision, real) -> boolean",
-             kFloatOrder<IsLess, double, float>),
-    internal(308, "float84le(double precision, real) -> boolean",
-             kFloatOrder<IsLessEqual, double, float>),
-    internal(309, "float84gt(double precision, real) -> boolean",
-             kFloatOrder<IsGreater, double, float>),
-    internal(310, "float84ge(double precision, real) -> boolean",
-             kFloatOrder<IsGreaterEqual, double, float>),
-    internal(60, "booleq(boolean, boolean) -> boolean", kOrder<IsEqual, bool, bool>),
-    internal(84, "boolne(boolean, boolean) -> boolean", kOrder<IsNotEqual, bool, bool>),
-    internal(56, "boollt(boolean, boolean) -> boolean", kOrder<IsLess, bool, bool>),
-    internal(1691, "boolle(boolean, boolean) -> boolean", kOrder<IsLessEqual, bool, bool>),
-    internal(57, "boolgt(boolean, boolean) -> boolean", kOrder<IsGreater, bool, bool>),
-    internal(1692, "boolge(boolean, boolean) -> boolean", kOrder<IsGreaterEqual, bool, bool>),
-    internal(184, "oideq(oid, oid) -> boolean", kOidOrder<IsEqual>),
-    internal(185, "oidne(oid, oid) -> boolean", kOidOrder<IsNotEqual>),
-    internal(716, "oidlt(oid, oid) -> boolean", kOidOrder<IsLess>),
-    internal(717, "oidle(oid, oid) -> boolean", kOidOrder<IsLessEqual>),
-    internal(1638, "oidgt(oid, oid) -> boolean", kOidOrder<IsGreater>),
-    internal(1639, "oidge(oid, oid) -> boolean", kOidOrder<IsGreaterEqual>),
-    internal(67, "texteq(text, text) -> boolean", kBytesOrder<IsEqual>),
-    internal(157, "textne(text, text) -> boolean", kBytesOrder<IsNotEqual>),
-    internal(740, "text_lt(text, text) -> boolean", kBytesOrder<IsLess>),
-    internal(741, "text_le(text, text) -> boolean", kBytesOrder<IsLessEqual>),
-    internal(742, "text_gt(text, text) -> boolean", kBytesOrder<IsGreater>),
-    internal(743, "text_ge(text, text) -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(1048, "bpchareq(character, character) -> boolean", kPaddedOrder<IsEqual>),
-    internal(1053, "bpcharne(character, character) -> boolean", kPaddedOrder<IsNotEqual>),
-    internal(1049, "bpcharlt(character, character) -> boolean", kPaddedOrder<IsLess>),
-    internal(1050, "bpcharle(character, character) -> boolean", kPaddedOrder<IsLessEqual>),
-    internal(1051, "bpchargt(character, character) -> boolean", kPaddedOrder<IsGreater>),
-    internal(1052, "bpcharge(character, character) -> boolean", kPaddedOrder<IsGreaterEqual>),
-    internal(1948, "byteaeq(bytea, bytea) -> boolean", kBytesOrder<IsEqual>),
-    internal(1953, "byteane(bytea, bytea) -> boolean", kBytesOrder<IsNotEqual>),
-    internal(1949, "bytealt(bytea, bytea) -> boolean", kBytesOrder<IsLess>),
-    internal(1950, "byteale(bytea, bytea) -> boolean", kBytesOrder<IsLessEqual>),
-    internal(1951, "byteagt(bytea, bytea) -> boolean", kBytesOrder<IsGreater>),
-    internal(1952, "byteage(bytea, bytea) -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(62, "nameeq(name, name) -> boolean", kBytesOrder<IsEqual>),
-    internal(659, "namene(name, name) -> boolean", kBytesOrder<IsNotEqual>),
-    internal(655, "namelt(name, name) -> boolean", kBytesOrder<IsLess>),
-    internal(656, "namele(name, name) -> boolean", kBytesOrder<IsLessEqual>),
-    internal(657, "namegt(name, name) -> boolean", kBytesOrder<IsGreater>),
-    internal(658, "namege(name, name) -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(61, "chareq(\"char\", \"char\") -> boolean", kBytesOrder<IsEqual>),
-    internal(70, "charne(\"char\", \"char\") -> boolean", kBytesOrder<IsNotEqual>),
-    internal(1246, "charlt(\"char\", \"char\") -> boolean", kBytesOrder<IsLess>),
-    internal(72, "charle(\"char\", \"char\") -> boolean", kBytesOrder<IsLessEqual>),
-    internal(73, "chargt(\"char\", \"char\") -> boolean", kBytesOrder<IsGreater>),
-    internal(74, "charge(\"char\", \"char\") -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(240, "nameeqtext(name, text) -> boolean", kBytesOrder<IsEqual>),
-    internal(247, "texteqname(text, name) -> boolean", kBytesOrder<IsEqual>),
-    internal(245, "namenetext(name, text) -> boolean", kBytesOrder<IsNotEqual>),
-    internal(252, "textnename(text, name) -> boolean", kBytesOrder<IsNotEqual>),
-    internal(241, "namelttext(name, text) -> boolean", kBytesOrder<IsLess>),
-    internal(248, "textltname(text, name) -> boolean", kBytesOrder<IsLess>),
-    internal(242, "nameletext(name, text) -> boolean", kBytesOrder<IsLessEqual>),
-    internal(249, "textlename(text, name) -> boolean", kBytesOrder<IsLessEqual>),
-    internal(244, "namegttext(name, text) -> boolean", kBytesOrder<IsGreater>),
-    internal(251, "textgtname(text, name) -> boolean", kBytesOrder<IsGreater>),
-    internal(243, "namegetext(name, text) -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(250, "textgename(text, name) -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(2174, "bpchar_pattern_lt(character, character) -> boolean", kPaddedOrder<IsLess>),
-    internal(2175, "bpchar_pattern_le(character, character) -> boolean", kPaddedOrder<IsLessEqual>),
+    internal(67, "texteq(text, text) -> boolean", vectorise<order_bytes<IsEqual>>),
+    internal(157, "textne(text, text) -> boolean", vectorise<order_bytes<IsNotEqual>>),
+    internal(740, "text_lt(text, text) -> boolean", vectorise<order_bytes<IsLess>>),
+    internal(741, "text_le(text, text) -> boolean", vectorise<order_bytes<IsLessEqual>>),
+    internal(742, "text_gt(text, text) -> boolean", vectorise<order_bytes<IsGreater>>),
+    internal(743, "text_ge(text, text) -> boolean", vectorise<order_bytes<IsGreaterEqual>>),
+    internal(2174, "bpchar_pattern_lt(character, character) -> boolean",
+             vectorise<order_padded<IsLess>>),
+    internal(2175, "bpchar_pattern_le(character, character) -> boolean",
+             vectorise<order_padded<IsLessEqual>>),
     internal(2177, "bpchar_pattern_ge(character, character) -> boolean",
-             kPaddedOrder<IsGreaterEqual>),
-    internal(2178, "bpchar_pattern_gt(character, character) -> boolean", kPaddedOrder<IsGreater>),
-    internal(2160, "text_pattern_lt(text, text) -> boolean", kBytesOrder<IsLess>),
-    internal(2161, "text_pattern_le(text, text) -> boolean", kBytesOrder<IsLessEqual>),
-    internal(2163, "text_pattern_ge(text, text) -> boolean", kBytesOrder<IsGreaterEqual>),
-    internal(2164, "text_pattern_gt(text, text) -> boolean", kBytesOrder<IsGreater>),
-    internal(2956, "uuid_eq(uuid, uuid) -> boolean", kTypedOrder<IsEqual>),
-    internal(3233, "pg_lsn_eq(pg_lsn, pg_lsn) -> boolean", kTypedOrder<IsEqual>),
-    internal(5084, "xid8eq(xid8, xid8) -> boolean", kTypedOrder<IsEqual>),
-    internal(1292, "tideq(tid, tid) -> boolean", kTypedOrder<IsEqual>),
-    internal(2959, "uuid_ne(uuid, uuid) -> boolean", kTypedOrder<IsNotEqual>),
-    internal(3236, "pg_lsn_ne(pg_lsn, pg_lsn) -> boolean", kTypedOrder<IsNotEqual>),
-    internal(5085, "xid8ne(xid8, xid8) -> boolean", kTypedOrder<IsNotEqual>),
-    internal(1265, "tidne(tid, tid) -> boolean", kTypedOrder<IsNotEqual>),
-    internal(2954, "uuid_lt(uuid, uuid) -> boolean", kTypedOrder<IsLess>),
-    internal(3231, "pg_lsn_lt(pg_lsn, pg_lsn) -> boolean", kTypedOrder<IsLess>),
-    internal(5034, "xid8lt(xid8, xid8) -> boolean", kTypedOrder<IsLess>),
-    internal(2791, "tidlt(tid, tid) -> boolean", kTypedOrder<IsLess>),
-    internal(2955, "uuid_le(uuid, uuid) -> boolean", kTypedOrder<IsLessEqual>),
-    internal(3232, "pg_lsn_le(pg_lsn, pg_lsn) -> boolean", kTypedOrder<IsLessEqual>),
-    internal(5036, "xid8le(xid8, xid8) -> boolean", kTypedOrder<IsLessEqual>),
-    internal(2793, "tidle(tid, tid) -> boolean", kTypedOrder<IsLessEqual>),
-    internal(2958, "uuid_gt(uuid, uuid) -> boolean", kTypedOrder<IsGreater>),
-    internal(3235, "pg_lsn_gt(pg_lsn, pg_lsn) -> boolean", kTypedOrder<IsGreater>),
-    internal(5035, "xid8gt(xid8, xid8) -> boolean", kTypedOrder<IsGreater>),
-    internal(2790, "tidgt(tid, tid) -> boolean", kTypedOrder<IsGreater>),
-    internal(2957, "uuid_ge(uuid, uuid) -> boolean", kTypedOrder<IsGreaterEqual>),
-    internal(3234, "pg_lsn_ge(pg_lsn, pg_lsn) -> boolean", kTypedOrder<IsGreaterEqual>),
-    internal(5037, "xid8ge(xid8, xid8) -> boolean", kTypedOrder<IsGreaterEqual>),
-    internal(2792, "tidge(tid, tid) -> boolean", kTypedOrder<IsGreaterEqual>),
-    internal(68, "xideq(xid, xid) -> boolean", kOidOrder<IsEqual>),
-    internal(69, "cideq(cid, cid) -> boolean", kOidOrder<IsEqual>),
-    internal(1319, "xideqint4(xid, integer) -> boolean", kOidOrder<IsEqual>),
-    internal(3308, "xidneq(xid, xid) -> boolean", kOidOrder<IsNotEqual>),
-    internal(3309, "xidneqint4(xid, integer) -> boolean", kOidOrder<IsNotEqual>),
-    internal(1718, "numeric_eq(numeric, numeric) -> boolean", kNumericOrder<IsEqual>),
-    internal(1719, "numeric_ne(numeric, numeric) -> boolean", kNumericOrder<IsNotEqual>),
-    internal(1722, "numeric_lt(numeric, numeric) -> boolean", kNumericOrder<IsLess>),
-    internal(1723, "numeric_le(numeric, numeric) -> boolean", kNumericOrder<IsLessEqual>),
-    internal(1720, "numeric_gt(numeric, numeric) -> boolean", kNumericOrder<IsGreater>),
-    internal(1721, "numeric_ge(numeric, numeric) -> boolean", kNumericOrder<IsGreaterEqual>),
+             vectorise<order_padded<IsGreaterEqual>>),
+    internal(2178, "bpchar_pattern_gt(character, character) -> boolean",
+             vectorise<order_padded<IsGreater>>),
+    internal(2160, "text_pattern_lt(text, text) -> boolean", vectorise<order_bytes<IsLess>>),
+    internal(2161, "text_pattern_le(text, text) -> boolean", vectorise<order_bytes<IsLessEqual>>),
+    internal(2163, "text_pattern_ge(text, text) -> boolean",
+             vectorise<order_bytes<IsGreaterEqual>>),
+    internal(2164, "text_pattern_gt(text, text) -> boolean", vectorise<order_bytes<IsGreater>>),
+    internal(68, "xideq(xid, xid) -> boolean", vectorise_pure<order_oids<IsEqual>>),
+    internal(69, "cideq(cid, cid) -> boolean", vectorise_pure<order_oids<IsEqual>>),
+    internal(1319, "xideqint4(xid, integer) -> boolean", vectorise_pure<order_oids<IsEqual>>),
+    internal(3308, "xidneq(xid, xid) -> boolean", vectorise_pure<order_oids<IsNotEqual>>),
+    internal(3309, "xidneqint4(xid, integer) -> boolean", vectorise_pure<order_oids<IsNotEqual>>),
     internal(350, "btint2cmp(smallint, smallint) -> integer", compare_typed),
     internal(351, "btint4cmp(integer, integer) -> integer", compare_typed),
     internal(842, "btint8cmp(bigint, bigint) -> integer", compare_typed),
@@ -392,6 +360,26 @@ constexpr FunctionSpec kComparisons[] = {
     internal(359, "btnamecmp(name, name) -> integer", compare_typed),
     internal(358, "btcharcmp(\"char\", \"char\") -> integer", compare_typed),
     internal(2794, "bttidcmp(tid, tid) -> integer", compare_typed),
+    internal(1092, "date_cmp(date, date) -> integer", compare_typed),
+    internal(1107, "time_cmp(time, time) -> integer", compare_typed),
+    internal(1358, "timetz_cmp(timetz, timetz) -> integer", compare_typed),
+    internal(2045, "timestamp_cmp(timestamp, timestamp) -> integer", compare_typed),
+    internal(1314, "timestamptz_cmp(timestamptz, timestamptz) -> integer", compare_typed),
+    internal(1315, "interval_cmp(interval, interval) -> integer", compare_typed),
+    internal(382, "btarraycmp(anyarray, anyarray) -> integer", compare_typed),
+    internal(404, "btoidvectorcmp(oidvector, oidvector) -> integer", compare_typed),
+    internal(1596, "bitcmp(bit, bit) -> integer", compare_typed),
+    internal(1672, "varbitcmp(bit varying, bit varying) -> integer", compare_typed),
+    internal(3514, "enum_cmp(anyenum, anyenum) -> integer", compare_typed),
+    internal(377, "cash_cmp(money, money) -> integer", compare_typed),
+    internal(926, "network_cmp(inet, inet) -> integer", compare_typed),
+    internal(836, "macaddr_cmp(macaddr, macaddr) -> integer", compare_typed),
+    internal(4119, "macaddr8_cmp(macaddr8, macaddr8) -> integer", compare_typed),
+    internal(3870, "range_cmp(anyrange, anyrange) -> integer", compare_typed),
+    internal(4273, "multirange_cmp(anymultirange, anymultirange) -> integer", compare_typed),
+    internal(4044, "jsonb_cmp(jsonb, jsonb) -> integer", compare_typed),
+    internal(3668, "tsquery_cmp(tsquery, tsquery) -> integer", compare_typed),
+    internal(3622, "tsvector_cmp(tsvector, tsvector) -> integer", compare_typed),
     internal(5050, "btvarstrequalimage(oid) -> boolean", vectorise<string_equal_image>),
     internal(5051, "btequalimage(oid) -> boolean", vectorise<equal_image>),
 };
@@ -399,7 +387,9 @@ constexpr FunctionSpec kComparisons[] = {
 }  // namespace
 
 std::span<const FunctionSpec> comparison_functions() {
-    return kComparisons;
+    static const auto* const all =
+        new ExpandedGroups(kComparisonNames, kComparisonGroups, kComparisons);
+    return all->specs();
 }
 
 }  // namespace aerolith

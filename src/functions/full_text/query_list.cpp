@@ -3,7 +3,6 @@
 #include "functions/full_text/query_reader.h"
 #include "functions/full_text/rewrite.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/full_text/languages.h"
 
@@ -96,13 +95,6 @@ Status rewrite_by_rules(EvalContext& context, Bytes query, Bytes sql, std::strin
 }
 
 constexpr FunctionSpec kQueryFunctions[] = {
-    internal(3662, "tsquery_lt(tsquery, tsquery) -> boolean", order_typed<IsLess>),
-    internal(3663, "tsquery_le(tsquery, tsquery) -> boolean", order_typed<IsLessEqual>),
-    internal(3664, "tsquery_eq(tsquery, tsquery) -> boolean", order_typed<IsEqual>),
-    internal(3665, "tsquery_ne(tsquery, tsquery) -> boolean", order_typed<IsNotEqual>),
-    internal(3666, "tsquery_ge(tsquery, tsquery) -> boolean", order_typed<IsGreaterEqual>),
-    internal(3667, "tsquery_gt(tsquery, tsquery) -> boolean", order_typed<IsGreater>),
-    internal(3668, "tsquery_cmp(tsquery, tsquery) -> integer", compare_typed),
     internal(3634, "ts_match_vq(tsvector, tsquery) -> boolean", each_matches<0>),
     internal(3635, "ts_match_qv(tsquery, tsvector) -> boolean", each_matches<1>),
     internal(3669, "tsquery_and(tsquery, tsquery) -> tsquery", vectorise<join<Op::kAnd>>),

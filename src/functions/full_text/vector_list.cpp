@@ -2,7 +2,6 @@
 
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
 #include "types/full_text/lexeme_text.h"
@@ -110,19 +109,14 @@ Status from_array(Bytes array, std::string& out) {
 }
 
 constexpr FunctionSpec kVectorFunctions[] = {
-    internal(3616, "tsvector_lt(tsvector, tsvector) -> boolean", order_typed<IsLess>),
-    internal(3617, "tsvector_le(tsvector, tsvector) -> boolean", order_typed<IsLessEqual>),
-    internal(3618, "tsvector_eq(tsvector, tsvector) -> boolean", order_typed<IsEqual>),
-    internal(3619, "tsvector_ne(tsvector, tsvector) -> boolean", order_typed<IsNotEqual>),
-    internal(3620, "tsvector_ge(tsvector, tsvector) -> boolean", order_typed<IsGreaterEqual>),
-    internal(3621, "tsvector_gt(tsvector, tsvector) -> boolean", order_typed<IsGreater>),
-    internal(3622, "tsvector_cmp(tsvector, tsvector) -> integer", compare_typed),
-    function(3711, "length(tsvector) -> integer", vectorise<count_parts>, "Returns the number of lexemes in a tsvector.",
+    function(3711, "length(tsvector) -> integer", vectorise<count_parts>,
+             "Returns the number of lexemes in a tsvector.",
              {"SELECT length('a b'::tsvector)", "2"}),
     function(3672, "numnode(tsquery) -> integer", vectorise<count_parts>,
-             "Returns the number of lexemes and operators in a tsquery.", {"SELECT numnode('a & b')", "3"}),
-    function(3623, "strip(tsvector) -> tsvector", vectorise<strip>, "Removes the positions and weights from a tsvector.",
-             {"SELECT strip('a:1')", "'a'"}),
+             "Returns the number of lexemes and operators in a tsquery.",
+             {"SELECT numnode('a & b')", "3"}),
+    function(3623, "strip(tsvector) -> tsvector", vectorise<strip>,
+             "Removes the positions and weights from a tsvector.", {"SELECT strip('a:1')", "'a'"}),
     function(3624, "setweight(tsvector, \"char\") -> tsvector", vectorise<weigh_all>,
              "Assigns a weight to every position of a tsvector.",
              {"SELECT setweight('a:1 b', 'A')", "'a':1A 'b'"}),
@@ -134,10 +128,12 @@ constexpr FunctionSpec kVectorFunctions[] = {
              "Removes a lexeme from a tsvector.", {"SELECT ts_delete('a b', 'a')", "'b'"}),
     function(3323, "ts_delete(tsvector, text[]) -> tsvector", vectorise<delete_some>,
              "Removes the listed lexemes from a tsvector."),
-    function(3326, "tsvector_to_array(tsvector) -> text[]", vectorise<to_array>, "Converts a tsvector to an array of lexemes.",
+    function(3326, "tsvector_to_array(tsvector) -> text[]", vectorise<to_array>,
+             "Converts a tsvector to an array of lexemes.",
              {"SELECT tsvector_to_array('b:1 a')", "{a,b}"}),
     function(3327, "array_to_tsvector(text[]) -> tsvector", vectorise<from_array>,
-             "Converts an array of lexemes to a tsvector.", {"SELECT array_to_tsvector('{b,a}')", "'a' 'b'"}),
+             "Converts an array of lexemes to a tsvector.",
+             {"SELECT array_to_tsvector('{b,a}')", "'a' 'b'"}),
     function(3319, "ts_filter(tsvector, \"char\"[]) -> tsvector", vectorise<keep_weights>,
              "Keeps only the positions of a tsvector that have one of the given weights.",
              {"SELECT ts_filter('a:1A,2 b:3', '{a}')", "'a':1A"}),

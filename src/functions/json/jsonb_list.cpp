@@ -9,7 +9,6 @@
 #include "functions/json/to_json.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "types/array/array.h"
 #include "types/integer/integer.h"
 #include "types/json/jsonb.h"
@@ -488,13 +487,6 @@ constexpr FunctionSpec kJsonbFunctions[] = {
     internal(3452, "int8(jsonb) -> bigint", vectorise<jsonb_to_integer<std::int64_t>>),
     internal(3453, "float4(jsonb) -> real", vectorise<jsonb_to_float>),
     internal(2580, "float8(jsonb) -> double precision", vectorise<jsonb_to_double>),
-    internal(4043, "jsonb_eq(jsonb, jsonb) -> boolean", order_typed<IsEqual>),
-    internal(4038, "jsonb_ne(jsonb, jsonb) -> boolean", order_typed<IsNotEqual>),
-    internal(4039, "jsonb_lt(jsonb, jsonb) -> boolean", order_typed<IsLess>),
-    internal(4041, "jsonb_le(jsonb, jsonb) -> boolean", order_typed<IsLessEqual>),
-    internal(4040, "jsonb_gt(jsonb, jsonb) -> boolean", order_typed<IsGreater>),
-    internal(4042, "jsonb_ge(jsonb, jsonb) -> boolean", order_typed<IsGreaterEqual>),
-    internal(4044, "jsonb_cmp(jsonb, jsonb) -> integer", compare_typed),
 };
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -66,13 +65,6 @@ Status choose(EvalContext&, std::span<const Vector> arguments, std::size_t count
 }
 
 constexpr FunctionSpec kEnumFunctions[] = {
-    internal(3508, "enum_eq(anyenum, anyenum) -> boolean", order_typed<IsEqual>),
-    internal(3509, "enum_ne(anyenum, anyenum) -> boolean", order_typed<IsNotEqual>),
-    internal(3510, "enum_lt(anyenum, anyenum) -> boolean", order_typed<IsLess>),
-    internal(3511, "enum_gt(anyenum, anyenum) -> boolean", order_typed<IsGreater>),
-    internal(3512, "enum_le(anyenum, anyenum) -> boolean", order_typed<IsLessEqual>),
-    internal(3513, "enum_ge(anyenum, anyenum) -> boolean", order_typed<IsGreaterEqual>),
-    internal(3514, "enum_cmp(anyenum, anyenum) -> integer", compare_typed),
     internal(3524, "enum_smaller(anyenum, anyenum) -> anyenum", choose<std::less<>>),
     internal(3525, "enum_larger(anyenum, anyenum) -> anyenum", choose<std::greater<>>),
     stable(on_null(function(3528, "enum_first(anyenum) -> anyenum", end_label<false>,

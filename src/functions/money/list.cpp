@@ -3,7 +3,6 @@
 #include "functions/arithmetic/integer_arithmetic.h"
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/numeric/numeric.h"
 
@@ -131,13 +130,6 @@ constexpr FunctionSpec kMoneyFunctions[] = {
     stable(internal(3824, "money(numeric) -> money", vectorise<numeric_to_money>)),
     internal(898, "cashlarger(money, money) -> money", vectorise<greater_money>),
     internal(899, "cashsmaller(money, money) -> money", vectorise<lesser_money>),
-    internal(888, "cash_eq(money, money) -> boolean", order_typed<IsEqual>),
-    internal(889, "cash_ne(money, money) -> boolean", order_typed<IsNotEqual>),
-    internal(890, "cash_lt(money, money) -> boolean", order_typed<IsLess>),
-    internal(891, "cash_le(money, money) -> boolean", order_typed<IsLessEqual>),
-    internal(892, "cash_gt(money, money) -> boolean", order_typed<IsGreater>),
-    internal(893, "cash_ge(money, money) -> boolean", order_typed<IsGreaterEqual>),
-    internal(377, "cash_cmp(money, money) -> integer", compare_typed),
 };
 
 }  // namespace

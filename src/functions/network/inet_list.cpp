@@ -2,7 +2,6 @@
 
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/network/network_address.h"
 
@@ -281,13 +280,6 @@ constexpr FunctionSpec kInetFunctions[] = {
     internal(2631, "int8pl_inet(bigint, inet) -> inet", vectorise<add_to_distance>),
     internal(2632, "inetmi_int8(inet, bigint) -> inet", vectorise<subtract_distance>),
     internal(2633, "inetmi(inet, inet) -> bigint", vectorise<network_distance>),
-    internal(920, "network_eq(inet, inet) -> boolean", order_typed<IsEqual>),
-    internal(925, "network_ne(inet, inet) -> boolean", order_typed<IsNotEqual>),
-    internal(921, "network_lt(inet, inet) -> boolean", order_typed<IsLess>),
-    internal(922, "network_le(inet, inet) -> boolean", order_typed<IsLessEqual>),
-    internal(923, "network_gt(inet, inet) -> boolean", order_typed<IsGreater>),
-    internal(924, "network_ge(inet, inet) -> boolean", order_typed<IsGreaterEqual>),
-    internal(926, "network_cmp(inet, inet) -> integer", compare_typed),
     internal(927, "network_sub(inet, inet) -> boolean", vectorise<is_within>),
     internal(928, "network_subeq(inet, inet) -> boolean", vectorise<is_within_or_equal>),
     internal(929, "network_sup(inet, inet) -> boolean", vectorise<contains_network>),

@@ -1,6 +1,5 @@
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 
 namespace aerolith {
@@ -51,12 +50,15 @@ void as_local_identifier(std::string_view value, std::string& out) {
 }
 
 constexpr FunctionSpec kMacFunctions[] = {
-    function(753, "trunc(macaddr) -> macaddr", vectorise<vendor>, "Keeps the manufacturer prefix of a MAC address and sets the remaining bytes to zero.",
+    function(753, "trunc(macaddr) -> macaddr", vectorise<vendor>,
+             "Keeps the manufacturer prefix of a MAC address and sets the remaining bytes to zero.",
              {"SELECT trunc('12:34:56:78:90:ab'::macaddr)", "12:34:56:00:00:00"}),
-    function(4112, "trunc(macaddr8) -> macaddr8", vectorise<vendor>, "Keeps the manufacturer prefix of a MAC address and sets the remaining bytes to zero.",
+    function(4112, "trunc(macaddr8) -> macaddr8", vectorise<vendor>,
+             "Keeps the manufacturer prefix of a MAC address and sets the remaining bytes to zero.",
              {"SELECT trunc('12:34:56:78:90:ab:cd:ef'::macaddr8)", "12:34:56:00:00:00:00:00"}),
     function(4125, "macaddr8_set7bit(macaddr8) -> macaddr8", vectorise<as_local_identifier>,
-             "Sets the seventh bit of a MAC address, producing the modified EUI-64 form used in IPv6 addresses.",
+             "Sets the seventh bit of a MAC address, producing the modified EUI-64 form used in "
+             "IPv6 addresses.",
              {"SELECT macaddr8_set7bit('00:34:56:ab:cd:ef')", "02:34:56:ff:fe:ab:cd:ef"}),
     internal(4123, "macaddr8(macaddr) -> macaddr8", vectorise<to_eight_octets>),
     internal(4124, "macaddr(macaddr8) -> macaddr", vectorise<to_six_octets>),
@@ -66,20 +68,6 @@ constexpr FunctionSpec kMacFunctions[] = {
     internal(4120, "macaddr8_not(macaddr8) -> macaddr8", vectorise<invert_octets>),
     internal(4121, "macaddr8_and(macaddr8, macaddr8) -> macaddr8", vectorise<and_octets>),
     internal(4122, "macaddr8_or(macaddr8, macaddr8) -> macaddr8", vectorise<or_octets>),
-    internal(830, "macaddr_eq(macaddr, macaddr) -> boolean", order_typed<IsEqual>),
-    internal(835, "macaddr_ne(macaddr, macaddr) -> boolean", order_typed<IsNotEqual>),
-    internal(831, "macaddr_lt(macaddr, macaddr) -> boolean", order_typed<IsLess>),
-    internal(832, "macaddr_le(macaddr, macaddr) -> boolean", order_typed<IsLessEqual>),
-    internal(833, "macaddr_gt(macaddr, macaddr) -> boolean", order_typed<IsGreater>),
-    internal(834, "macaddr_ge(macaddr, macaddr) -> boolean", order_typed<IsGreaterEqual>),
-    internal(836, "macaddr_cmp(macaddr, macaddr) -> integer", compare_typed),
-    internal(4113, "macaddr8_eq(macaddr8, macaddr8) -> boolean", order_typed<IsEqual>),
-    internal(4118, "macaddr8_ne(macaddr8, macaddr8) -> boolean", order_typed<IsNotEqual>),
-    internal(4114, "macaddr8_lt(macaddr8, macaddr8) -> boolean", order_typed<IsLess>),
-    internal(4115, "macaddr8_le(macaddr8, macaddr8) -> boolean", order_typed<IsLessEqual>),
-    internal(4116, "macaddr8_gt(macaddr8, macaddr8) -> boolean", order_typed<IsGreater>),
-    internal(4117, "macaddr8_ge(macaddr8, macaddr8) -> boolean", order_typed<IsGreaterEqual>),
-    internal(4119, "macaddr8_cmp(macaddr8, macaddr8) -> integer", compare_typed),
 };
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
 #include "types/range/bound_order.h"
@@ -262,13 +261,6 @@ constexpr FunctionSpec kRangeFunctions[] = {
     function(4057, "range_merge(anyrange, anyrange) -> anyrange", vectorise<merge_ranges>,
              "Smallest range that contains both given ranges.",
              {"SELECT range_merge('[1,2)'::int4range, '[3,4)'::int4range)", "[1,4)"}),
-    internal(3855, "range_eq(anyrange, anyrange) -> boolean", order_typed<IsEqual>),
-    internal(3856, "range_ne(anyrange, anyrange) -> boolean", order_typed<IsNotEqual>),
-    internal(3871, "range_lt(anyrange, anyrange) -> boolean", order_typed<IsLess>),
-    internal(3872, "range_le(anyrange, anyrange) -> boolean", order_typed<IsLessEqual>),
-    internal(3873, "range_ge(anyrange, anyrange) -> boolean", order_typed<IsGreaterEqual>),
-    internal(3874, "range_gt(anyrange, anyrange) -> boolean", order_typed<IsGreater>),
-    internal(3870, "range_cmp(anyrange, anyrange) -> integer", compare_typed),
     internal(3857, "range_overlaps(anyrange, anyrange) -> boolean", vectorise<do_ranges_meet>),
     internal(3858, "range_contains_elem(anyrange, anyelement) -> boolean", contains_value<1>),
     internal(3860, "elem_contained_by_range(anyelement, anyrange) -> boolean", contains_value<0>),
@@ -334,17 +326,6 @@ constexpr FunctionSpec kRangeFunctions[] = {
     internal(4290, "tstzmultirange(tstzrange) -> tstzmultirange", vectorise<to_multirange>),
     internal(4293, "datemultirange(daterange) -> datemultirange", vectorise<to_multirange>),
     internal(4296, "int8multirange(int8range) -> int8multirange", vectorise<to_multirange>),
-    internal(4244, "multirange_eq(anymultirange, anymultirange) -> boolean", order_typed<IsEqual>),
-    internal(4245, "multirange_ne(anymultirange, anymultirange) -> boolean",
-             order_typed<IsNotEqual>),
-    internal(4274, "multirange_lt(anymultirange, anymultirange) -> boolean", order_typed<IsLess>),
-    internal(4275, "multirange_le(anymultirange, anymultirange) -> boolean",
-             order_typed<IsLessEqual>),
-    internal(4276, "multirange_ge(anymultirange, anymultirange) -> boolean",
-             order_typed<IsGreaterEqual>),
-    internal(4277, "multirange_gt(anymultirange, anymultirange) -> boolean",
-             order_typed<IsGreater>),
-    internal(4273, "multirange_cmp(anymultirange, anymultirange) -> integer", compare_typed),
     internal(4246, "range_overlaps_multirange(anyrange, anymultirange) -> boolean",
              vectorise<do_ranges_meet>),
     internal(4247, "multirange_overlaps_range(anymultirange, anyrange) -> boolean",

@@ -11,35 +11,6 @@
 namespace aerolith {
 namespace {
 
-enum class RecordOrder : std::uint8_t {
-    kEqual,
-    kNotEqual,
-    kLess,
-    kGreater,
-    kLessEqual,
-    kGreaterEqual
-};
-
-template <RecordOrder kOrder, RecordComparison kBy = RecordComparison::kValues>
-Result<bool> order_records(std::string_view left, std::string_view right) {
-    int order = TRY(compare_records(left, right, kBy));
-    switch (kOrder) {
-        case RecordOrder::kEqual:
-            return order == 0;
-        case RecordOrder::kNotEqual:
-            return order != 0;
-        case RecordOrder::kLess:
-            return order < 0;
-        case RecordOrder::kGreater:
-            return order > 0;
-        case RecordOrder::kLessEqual:
-            return order <= 0;
-        case RecordOrder::kGreaterEqual:
-            break;
-    }
-    return order >= 0;
-}
-
 Result<std::int32_t> compare_record_values(std::string_view left, std::string_view right) {
     return compare_records(left, right);
 }
@@ -91,31 +62,7 @@ constexpr FunctionSpec kRecordFunctions[] = {
     volatile_(on_null(internal(kOrderOperandFunction,
                                "aerolith_order_operand(anyelement, integer) -> anyelement",
                                reject_order_call))),
-    internal(2981, "record_eq(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kEqual, RecordComparison::kEquality>>),
-    internal(2982, "record_ne(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kNotEqual, RecordComparison::kEquality>>),
-    internal(2983, "record_lt(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kLess>>),
-    internal(2984, "record_gt(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kGreater>>),
-    internal(2985, "record_le(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kLessEqual>>),
-    internal(2986, "record_ge(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kGreaterEqual>>),
     internal(2987, "btrecordcmp(record, record) -> integer", vectorise<compare_record_values>),
-    internal(3181, "record_image_eq(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kEqual, RecordComparison::kImages>>),
-    internal(3182, "record_image_ne(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kNotEqual, RecordComparison::kImages>>),
-    internal(3183, "record_image_lt(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kLess, RecordComparison::kImages>>),
-    internal(3184, "record_image_gt(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kGreater, RecordComparison::kImages>>),
-    internal(3185, "record_image_le(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kLessEqual, RecordComparison::kImages>>),
-    internal(3186, "record_image_ge(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kGreaterEqual, RecordComparison::kImages>>),
     format_dependent(function(3155, "row_to_json(record) -> json", row_to_json,
                               "Converts a row to a JSON object.",
                               {"SELECT row_to_json(row(1, 'foo'))", "{\"f1\":1,\"f2\":\"foo\"}"})),
