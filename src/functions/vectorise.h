@@ -41,6 +41,7 @@ template <class R, class... Args>
 struct Plain<R (*)(Args...)> {
     using Pointer = R (*)(Args...);
     using Parameters = std::tuple<Args...>;
+    using Declared = R;
     using Return = typename Unwrapped<R>::Type;
     static constexpr bool kFails = Unwrapped<R>::kFails;
     template <std::size_t i>
@@ -171,6 +172,19 @@ Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::s
     else
         return detail::for_rows<P>(context, arguments, count, out,
                                    std::integral_constant<decltype(fn), fn>());
+}
+
+/// Calls `fn`, a plain function of two arguments, with its arguments exchanged. This yields the commutator of an operator.
+template <auto fn, class P = detail::Plain<decltype(fn)>>
+typename P::Declared swapped(const typename P::template Argument<1>& second,
+                             const typename P::template Argument<0>& first) {
+    return fn(first, second);
+}
+
+/// Implements unary plus, and casts between types with the same representation.
+template <class T>
+T unchanged(T value) {
+    return value;
 }
 
 namespace detail {

@@ -86,10 +86,6 @@ T float_negate(T value) {
     return -value;
 }
 template <class T>
-T float_identity(T value) {
-    return value;
-}
-template <class T>
 T float_absolute(T value) {
     return std::abs(value);
 }
@@ -109,14 +105,13 @@ constexpr OperatorGroup<4> kFloatGroups[] = {
 
 constexpr FunctionSpec kFloatArithmetic[] = {
     internal(206, "float4um(real) -> real", vectorise<float_negate<float>>),
-    internal(1913, "float4up(real) -> real", vectorise<float_identity<float>>),
+    internal(1913, "float4up(real) -> real", vectorise<unchanged<float>>),
     internal(207, "float4abs(real) -> real", vectorise<float_absolute<float>>),
     function(1394, "abs(real) -> real", vectorise<float_absolute<float>>, "Absolute value.",
              {"SELECT abs((-7.5)::real)", "7.5"}),
     internal(220, "float8um(double precision) -> double precision",
              vectorise<float_negate<double>>),
-    internal(1914, "float8up(double precision) -> double precision",
-             vectorise<float_identity<double>>),
+    internal(1914, "float8up(double precision) -> double precision", vectorise<unchanged<double>>),
     internal(221, "float8abs(double precision) -> double precision",
              vectorise<float_absolute<double>>),
     function(1395, "abs(double precision) -> double precision", vectorise<float_absolute<double>>,

@@ -1,3 +1,5 @@
+#include <numeric>
+
 #include "functions/arithmetic/integer_arithmetic.h"
 #include "functions/families.h"
 #include "functions/operator_group.h"
@@ -14,10 +16,6 @@ constexpr std::array<ScalarKernel, 4> kIntegerOperators = {
     kChecked<add<L, R>>, kChecked<subtract<L, R>>, kChecked<multiply<L, R>>,
     vectorise<divide<L, R>>};
 
-template <class T>
-T identity(T value) {
-    return value;
-}
 template <class T>
 T bit_and(T left, T right) {
     return left & right;
@@ -53,13 +51,9 @@ Result<T> greatest_divisor(T left, T right) {
     using U = std::make_unsigned_t<T>;
     U a = left < 0 ? U{0} - static_cast<U>(left) : static_cast<U>(left);
     U b = right < 0 ? U{0} - static_cast<U>(right) : static_cast<U>(right);
-    while (b) {
-        U rest = a % b;
-        a = b;
-        b = rest;
-    }
-    if (a > static_cast<U>(std::numeric_limits<T>::max())) return integer_out_of_range<T>();
-    return static_cast<T>(a);
+    const U divisor = std::gcd(a, b);
+    if (divisor > static_cast<U>(std::numeric_limits<T>::max())) return integer_out_of_range<T>();
+    return static_cast<T>(divisor);
 }
 
 template <class T>
@@ -105,7 +99,7 @@ constexpr OperatorGroup<4> kIntegerGroups[] = {
 constexpr FunctionSpec kIntegerArithmetic[] = {
     internal(155, "int2mod(smallint, smallint) -> smallint", vectorise<modulo<std::int16_t>>),
     internal(213, "int2um(smallint) -> smallint", vectorise<negate<std::int16_t>>),
-    internal(1911, "int2up(smallint) -> smallint", vectorise<identity<std::int16_t>>),
+    internal(1911, "int2up(smallint) -> smallint", vectorise<unchanged<std::int16_t>>),
     internal(1253, "int2abs(smallint) -> smallint", vectorise<absolute<std::int16_t>>),
     internal(1892, "int2and(smallint, smallint) -> smallint",
              vectorise_pure<bit_and<std::int16_t>>),
@@ -124,7 +118,7 @@ constexpr FunctionSpec kIntegerArithmetic[] = {
              "Absolute value.", {"SELECT abs((-7)::smallint)", "7"}),
     internal(156, "int4mod(integer, integer) -> integer", vectorise<modulo<std::int32_t>>),
     internal(212, "int4um(integer) -> integer", vectorise<negate<std::int32_t>>),
-    internal(1912, "int4up(integer) -> integer", vectorise<identity<std::int32_t>>),
+    internal(1912, "int4up(integer) -> integer", vectorise<unchanged<std::int32_t>>),
     internal(1251, "int4abs(integer) -> integer", vectorise<absolute<std::int32_t>>),
     internal(1898, "int4and(integer, integer) -> integer", vectorise_pure<bit_and<std::int32_t>>),
     internal(1899, "int4or(integer, integer) -> integer", vectorise_pure<bit_or<std::int32_t>>),
@@ -145,7 +139,7 @@ constexpr FunctionSpec kIntegerArithmetic[] = {
              "Least common multiple.", {"SELECT lcm(4::integer, 6::integer)", "12"}),
     internal(945, "int8mod(bigint, bigint) -> bigint", vectorise<modulo<std::int64_t>>),
     internal(462, "int8um(bigint) -> bigint", vectorise<negate<std::int64_t>>),
-    internal(1910, "int8up(bigint) -> bigint", vectorise<identity<std::int64_t>>),
+    internal(1910, "int8up(bigint) -> bigint", vectorise<unchanged<std::int64_t>>),
     internal(1230, "int8abs(bigint) -> bigint", vectorise<absolute<std::int64_t>>),
     internal(1904, "int8and(bigint, bigint) -> bigint", vectorise_pure<bit_and<std::int64_t>>),
     internal(1905, "int8or(bigint, bigint) -> bigint", vectorise_pure<bit_or<std::int64_t>>),

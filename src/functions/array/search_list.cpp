@@ -61,10 +61,6 @@ Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
 Result<bool> contains_array(Bytes left, Bytes right) {
     return !TRY(has_some<false>(left, right));
 }
-Result<bool> contained_array(Bytes left, Bytes right) {
-    return contains_array(right, left);
-}
-
 /// NULL is found too: positions compare with IS NOT DISTINCT FROM.
 Result<bool> same_element(const ArrayView& array, const ArrayView::Cursor& cursor,
                           const Vector& wanted, std::size_t row) {
@@ -192,7 +188,8 @@ Status change_elements(EvalContext&, std::span<const Vector> arguments, std::siz
 
 constexpr FunctionSpec kArraySearches[] = {
     internal(2748, "arraycontains(anyarray, anyarray) -> boolean", vectorise<contains_array>),
-    internal(2749, "arraycontained(anyarray, anyarray) -> boolean", vectorise<contained_array>),
+    internal(2749, "arraycontained(anyarray, anyarray) -> boolean",
+             vectorise<swapped<contains_array>>),
     internal(2747, "arrayoverlap(anyarray, anyarray) -> boolean", vectorise<has_some<true>>),
     on_null(function(3277, "array_position(anycompatiblearray, anycompatible) -> integer",
                      array_position, "Subscript of the first occurrence of a value in an array.",

@@ -31,10 +31,6 @@ Result<To> from_float(From value) {
     return static_cast<To>(rounded);
 }
 
-double widen(float value) {
-    return value;
-}
-
 Result<float> narrow(double value) {
     float result = static_cast<float>(value);
     if (std::isinf(result) && !std::isinf(value)) return float_overflow();
@@ -79,7 +75,7 @@ constexpr FunctionSpec kNumberCasts[] = {
     internal(653, "int8(real) -> bigint", vectorise<from_float<float, std::int64_t>>),
     internal(482, "float8(bigint) -> double precision", vectorise<to_float<std::int64_t, double>>),
     internal(483, "int8(double precision) -> bigint", vectorise<from_float<double, std::int64_t>>),
-    internal(311, "float8(real) -> double precision", vectorise<widen>),
+    internal(311, "float8(real) -> double precision", vectorise<to_float<float, double>>),
     internal(312, "float4(double precision) -> real", vectorise<narrow>),
     internal(2558, "int4(boolean) -> integer", vectorise<bool_to_int>),
     internal(2557, "bool(integer) -> boolean", vectorise<int_to_bool>),

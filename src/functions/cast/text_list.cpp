@@ -10,15 +10,6 @@ namespace {
 std::string_view bool_to_text(bool value) {
     return value ? "true" : "false";
 }
-std::string_view name_to_text(std::string_view name) {
-    return name;
-}
-std::string_view text_to_name(std::string_view text) {
-    return truncate_name(text);
-}
-std::string_view bpchar_to_text(std::string_view text) {
-    return trim_padding(text);
-}
 std::string_view bpchar_to_name(std::string_view text) {
     return truncate_name(trim_padding(text));
 }
@@ -49,13 +40,13 @@ Status int_to_char(std::int32_t value, std::string& out) {
 
 constexpr FunctionSpec kTextCasts[] = {
     internal(2971, "text(boolean) -> text", vectorise<bool_to_text>),
-    internal(406, "text(name) -> text", vectorise<name_to_text>),
-    internal(407, "name(text) -> name", vectorise<text_to_name>),
-    internal(1400, "name(varchar) -> name", vectorise<text_to_name>),
-    internal(1401, "varchar(name) -> character varying", vectorise<name_to_text>),
-    internal(408, "bpchar(name) -> character", vectorise<name_to_text>),
+    internal(406, "text(name) -> text", vectorise<unchanged<std::string_view>>),
+    internal(407, "name(text) -> name", vectorise<truncate_name>),
+    internal(1400, "name(varchar) -> name", vectorise<truncate_name>),
+    internal(1401, "varchar(name) -> character varying", vectorise<unchanged<std::string_view>>),
+    internal(408, "bpchar(name) -> character", vectorise<unchanged<std::string_view>>),
     internal(409, "name(character) -> name", vectorise<bpchar_to_name>),
-    internal(401, "text(character) -> text", vectorise<bpchar_to_text>),
+    internal(401, "text(character) -> text", vectorise<trim_padding>),
     internal(946, "text(\"char\") -> text", vectorise<char_to_text>),
     internal(860, "bpchar(\"char\") -> character", vectorise<char_to_text>),
     internal(944, "char(text) -> \"char\"", vectorise<text_to_char>),

@@ -16,10 +16,6 @@ namespace {
 Error date_out_of_range() {
     return Error(SqlState::kDatetimeFieldOverflow, "date out of range");
 }
-Error timestamp_range() {
-    return timestamp_out_of_range();
-}
-
 Result<Interval> negated(const Interval& interval) {
     if (const int sign = infinity_sign(interval)) return infinite_interval(-sign);
     if (interval.microseconds == INT64_MIN || interval.days == INT32_MIN ||
@@ -41,39 +37,23 @@ Result<std::int32_t> date_minus(std::int32_t date, std::int32_t days) {
     if (!is_valid_date(result)) return date_out_of_range();
     return static_cast<std::int32_t>(result);
 }
-Result<std::int32_t> days_plus(std::int32_t days, std::int32_t date) {
-    return date_plus(date, days);
-}
 Result<std::int32_t> date_difference(std::int32_t left, std::int32_t right) {
     if (is_infinite_date(left) || is_infinite_date(right))
         return Error(SqlState::kDatetimeFieldOverflow, "cannot subtract infinite dates");
     return left - right;
 }
-Result<std::int64_t> date_to_timestamp(std::int32_t date) {
-    if (is_infinite_date(date)) return date < 0 ? kTimestampMinusInfinity : kTimestampInfinity;
-    if (date >= kTimestampEnd / kMicrosPerDay)
-        return Error(SqlState::kDatetimeFieldOverflow, "date out of range for timestamp");
-    return date * kMicrosPerDay;
-}
 Result<std::int64_t> date_and_time(std::int32_t date, std::int64_t time) {
     std::int64_t start = TRY(date_to_timestamp(date));
     return is_infinite_timestamp(start) ? start : start + time;
 }
-Result<std::int64_t> time_and_date(std::int64_t time, std::int32_t date) {
-    return date_and_time(date, time);
-}
-
 // timestamp
 Result<std::int64_t> timestamp_plus(std::int64_t timestamp, Interval interval) {
     auto result = add_interval(timestamp, interval);
-    if (!result) return timestamp_range();
+    if (!result) return timestamp_out_of_range();
     return *result;
 }
 Result<std::int64_t> timestamp_minus(std::int64_t timestamp, Interval interval) {
     return timestamp_plus(timestamp, TRY(negated(interval)));
-}
-Result<std::int64_t> interval_plus_timestamp(Interval interval, std::int64_t timestamp) {
-    return timestamp_plus(timestamp, interval);
 }
 Result<std::int64_t> date_plus_interval(std::int32_t date, Interval interval) {
     return timestamp_plus(TRY(date_to_timestamp(date)), interval);
@@ -81,10 +61,6 @@ Result<std::int64_t> date_plus_interval(std::int32_t date, Interval interval) {
 Result<std::int64_t> date_minus_interval(std::int32_t date, Interval interval) {
     return timestamp_minus(TRY(date_to_timestamp(date)), interval);
 }
-Result<std::int64_t> interval_plus_date(Interval interval, std::int32_t date) {
-    return date_plus_interval(date, interval);
-}
-
 Result<std::int64_t> timestamptz_plus(EvalContext& context, std::int64_t timestamp,
                                       Interval interval) {
     return add_interval_in_zone(
@@ -132,9 +108,6 @@ Result<std::int64_t> time_minus(std::int64_t time, Interval interval) {
                      "cannot subtract infinite interval from time");
     return time_plus(time, {-(interval.microseconds % kMicrosPerDay), 0, 0});
 }
-Result<std::int64_t> interval_plus_time(Interval interval, std::int64_t time) {
-    return time_plus(time, interval);
-}
 /// The time zone offset is unchanged.
 Result<Interval> timetz_plus(Interval time, Interval interval) {
     time.microseconds = TRY(time_plus(time.microseconds, interval));
@@ -144,14 +117,11 @@ Result<Interval> timetz_minus(Interval time, Interval interval) {
     time.microseconds = TRY(time_minus(time.microseconds, interval));
     return time;
 }
-Result<Interval> interval_plus_timetz(Interval interval, Interval time) {
-    return timetz_plus(time, interval);
-}
 Result<std::int64_t> date_and_timetz(std::int32_t date, Interval time) {
     const std::int64_t moment = TRY(date_and_time(date, time.microseconds));
     if (is_infinite_timestamp(moment)) return moment;
     const std::int64_t utc = moment + time.days * kMicrosPerSecond;
-    if (!is_valid_timestamp(utc)) return timestamp_range();
+    if (!is_valid_timestamp(utc)) return timestamp_out_of_range();
     return utc;
 }
 Result<std::int64_t> date_and_local_time(EvalContext& context, std::int32_t date,
@@ -159,17 +129,11 @@ Result<std::int64_t> date_and_local_time(EvalContext& context, std::int32_t date
     const std::int64_t local = TRY(date_and_time(date, time));
     return is_infinite_timestamp(local) ? local : session_zone(context.format()).to_utc(local);
 }
-Result<std::int64_t> timetz_and_date(Interval time, std::int32_t date) {
-    return date_and_timetz(date, time);
-}
 Interval time_difference(std::int64_t left, std::int64_t right) {
     return {left - right, 0, 0};
 }
 
 // interval
-Result<Interval> interval_plus(Interval left, Interval right) {
-    return add_intervals(left, right);
-}
 Result<Interval> interval_negate(Interval value) {
     return subtract_intervals({0, 0, 0}, value);
 }
@@ -198,9 +162,6 @@ Result<Interval> scale_interval(Interval value, auto scale) {
         return interval_out_of_range();
     return Interval{static_cast<std::int64_t>(micros), extra_days,
                     static_cast<std::int32_t>(months)};
-}
-Result<Interval> times_interval(double factor, Interval value) {
-    return multiply_interval(value, factor);
 }
 Result<Interval> interval_divided(Interval value, double divisor) {
     if (divisor == 0) return division_by_zero();
@@ -287,7 +248,7 @@ Result<std::int64_t> date_bin(Interval stride, std::int64_t timestamp, std::int6
     if (__builtin_sub_overflow(timestamp, origin, &difference)) return interval_out_of_range();
     if (__builtin_add_overflow(origin, floor_div(difference, width) * width, &result) ||
         !is_valid_timestamp(result))
-        return timestamp_range();
+        return timestamp_out_of_range();
     return result;
 }
 
@@ -314,7 +275,7 @@ Interval age_between(std::int64_t later, std::int64_t earlier) {
 /// PostgreSQL 15 treats infinity as the timestamp that its bits encode. For -infinity that timestamp is out of range.
 Result<Interval> age_timestamps(std::int64_t later, std::int64_t earlier) {
     if (later == kTimestampMinusInfinity || earlier == kTimestampMinusInfinity)
-        return timestamp_range();
+        return timestamp_out_of_range();
     return age_between(later, earlier);
 }
 Result<Interval> age_timestamptz(EvalContext& context, std::int64_t later, std::int64_t earlier) {
@@ -359,7 +320,7 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
                  "Combines a date and a time in the session's time zone into a timestamp.")),
     internal(1141, "date_pli(date, integer) -> date", vectorise<date_plus>),
     internal(1142, "date_mii(date, integer) -> date", vectorise<date_minus>),
-    internal(2550, "integer_pl_date(integer, date) -> date", vectorise<days_plus>),
+    internal(2550, "integer_pl_date(integer, date) -> date", vectorise<swapped<date_plus>>),
     internal(1140, "date_mi(date, date) -> integer", vectorise<date_difference>),
     internal(1272, "datetime_pl(date, time without time zone) -> timestamp without time zone",
              vectorise<date_and_time>),
@@ -368,13 +329,13 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     internal(1750, "timetz_mi_interval(time with time zone, interval) -> time with time zone",
              vectorise<timetz_minus>),
     internal(2547, "interval_pl_timetz(interval, time with time zone) -> time with time zone",
-             vectorise<interval_plus_timetz>),
+             vectorise<swapped<timetz_plus>>),
     internal(1297, "datetimetz_pl(date, time with time zone) -> timestamp with time zone",
              vectorise<date_and_timetz>),
     internal(1298, "timetzdate_pl(time with time zone, date) -> timestamp with time zone",
-             vectorise<timetz_and_date>),
+             vectorise<swapped<date_and_timetz>>),
     internal(1296, "timedate_pl(time without time zone, date) -> timestamp without time zone",
-             vectorise<time_and_date>),
+             vectorise<swapped<date_and_time>>),
     internal(2032,
              "timestamp_pl_interval(timestamp without time zone, interval) -> timestamp without "
              "time zone",
@@ -386,13 +347,13 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     internal(2548,
              "interval_pl_timestamp(interval, timestamp without time zone) -> timestamp without "
              "time zone",
-             vectorise<interval_plus_timestamp>),
+             vectorise<swapped<timestamp_plus>>),
     internal(2071, "date_pl_interval(date, interval) -> timestamp without time zone",
              vectorise<date_plus_interval>),
     internal(2072, "date_mi_interval(date, interval) -> timestamp without time zone",
              vectorise<date_minus_interval>),
     internal(2546, "interval_pl_date(interval, date) -> timestamp without time zone",
-             vectorise<interval_plus_date>),
+             vectorise<swapped<date_plus_interval>>),
     format_dependent(internal(
         1189,
         "timestamptz_pl_interval(timestamp with time zone, interval) -> timestamp with time zone",
@@ -415,16 +376,16 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     internal(1748, "time_mi_interval(time without time zone, interval) -> time without time zone",
              vectorise<time_minus>),
     internal(1848, "interval_pl_time(interval, time without time zone) -> time without time zone",
-             vectorise<interval_plus_time>),
+             vectorise<swapped<time_plus>>),
     internal(1690, "time_mi_time(time without time zone, time without time zone) -> interval",
              vectorise<time_difference>),
-    internal(1169, "interval_pl(interval, interval) -> interval", vectorise<interval_plus>),
+    internal(1169, "interval_pl(interval, interval) -> interval", vectorise<add_intervals>),
     internal(1170, "interval_mi(interval, interval) -> interval", vectorise<subtract_intervals>),
     internal(1168, "interval_um(interval) -> interval", vectorise<interval_negate>),
     internal(1618, "interval_mul(interval, double precision) -> interval",
              vectorise<multiply_interval>),
     internal(1624, "mul_d_interval(double precision, interval) -> interval",
-             vectorise<times_interval>),
+             vectorise<swapped<multiply_interval>>),
     internal(1326, "interval_div(interval, double precision) -> interval",
              vectorise<interval_divided>),
     format_dependent(function(15804, "date_add(timestamptz, interval) -> timestamptz",
@@ -489,12 +450,12 @@ Result<std::int64_t> add_interval_in_zone(std::int64_t timestamp, Interval inter
     if (is_infinite_timestamp(timestamp)) return timestamp;
     if (interval.months || interval.days) {
         auto local = add_interval(zone.to_local(timestamp), {0, interval.days, interval.months});
-        if (!local) return timestamp_range();
+        if (!local) return timestamp_out_of_range();
         timestamp = zone.to_utc(*local);
     }
     if (__builtin_add_overflow(timestamp, interval.microseconds, &timestamp) ||
         !is_valid_timestamp(timestamp))
-        return timestamp_range();
+        return timestamp_out_of_range();
     return timestamp;
 }
 

@@ -172,10 +172,6 @@ Result<std::int64_t> timestamptz_at_local(EvalContext& context, std::int64_t utc
     if (is_infinite_timestamp(utc)) return utc;
     return in_range(session_zone(context.format()).to_local(utc));
 }
-Result<std::int64_t> timestamp_at_local(EvalContext& context, std::int64_t local) {
-    if (is_infinite_timestamp(local)) return local;
-    return in_range(session_zone(context.format()).to_utc(local));
-}
 Interval timetz_at_local(EvalContext& context, Interval time) {
     return move_timetz(time, session_zone(context.format()).offset_at(context.transaction_time()));
 }
@@ -201,14 +197,8 @@ Result<std::int64_t> timestamp_to_timestamptz(EvalContext& context, std::int64_t
     if (is_infinite_timestamp(local)) return local;
     return in_range(session_zone(context.format()).to_utc(local));
 }
-Result<std::int64_t> date_as_timestamp(std::int32_t date) {
-    if (is_infinite_date(date)) return date < 0 ? kTimestampMinusInfinity : kTimestampInfinity;
-    if (date >= kTimestampEnd / kMicrosPerDay)
-        return Error(SqlState::kDatetimeFieldOverflow, "date out of range for timestamp");
-    return date * kMicrosPerDay;
-}
 Result<std::int64_t> date_as_timestamptz(EvalContext& context, std::int32_t date) {
-    return timestamp_to_timestamptz(context, TRY(date_as_timestamp(date)));
+    return timestamp_to_timestamptz(context, TRY(date_to_timestamp(date)));
 }
 std::int32_t timestamp_to_date(std::int64_t timestamp) {
     if (is_infinite_timestamp(timestamp)) return timestamp < 0 ? kDateMinusInfinity : kDateInfinity;
@@ -324,7 +314,7 @@ constexpr FunctionSpec kDateTimeConstructors[] = {
                               vectorise<timestamptz_at_local>,
                               "Converts a timestamp to the session's local time (AT LOCAL).")),
     format_dependent(function(15809, "timezone(timestamp) -> timestamptz",
-                              vectorise<timestamp_at_local>,
+                              vectorise<timestamp_to_timestamptz>,
                               "Interprets a timestamp as the session's local time (AT LOCAL).")),
     format_dependent(function(15810, "timezone(timetz) -> timetz", vectorise<timetz_at_local>,
                               "Converts a time of day to the session's time zone (AT LOCAL).")),
@@ -359,7 +349,7 @@ constexpr FunctionSpec kDateTimeConstructors[] = {
     format_dependent(
         internal(2028, "timestamptz(timestamp without time zone) -> timestamp with time zone",
                  vectorise<timestamp_to_timestamptz>)),
-    internal(2024, "timestamp(date) -> timestamp without time zone", vectorise<date_as_timestamp>),
+    internal(2024, "timestamp(date) -> timestamp without time zone", vectorise<date_to_timestamp>),
     format_dependent(internal(1174, "timestamptz(date) -> timestamp with time zone",
                               vectorise<date_as_timestamptz>)),
     internal(2029, "date(timestamp without time zone) -> date", vectorise<timestamp_to_date>),

@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "functions/datetime/fields.h"
+#include "functions/datetime/zone_arithmetic.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -209,12 +210,7 @@ Result<Extracted> extract_date(EvalContext&, std::string_view unit, std::int32_t
 /// date_part() treats a date as the timestamp of its midnight.
 Result<Extracted> extract_date_as_timestamp(EvalContext& context, std::string_view unit,
                                             std::int32_t value) {
-    if (is_infinite_date(value))
-        return extract_timestamp(context, unit,
-                                 value < 0 ? kTimestampMinusInfinity : kTimestampInfinity);
-    if (value >= kTimestampEnd / kMicrosPerDay)
-        return Error(SqlState::kDatetimeFieldOverflow, "date out of range for timestamp");
-    return extract_timestamp(context, unit, value * kMicrosPerDay);
+    return extract_timestamp(context, unit, TRY(date_to_timestamp(value)));
 }
 Result<Extracted> extract_time(EvalContext&, std::string_view unit, std::int64_t value) {
     constexpr std::string_view kType = "time without time zone";
@@ -386,29 +382,18 @@ Result<std::int64_t> truncate_timestamptz(EvalContext& context, std::string_view
 Result<std::int64_t> truncate_at_zone(EvalContext& context, std::string_view unit,
                                       std::int64_t value, std::string_view zone_name) {
     if (is_infinite_timestamp(value)) return value;
-    auto zone = find_zone(zone_name, context.format().abbreviations);
-    if (!zone) return unknown_zone(zone_name);
-    return truncate_in_zone(unit, value, *zone);
+    return truncate_in_zone(unit, value, TRY(named_zone(zone_name, context.format())));
 }
 Result<Interval> truncate_interval(std::string_view unit, Interval value) {
     auto field = find_date_field(unit);
     if (!field) return bad_date_field(unit, false, "interval");
     if (infinity_sign(value) && *field <= kMillennium && *field != kWeek) return value;
     std::int32_t years = value.months / 12;
-    auto cut = [&](std::int64_t size) {
-        return Interval{value.microseconds / size * size, value.days, value.months};
-    };
+    if (*field < kDay) {
+        const std::int64_t length = *length_of(*field);
+        return Interval{value.microseconds / length * length, value.days, value.months};
+    }
     switch (*field) {
-        case kMicrosecond:
-            return value;
-        case kMillisecond:
-            return cut(1000);
-        case kSecond:
-            return cut(kMicrosPerSecond);
-        case kMinute:
-            return cut(kMicrosPerMinute);
-        case kHour:
-            return cut(kMicrosPerHour);
         case kDay:
             return Interval{0, value.days, value.months};
         case kMonth:

@@ -100,6 +100,13 @@ Error bad_date_field(std::string_view unit, bool known, std::string_view type_na
                  type_name);
 }
 
+Result<std::int64_t> date_to_timestamp(std::int32_t date) {
+    if (is_infinite_date(date)) return date < 0 ? kTimestampMinusInfinity : kTimestampInfinity;
+    if (date >= kTimestampEnd / kMicrosPerDay)
+        return Error(SqlState::kDatetimeFieldOverflow, "date out of range for timestamp");
+    return date * kMicrosPerDay;
+}
+
 IsoWeek iso_week(std::int64_t days) {
     // A week belongs to the year that contains its Thursday.
     int weekday = (day_of_week(days) + 6) % 7;

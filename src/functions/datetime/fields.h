@@ -41,6 +41,9 @@ std::optional<DateField> find_date_field(std::string_view name);
 /// `known` one, otherwise 22023 ("not recognized").
 Error bad_date_field(std::string_view unit, bool known, std::string_view type_name);
 
+/// Returns the midnight that starts `date`. Fails with 22008 if the date is after the last timestamp.
+Result<std::int64_t> date_to_timestamp(std::int32_t date);
+
 /// An ISO 8601 week number (1 to 53) and the week-numbering year it belongs to.
 struct IsoWeek {
     std::int64_t year;

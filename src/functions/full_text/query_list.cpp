@@ -48,10 +48,6 @@ Result<bool> contains(Bytes left, Bytes right) {
     return std::ranges::includes(all.lexemes(), some.lexemes(), {}, &QueryNode::text,
                                  &QueryNode::text);
 }
-Result<bool> is_contained(Bytes left, Bytes right) {
-    return contains(right, left);
-}
-
 /// Returns the indexable part of a query, that is, the query without its negated subexpressions.
 TsQuery without_negations(const QueryNode& node) {
     if (node.op == Op::kLexeme) return {{node}};
@@ -102,7 +98,7 @@ constexpr FunctionSpec kQueryFunctions[] = {
     internal(5003, "tsquery_phrase(tsquery, tsquery) -> tsquery", vectorise<join<Op::kPhrase>>),
     internal(3671, "tsquery_not(tsquery) -> tsquery", vectorise<negate>),
     internal(3691, "tsq_mcontains(tsquery, tsquery) -> boolean", vectorise<contains>),
-    internal(3692, "tsq_mcontained(tsquery, tsquery) -> boolean", vectorise<is_contained>),
+    internal(3692, "tsq_mcontained(tsquery, tsquery) -> boolean", vectorise<swapped<contains>>),
     function(5004, "tsquery_phrase(tsquery, tsquery, integer) -> tsquery",
              vectorise<join_at<Op::kPhrase>>,
              "Builds a phrase query that matches the second query at the given distance after the "

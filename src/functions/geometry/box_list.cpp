@@ -21,9 +21,6 @@ Point box_center(const Box& box) {
 LineSegment diagonal(const Box& box) {
     return {box.high, box.low};
 }
-Box box_of_points(Point a, Point b) {
-    return Box::of(a, b);
-}
 Box box_of_point(Point point) {
     return {point, point};
 }
@@ -35,15 +32,9 @@ bool is_point_in_box(Point point, const Box& box) {
     return box.high.x >= point.x && box.low.x <= point.x && box.high.y >= point.y &&
            box.low.y <= point.y;
 }
-bool has_box_point(const Box& box, Point point) {
-    return is_point_in_box(point, box);
-}
 bool contains_box(const Box& a, const Box& b) {
     return is_at_most(b.high.x, a.high.x) && is_at_most(a.low.x, b.low.x) &&
            is_at_most(b.high.y, a.high.y) && is_at_most(a.low.y, b.low.y);
-}
-bool is_box_within(const Box& a, const Box& b) {
-    return contains_box(b, a);
 }
 bool do_boxes_overlap(const Box& a, const Box& b) {
     return is_at_most(a.low.x, b.high.x) && is_at_most(b.low.x, a.high.x) &&
@@ -69,16 +60,9 @@ bool equal_boxes(const Box& a, const Box& b) {
 bool smaller_box(const Box& a, const Box& b) {
     return is_less(box_area(a), box_area(b));
 }
-bool larger_box(const Box& a, const Box& b) {
-    return smaller_box(b, a);
-}
 bool box_at_most(const Box& a, const Box& b) {
     return is_at_most(box_area(a), box_area(b));
 }
-bool box_at_least(const Box& a, const Box& b) {
-    return box_at_most(b, a);
-}
-
 Box move_box(const Box& box, Point by) {
     return {add_points(box.high, by), add_points(box.low, by)};
 }
@@ -104,7 +88,7 @@ constexpr FunctionSpec kBoxFunctions[] = {
     function(981, "diagonal(box) -> lseg", kOverShapes<diagonal>,
              "Diagonal of a box as a line segment, starting at the upper right corner.",
              {"SELECT diagonal(box '(1,2),(0,0)')", "[(1,2),(0,0)]"}),
-    function(1421, "box(point, point) -> box", kOverShapes<box_of_points>,
+    function(1421, "box(point, point) -> box", kOverShapes<Box::of>,
              "Creates a box from two opposite corners.",
              {"SELECT box(point(0, 1), point(1, 0))", "(1,1),(0,0)"}),
     function(4067, "bound_box(box, box) -> box", kOverShapes<box_around_both>,
@@ -115,18 +99,18 @@ constexpr FunctionSpec kBoxFunctions[] = {
     internal(1534, "point(box) -> point", kOverShapes<box_center>),
     internal(1541, "lseg(box) -> lseg", kOverShapes<diagonal>),
     internal(136, "on_pb(point, box) -> boolean", kOverShapes<is_point_in_box>),
-    internal(193, "box_contain_pt(box, point) -> boolean", kOverShapes<has_box_point>),
+    internal(193, "box_contain_pt(box, point) -> boolean", kOverShapes<swapped<is_point_in_box>>),
     internal(187, "box_contain(box, box) -> boolean", kOverShapes<contains_box>),
-    internal(192, "box_contained(box, box) -> boolean", kOverShapes<is_box_within>),
+    internal(192, "box_contained(box, box) -> boolean", kOverShapes<swapped<contains_box>>),
     internal(125, "box_overlap(box, box) -> boolean", kOverShapes<do_boxes_overlap>),
     internal(980, "box_intersect(box, box) -> box", kOverShapes<common_part>),
     internal(978, "box_distance(box, box) -> double precision", kOverShapes<distance_of_boxes>),
     internal(186, "box_same(box, box) -> boolean", kOverShapes<same_box>),
     internal(128, "box_eq(box, box) -> boolean", kOverShapes<equal_boxes>),
     internal(129, "box_lt(box, box) -> boolean", kOverShapes<smaller_box>),
-    internal(127, "box_gt(box, box) -> boolean", kOverShapes<larger_box>),
+    internal(127, "box_gt(box, box) -> boolean", kOverShapes<swapped<smaller_box>>),
     internal(130, "box_le(box, box) -> boolean", kOverShapes<box_at_most>),
-    internal(126, "box_ge(box, box) -> boolean", kOverShapes<box_at_least>),
+    internal(126, "box_ge(box, box) -> boolean", kOverShapes<swapped<box_at_most>>),
     internal(1422, "box_add(box, point) -> box", kOverShapes<move_box>),
     internal(1423, "box_sub(box, point) -> box", kOverShapes<move_box_back>),
     internal(1424, "box_mul(box, point) -> box", kOverShapes<stretch_box>),

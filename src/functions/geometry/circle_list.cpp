@@ -39,14 +39,8 @@ Box box_in_circle(const Circle& circle) {
 bool contains_circle(const Circle& a, const Circle& b) {
     return is_at_most(distance(a.center, b.center), a.radius - b.radius);
 }
-bool is_circle_within(const Circle& a, const Circle& b) {
-    return contains_circle(b, a);
-}
 bool has_circle_point(const Circle& circle, Point point) {
     return distance(circle.center, point) <= circle.radius;
-}
-bool is_point_in_circle(Point point, const Circle& circle) {
-    return has_circle_point(circle, point);
 }
 bool do_circles_overlap(const Circle& a, const Circle& b) {
     return is_at_most(distance(a.center, b.center), a.radius + b.radius);
@@ -57,10 +51,6 @@ double distance_of_circles(const Circle& a, const Circle& b) {
 double circle_to_point(const Circle& circle, Point point) {
     return std::max(distance(circle.center, point) - circle.radius, 0.0);
 }
-double point_to_circle(Point point, const Circle& circle) {
-    return circle_to_point(circle, point);
-}
-
 bool same_circle(const Circle& a, const Circle& b) {
     return (are_close(a.radius, b.radius) || are_identical(a.radius, b.radius)) &&
            are_close(a.center, b.center);
@@ -75,16 +65,9 @@ bool unequal_circles(const Circle& a, const Circle& b) {
 bool smaller_circle(const Circle& a, const Circle& b) {
     return is_less(circle_area(a), circle_area(b));
 }
-bool larger_circle(const Circle& a, const Circle& b) {
-    return smaller_circle(b, a);
-}
 bool circle_at_most(const Circle& a, const Circle& b) {
     return is_at_most(circle_area(a), circle_area(b));
 }
-bool circle_at_least(const Circle& a, const Circle& b) {
-    return circle_at_most(b, a);
-}
-
 Circle move_circle(const Circle& circle, Point by) {
     return {add_points(circle.center, by), circle.radius};
 }
@@ -139,22 +122,24 @@ constexpr FunctionSpec kCircleFunctions[] = {
     internal(1479, "circle(box) -> circle", kOverShapes<circle_around_box>),
     internal(1480, "box(circle) -> box", kOverShapes<box_in_circle>),
     internal(1453, "circle_contain(circle, circle) -> boolean", kOverShapes<contains_circle>),
-    internal(1458, "circle_contained(circle, circle) -> boolean", kOverShapes<is_circle_within>),
+    internal(1458, "circle_contained(circle, circle) -> boolean",
+             kOverShapes<swapped<contains_circle>>),
     internal(1477, "circle_contain_pt(circle, point) -> boolean", kOverShapes<has_circle_point>),
     internal(1478, "pt_contained_circle(point, circle) -> boolean",
-             kOverShapes<is_point_in_circle>),
+             kOverShapes<swapped<has_circle_point>>),
     internal(1459, "circle_overlap(circle, circle) -> boolean", kOverShapes<do_circles_overlap>),
     internal(1471, "circle_distance(circle, circle) -> double precision",
              kOverShapes<distance_of_circles>),
     internal(3290, "dist_cpoint(circle, point) -> double precision", kOverShapes<circle_to_point>),
-    internal(1476, "dist_pc(point, circle) -> double precision", kOverShapes<point_to_circle>),
+    internal(1476, "dist_pc(point, circle) -> double precision",
+             kOverShapes<swapped<circle_to_point>>),
     internal(1452, "circle_same(circle, circle) -> boolean", kOverShapes<same_circle>),
     internal(1462, "circle_eq(circle, circle) -> boolean", kOverShapes<equal_circles>),
     internal(1463, "circle_ne(circle, circle) -> boolean", kOverShapes<unequal_circles>),
     internal(1464, "circle_lt(circle, circle) -> boolean", kOverShapes<smaller_circle>),
-    internal(1465, "circle_gt(circle, circle) -> boolean", kOverShapes<larger_circle>),
+    internal(1465, "circle_gt(circle, circle) -> boolean", kOverShapes<swapped<smaller_circle>>),
     internal(1466, "circle_le(circle, circle) -> boolean", kOverShapes<circle_at_most>),
-    internal(1467, "circle_ge(circle, circle) -> boolean", kOverShapes<circle_at_least>),
+    internal(1467, "circle_ge(circle, circle) -> boolean", kOverShapes<swapped<circle_at_most>>),
     internal(1146, "circle_add_pt(circle, point) -> circle", kOverShapes<move_circle>),
     internal(1147, "circle_sub_pt(circle, point) -> circle", kOverShapes<move_circle_back>),
     internal(1148, "circle_mul_pt(circle, point) -> circle", kOverShapes<stretch_circle>),

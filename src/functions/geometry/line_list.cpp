@@ -75,10 +75,9 @@ bool are_perpendicular_segments(const LineSegment& a, const LineSegment& b) {
                                            ? kVerticalSlope
                                            : (from.x - to.x) / (to.y - from.y));
 }
-template <bool (*is)(double, double), bool reversed>
+template <bool (*is)(double, double)>
 bool compare_segment_lengths(const LineSegment& a, const LineSegment& b) {
-    const double left = distance(a.from, a.to), right = distance(b.from, b.to);
-    return reversed ? is(right, left) : is(left, right);
+    return is(distance(a.from, a.to), distance(b.from, b.to));
 }
 
 std::array<LineSegment, 4> box_edges(const Box& box) {
@@ -98,16 +97,10 @@ std::vector<LineSegment> path_segments(const Path& path) {
 bool is_point_on_line(Point point, const Line& line) {
     return is_about_zero(line.a * point.x + line.b * point.y + line.c);
 }
-bool is_point_on_segment(Point point, const LineSegment& segment) {
-    return is_on(point, segment);
-}
 bool is_point_on_path(Point point, const Path& path) {
     if (path.is_closed) return is_within(point, path.points);
     return std::ranges::any_of(path_segments(path),
                                [&](const LineSegment& part) { return is_on(point, part); });
-}
-bool has_path_point(const Path& path, Point point) {
-    return is_point_on_path(point, path);
 }
 bool is_point_inside_box(Point point, const Box& box) {
     return box.low.x <= point.x && point.x <= box.high.x && box.low.y <= point.y &&
@@ -184,10 +177,6 @@ double distance_between(const A& a, const B& b) {
     return approach(a, b).distance;
 }
 template <class A, class B>
-double distance_reversed(const A& a, const B& b) {
-    return approach(b, a).distance;
-}
-template <class A, class B>
 std::optional<Point> closest_on_second(const A& a, const B& b) {
     const Approach found = approach(b, a);
     return std::isnan(found.distance) ? std::nullopt : std::optional(found.point);
@@ -212,9 +201,6 @@ std::optional<double> distance_from_path(const Path& path, const Shape& shape) {
 }
 double distance_of_path_and_point(const Path& path, Point point) {
     return distance_from_path(path, point).value_or(0);
-}
-double distance_of_point_and_path(Point point, const Path& path) {
-    return distance_of_path_and_point(path, point);
 }
 std::optional<double> distance_of_paths(const Path& a, const Path& b) {
     std::optional<double> least;
@@ -248,18 +234,18 @@ constexpr FunctionSpec kLineFunctions[] = {
     internal(1408, "isparallel(lseg, lseg) -> boolean", kOverShapes<are_parallel_segments>),
     internal(996, "lseg_perp(lseg, lseg) -> boolean", kOverShapes<are_perpendicular_segments>),
     internal(1409, "isperp(lseg, lseg) -> boolean", kOverShapes<are_perpendicular_segments>),
-    internal(1483, "lseg_lt(lseg, lseg) -> boolean",
-             kOverShapes<compare_segment_lengths<is_less, false>>),
+    internal(1483, "lseg_lt(lseg, lseg) -> boolean", kOverShapes<compare_segment_lengths<is_less>>),
     internal(1484, "lseg_le(lseg, lseg) -> boolean",
-             kOverShapes<compare_segment_lengths<is_at_most, false>>),
+             kOverShapes<compare_segment_lengths<is_at_most>>),
     internal(1485, "lseg_gt(lseg, lseg) -> boolean",
-             kOverShapes<compare_segment_lengths<is_less, true>>),
+             kOverShapes<swapped<compare_segment_lengths<is_less>>>),
     internal(1486, "lseg_ge(lseg, lseg) -> boolean",
-             kOverShapes<compare_segment_lengths<is_at_most, true>>),
+             kOverShapes<swapped<compare_segment_lengths<is_at_most>>>),
     internal(959, "on_pl(point, line) -> boolean", kOverShapes<is_point_on_line>),
-    internal(369, "on_ps(point, lseg) -> boolean", kOverShapes<is_point_on_segment>),
+    internal(369, "on_ps(point, lseg) -> boolean", kOverShapes<is_on>),
     internal(137, "on_ppath(point, path) -> boolean", kOverShapes<is_point_on_path>),
-    internal(1426, "path_contain_pt(path, point) -> boolean", kOverShapes<has_path_point>),
+    internal(1426, "path_contain_pt(path, point) -> boolean",
+             kOverShapes<swapped<is_point_on_path>>),
     internal(960, "on_sl(lseg, line) -> boolean", kOverShapes<is_segment_on_line>),
     internal(372, "on_sb(lseg, box) -> boolean", kOverShapes<is_segment_in_box>),
     internal(277, "inter_sl(lseg, line) -> boolean", kOverShapes<does_segment_cross_line>),
@@ -269,21 +255,21 @@ constexpr FunctionSpec kLineFunctions[] = {
     internal(702, "dist_lp(line, point) -> double precision",
              kOverShapes<distance_between<Line, Point>>),
     internal(725, "dist_pl(point, line) -> double precision",
-             kOverShapes<distance_reversed<Point, Line>>),
+             kOverShapes<swapped<distance_between<Line, Point>>>),
     internal(727, "dist_sl(lseg, line) -> double precision",
              kOverShapes<distance_between<Lseg, Line>>),
     internal(704, "dist_ls(line, lseg) -> double precision",
-             kOverShapes<distance_reversed<Line, Lseg>>),
+             kOverShapes<swapped<distance_between<Lseg, Line>>>),
     internal(381, "dist_bs(box, lseg) -> double precision",
              kOverShapes<distance_between<Box, Lseg>>),
     internal(365, "dist_sb(lseg, box) -> double precision",
-             kOverShapes<distance_reversed<Lseg, Box>>),
+             kOverShapes<swapped<distance_between<Box, Lseg>>>),
     internal(361, "lseg_distance(lseg, lseg) -> double precision",
              kOverShapes<distance_between<Lseg, Lseg>>),
     internal(421, "dist_pathp(path, point) -> double precision",
              kOverShapes<distance_of_path_and_point>),
     internal(371, "dist_ppath(point, path) -> double precision",
-             kOverShapes<distance_of_point_and_path>),
+             kOverShapes<swapped<distance_of_path_and_point>>),
     internal(370, "path_distance(path, path) -> double precision", kOverShapes<distance_of_paths>),
     internal(961, "close_pl(point, line) -> point", kOverShapes<closest_on_second<Point, Line>>),
     internal(366, "close_ps(point, lseg) -> point", kOverShapes<closest_on_second<Point, Lseg>>),

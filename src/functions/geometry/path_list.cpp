@@ -5,6 +5,7 @@
 #include "functions/geometry/measures.h"
 #include "functions/geometry/over_shapes.h"
 #include "functions/spec.h"
+#include "functions/typed_order.h"
 
 namespace aerolith {
 namespace {
@@ -65,15 +66,10 @@ Result<Path> stretch_path(const Path& path, Point by) {
 }
 
 // Paths are compared by their number of points.
-template <auto is>
+template <class Is>
 bool compare_paths(const Path& a, const Path& b) {
-    return is(a.points.size(), b.points.size());
+    return Is::of(a.points.size(), b.points.size());
 }
-constexpr auto kEqual = [](std::size_t a, std::size_t b) { return a == b; };
-constexpr auto kLess = [](std::size_t a, std::size_t b) { return a < b; };
-constexpr auto kGreater = [](std::size_t a, std::size_t b) { return a > b; };
-constexpr auto kAtMost = [](std::size_t a, std::size_t b) { return a <= b; };
-constexpr auto kAtLeast = [](std::size_t a, std::size_t b) { return a >= b; };
 
 std::int32_t points_of_polygon(const Polygon& polygon) {
     return static_cast<std::int32_t>(polygon.points.size());
@@ -106,9 +102,6 @@ Circle circle_of_polygon(const Polygon& polygon) {
 }
 
 bool has_polygon_point(const Polygon& polygon, Point point) {
-    return is_within(point, polygon.points);
-}
-bool is_point_in_polygon(Point point, const Polygon& polygon) {
     return is_within(point, polygon.points);
 }
 /// Returns true if both polygons have the same vertices in cyclic order, in either direction.
@@ -152,11 +145,11 @@ constexpr FunctionSpec kPathFunctions[] = {
     internal(1436, "path_add_pt(path, point) -> path", kOverShapes<move_path>),
     internal(1437, "path_sub_pt(path, point) -> path", kOverShapes<move_path_back>),
     internal(1438, "path_mul_pt(path, point) -> path", kOverShapes<stretch_path>),
-    internal(984, "path_n_eq(path, path) -> boolean", kOverShapes<compare_paths<kEqual>>),
-    internal(982, "path_n_lt(path, path) -> boolean", kOverShapes<compare_paths<kLess>>),
-    internal(983, "path_n_gt(path, path) -> boolean", kOverShapes<compare_paths<kGreater>>),
-    internal(985, "path_n_le(path, path) -> boolean", kOverShapes<compare_paths<kAtMost>>),
-    internal(986, "path_n_ge(path, path) -> boolean", kOverShapes<compare_paths<kAtLeast>>),
+    internal(984, "path_n_eq(path, path) -> boolean", kOverShapes<compare_paths<IsEqual>>),
+    internal(982, "path_n_lt(path, path) -> boolean", kOverShapes<compare_paths<IsLess>>),
+    internal(983, "path_n_gt(path, path) -> boolean", kOverShapes<compare_paths<IsGreater>>),
+    internal(985, "path_n_le(path, path) -> boolean", kOverShapes<compare_paths<IsLessEqual>>),
+    internal(986, "path_n_ge(path, path) -> boolean", kOverShapes<compare_paths<IsGreaterEqual>>),
     function(1556, "npoints(polygon) -> integer", kOverShapes<points_of_polygon>,
              "Number of vertices of a polygon.", {"SELECT npoints(polygon '((1,1),(0,0))')", "2"}),
     internal(1445, "poly_npoints(polygon) -> integer", kOverShapes<points_of_polygon>),
@@ -170,7 +163,7 @@ constexpr FunctionSpec kPathFunctions[] = {
     internal(1474, "circle(polygon) -> circle", kOverShapes<circle_of_polygon>),
     internal(1428, "poly_contain_pt(polygon, point) -> boolean", kOverShapes<has_polygon_point>),
     internal(1429, "pt_contained_poly(point, polygon) -> boolean",
-             kOverShapes<is_point_in_polygon>),
+             kOverShapes<swapped<has_polygon_point>>),
     internal(339, "poly_same(polygon, polygon) -> boolean", kOverShapes<same_polygon>),
 };
 

@@ -15,14 +15,8 @@ double distance_of_points(Point a, Point b) {
 bool is_left(Point a, Point b) {
     return is_less(a.x, b.x);
 }
-bool is_right(Point a, Point b) {
-    return is_less(b.x, a.x);
-}
 bool is_below(Point a, Point b) {
     return is_less(a.y, b.y);
-}
-bool is_above(Point a, Point b) {
-    return is_less(b.y, a.y);
 }
 bool same_point(Point a, Point b) {
     return are_close(a, b);
@@ -68,9 +62,6 @@ std::optional<Point> crossing_of_segments(const LineSegment& a, const LineSegmen
 bool do_segments_cross(const LineSegment& a, const LineSegment& b) {
     return crossing(a, b).has_value();
 }
-double distance_to_segment(Point point, const LineSegment& segment) {
-    return distance(segment, point);
-}
 double distance_from_segment(const LineSegment& segment, Point point) {
     return distance(segment, point);
 }
@@ -105,9 +96,9 @@ constexpr FunctionSpec kPointFunctions[] = {
     internal(1444, "point_div(point, point) -> point", kOverShapes<divide_points>),
     internal(991, "point_distance(point, point) -> double precision",
              kOverShapes<distance_of_points>),
-    internal(131, "point_above(point, point) -> boolean", kOverShapes<is_above>),
+    internal(131, "point_above(point, point) -> boolean", kOverShapes<swapped<is_below>>),
     internal(132, "point_left(point, point) -> boolean", kOverShapes<is_left>),
-    internal(133, "point_right(point, point) -> boolean", kOverShapes<is_right>),
+    internal(133, "point_right(point, point) -> boolean", kOverShapes<swapped<is_left>>),
     internal(134, "point_below(point, point) -> boolean", kOverShapes<is_below>),
     internal(135, "point_eq(point, point) -> boolean", kOverShapes<same_point>),
     internal(988, "point_ne(point, point) -> boolean", kOverShapes<another_point>),
@@ -131,7 +122,8 @@ constexpr FunctionSpec kPointFunctions[] = {
     internal(998, "lseg_horizontal(lseg) -> boolean", kOverShapes<is_level_segment>),
     internal(1410, "isvertical(lseg) -> boolean", kOverShapes<is_upright_segment>),
     internal(1411, "ishorizontal(lseg) -> boolean", kOverShapes<is_level_segment>),
-    internal(363, "dist_ps(point, lseg) -> double precision", kOverShapes<distance_to_segment>),
+    internal(363, "dist_ps(point, lseg) -> double precision",
+             kOverShapes<swapped<distance_from_segment>>),
     internal(380, "dist_sp(lseg, point) -> double precision", kOverShapes<distance_from_segment>),
     function(1493, "line(point, point) -> line", kOverShapes<make_line>,
              "Creates the line through two points.",

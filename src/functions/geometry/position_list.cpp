@@ -47,10 +47,6 @@ constexpr ScalarKernel kHasPosition = kOverShapes<has_position<Shape, axis, posi
 bool is_box_below_or_touching(const Box& a, const Box& b) {
     return is_at_most(a.high.y, b.low.y);
 }
-bool is_box_above_or_touching(const Box& a, const Box& b) {
-    return is_box_below_or_touching(b, a);
-}
-
 Point closest_in_box(Point point, const Box& box) {
     return {std::min(std::max(point.x, box.low.x), box.high.x),
             std::min(std::max(point.y, box.low.y), box.high.y)};
@@ -58,10 +54,6 @@ Point closest_in_box(Point point, const Box& box) {
 double point_to_box(Point point, const Box& box) {
     return distance(point, closest_in_box(point, box));
 }
-double box_to_point(const Box& box, Point point) {
-    return point_to_box(point, box);
-}
-
 std::vector<LineSegment> edges_of(const Polygon& polygon) {
     std::vector<LineSegment> edges;
     for (Point before = polygon.points.back(); const Point point : polygon.points)
@@ -76,16 +68,9 @@ double point_to_polygon(Point point, const Polygon& polygon) {
         least = std::min(least, distance(edge, point));
     return least;
 }
-double polygon_to_point(const Polygon& polygon, Point point) {
-    return point_to_polygon(point, polygon);
-}
 double circle_to_polygon(const Circle& circle, const Polygon& polygon) {
     return std::max(point_to_polygon(circle.center, polygon) - circle.radius, 0.0);
 }
-double polygon_to_circle(const Polygon& polygon, const Circle& circle) {
-    return circle_to_polygon(circle, polygon);
-}
-
 bool do_polygons_overlap(const Polygon& a, const Polygon& b) {
     const std::vector<LineSegment> others = edges_of(b);
     for (const LineSegment& edge : edges_of(a)) {
@@ -124,10 +109,6 @@ bool contains_polygon(const Polygon& outer, const Polygon& inner) {
     }
     return true;
 }
-bool is_polygon_within(const Polygon& inner, const Polygon& outer) {
-    return contains_polygon(outer, inner);
-}
-
 constexpr FunctionSpec kPositionFunctions[] = {
     internal(188, "box_left(box, box) -> boolean", kHasPosition<Box, kX, kBefore>),
     internal(189, "box_overleft(box, box) -> boolean", kHasPosition<Box, kX, kNotPastEnd>),
@@ -161,22 +142,25 @@ constexpr FunctionSpec kPositionFunctions[] = {
     internal(2568, "poly_overabove(polygon, polygon) -> boolean",
              kHasPosition<Polygon, kY, kNotBeforeStart>),
     internal(2569, "poly_above(polygon, polygon) -> boolean", kHasPosition<Polygon, kY, kAfter>),
-    internal(115, "box_above_eq(box, box) -> boolean", kOverShapes<is_box_above_or_touching>),
+    internal(115, "box_above_eq(box, box) -> boolean",
+             kOverShapes<swapped<is_box_below_or_touching>>),
     internal(116, "box_below_eq(box, box) -> boolean", kOverShapes<is_box_below_or_touching>),
     internal(367, "close_pb(point, box) -> point", kOverShapes<closest_in_box>),
     internal(364, "dist_pb(point, box) -> double precision", kOverShapes<point_to_box>),
-    internal(357, "dist_bp(box, point) -> double precision", kOverShapes<box_to_point>),
+    internal(357, "dist_bp(box, point) -> double precision", kOverShapes<swapped<point_to_box>>),
     internal(3275, "dist_ppoly(point, polygon) -> double precision", kOverShapes<point_to_polygon>),
-    internal(3292, "dist_polyp(polygon, point) -> double precision", kOverShapes<polygon_to_point>),
+    internal(3292, "dist_polyp(polygon, point) -> double precision",
+             kOverShapes<swapped<point_to_polygon>>),
     internal(728, "dist_cpoly(circle, polygon) -> double precision",
              kOverShapes<circle_to_polygon>),
     internal(785, "dist_polyc(polygon, circle) -> double precision",
-             kOverShapes<polygon_to_circle>),
+             kOverShapes<swapped<circle_to_polygon>>),
     internal(729, "poly_distance(polygon, polygon) -> double precision",
              kOverShapes<distance_of_polygons>),
     internal(346, "poly_overlap(polygon, polygon) -> boolean", kOverShapes<do_polygons_overlap>),
     internal(340, "poly_contain(polygon, polygon) -> boolean", kOverShapes<contains_polygon>),
-    internal(345, "poly_contained(polygon, polygon) -> boolean", kOverShapes<is_polygon_within>),
+    internal(345, "poly_contained(polygon, polygon) -> boolean",
+             kOverShapes<swapped<contains_polygon>>),
 };
 
 }  // namespace

@@ -64,36 +64,13 @@ Result<JsonTree> level_tree(const FormatSettings& settings, const ArrayView& arr
     return tree;
 }
 
-void print_tree(const JsonTree& tree, std::string& out) {
-    switch (tree.kind) {
-        case JsonKind::kNull:
-            out += "null";
-            return;
-        case JsonKind::kFalse:
-            out += "false";
-            return;
-        case JsonKind::kTrue:
-            out += "true";
-            return;
-        case JsonKind::kNumber:
-            out += tree.text;
-            return;
-        case JsonKind::kString:
-            return append_json_string(tree.text, out);
-        case JsonKind::kArray:
-            out += '[';
-            for (std::size_t at = 0; at < tree.items.size(); ++at) {
-                if (at) out += ',';
-                print_tree(tree.items[at], out);
-            }
-            out += ']';
-            return;
-        case JsonKind::kObject:
-            break;
-    }
-    std::string bytes;
-    encode_jsonb(tree, bytes);
-    print_jsonb(JsonbView(bytes), out);
+/// REQUIRES: `tree` is a Boolean, a number or a string.
+void print_scalar_tree(const JsonTree& tree, std::string& out) {
+    if (tree.kind == JsonKind::kString) return append_json_string(tree.text, out);
+    if (tree.kind == JsonKind::kNumber)
+        out += tree.text;
+    else
+        out += tree.kind == JsonKind::kTrue ? "true" : "false";
 }
 
 bool deeper_than(JsonbView value, int levels) {
@@ -196,13 +173,13 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
     } else if (type == type_oid::kFloat4 || type == type_oid::kFloat8) {
         std::string text;
         type_info(type).print(value, settings, text);
-        print_tree(number_tree(std::move(text)), out);
+        print_scalar_tree(number_tree(std::move(text)), out);
     } else if (is_array_type(type_info(type))) {
         return append_array_json(settings, value.as<std::string_view>(), false, out);
     } else if (std::string text; print_iso(type, value, settings, text)) {
         (out += '"').append(text) += '"';
     } else {
-        print_tree(TRY(tree_of_datum(settings, type, value)), out);
+        print_scalar_tree(TRY(tree_of_datum(settings, type, value)), out);
     }
     return {};
 }

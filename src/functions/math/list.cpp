@@ -24,65 +24,28 @@ Error out_of_input_range() {
 }
 
 /// Trigonometric functions reject infinite angles.
-template <auto fn>
+template <double (*fn)(double)>
 Result<double> of_angle(double value) {
     if (std::isinf(value)) return out_of_input_range();
     return checked(fn(value), {value});
 }
-template <auto fn>
+template <double (*fn)(double)>
 Result<double> of_ratio(double value) {
     if (value < -1 || value > 1) return out_of_input_range();
     return fn(value);
 }
 
-double sine(double x) {
-    return std::sin(x);
+template <double (*fn)(double)>
+double of_any_number(double value) {
+    return fn(value);
 }
-double cosine(double x) {
-    return std::cos(x);
-}
-double tangent(double x) {
-    return std::tan(x);
-}
+
 Result<double> cotangent(double x) {
     if (std::isinf(x)) return out_of_input_range();
     return 1 / std::tan(x);
 }
-double arcsine(double x) {
-    return std::asin(x);
-}
-double arccosine(double x) {
-    return std::acos(x);
-}
-double arctangent(double x) {
-    return std::atan(x);
-}
 double arctangent2(double y, double x) {
     return std::atan2(y, x);
-}
-double hyperbolic_sine(double x) {
-    return std::sinh(x);
-}
-double hyperbolic_cosine(double x) {
-    return std::cosh(x);
-}
-double hyperbolic_tangent(double x) {
-    return std::tanh(x);
-}
-double cube_root(double x) {
-    return std::cbrt(x);
-}
-double round_even(double x) {
-    return std::rint(x);
-}
-double truncate(double x) {
-    return std::trunc(x);
-}
-double ceiling(double x) {
-    return std::ceil(x);
-}
-double floor_of(double x) {
-    return std::floor(x);
 }
 double sign(double x) {
     return x > 0 ? 1 : x < 0 ? -1 : 0;
@@ -153,15 +116,17 @@ Result<std::int32_t> width_bucket(double operand, double low, double high, std::
 }
 
 constexpr ScalarKernel kSquareRoot = vectorise<square_root>, kPower = vectorise<power>,
-                       kCeiling = vectorise<ceiling>;
+                       kCeiling = vectorise<of_any_number<std::ceil>>;
 
 constexpr FunctionSpec kMathFunctions[] = {
     internal(230, "dsqrt(double precision) -> double precision", kSquareRoot),
-    internal(231, "dcbrt(double precision) -> double precision", vectorise<cube_root>),
+    internal(231, "dcbrt(double precision) -> double precision",
+             vectorise<of_any_number<std::cbrt>>),
     internal(232, "dpow(double precision, double precision) -> double precision", kPower),
     function(1344, "sqrt(double precision) -> double precision", kSquareRoot, "Square root.",
              {"SELECT sqrt(2::double precision)", "1.4142135623730951"}),
-    function(1345, "cbrt(double precision) -> double precision", vectorise<cube_root>, "Cube root.",
+    function(1345, "cbrt(double precision) -> double precision",
+             vectorise<of_any_number<std::cbrt>>, "Cube root.",
              {"SELECT cbrt(8::double precision)", "2"}),
     function(1368, "power(double precision, double precision) -> double precision", kPower,
              "Raises the first argument to the power of the second.",
@@ -177,18 +142,20 @@ constexpr FunctionSpec kMathFunctions[] = {
              "Logarithm to base 10.", {"SELECT log(100::double precision)", "2"}),
     function(1194, "log10(double precision) -> double precision", vectorise<decimal_logarithm>,
              "Logarithm to base 10."),
-    function(1342, "round(double precision) -> double precision", vectorise<round_even>,
+    function(1342, "round(double precision) -> double precision",
+             vectorise<of_any_number<std::rint>>,
              "Rounds to the nearest integer; ties round to the even one.",
              {"SELECT round(2.5::double precision)", "2"}),
-    function(1343, "trunc(double precision) -> double precision", vectorise<truncate>,
-             "Truncates toward zero to an integer.",
+    function(1343, "trunc(double precision) -> double precision",
+             vectorise<of_any_number<std::trunc>>, "Truncates toward zero to an integer.",
              {"SELECT trunc(-42.8::double precision)", "-42"}),
     function(2308, "ceil(double precision) -> double precision", kCeiling,
              "Smallest integer greater than or equal to the argument.",
              {"SELECT ceil(42.2::double precision)", "43"}),
     function(2320, "ceiling(double precision) -> double precision", kCeiling,
              "Smallest integer greater than or equal to the argument."),
-    function(2309, "floor(double precision) -> double precision", vectorise<floor_of>,
+    function(2309, "floor(double precision) -> double precision",
+             vectorise<of_any_number<std::floor>>,
              "Largest integer less than or equal to the argument.",
              {"SELECT floor(42.8::double precision)", "42"}),
     function(2310, "sign(double precision) -> double precision", vectorise<sign>,
@@ -199,29 +166,30 @@ constexpr FunctionSpec kMathFunctions[] = {
              "Converts radians to degrees.", {"SELECT degrees(0.5)", "28.64788975654116"}),
     function(1609, "radians(double precision) -> double precision", vectorise<to_radians>,
              "Converts degrees to radians.", {"SELECT radians(45.0)", "0.7853981633974483"}),
-    function(1604, "sin(double precision) -> double precision", vectorise<of_angle<sine>>,
+    function(1604, "sin(double precision) -> double precision", vectorise<of_angle<std::sin>>,
              "Sine of an angle in radians.", {"SELECT sin(0)", "0"}),
-    function(1605, "cos(double precision) -> double precision", vectorise<of_angle<cosine>>,
+    function(1605, "cos(double precision) -> double precision", vectorise<of_angle<std::cos>>,
              "Cosine of an angle in radians.", {"SELECT cos(0)", "1"}),
-    function(1606, "tan(double precision) -> double precision", vectorise<of_angle<tangent>>,
+    function(1606, "tan(double precision) -> double precision", vectorise<of_angle<std::tan>>,
              "Tangent of an angle in radians.", {"SELECT tan(0)", "0"}),
     function(1607, "cot(double precision) -> double precision", vectorise<cotangent>,
              "Cotangent of an angle in radians."),
-    function(1600, "asin(double precision) -> double precision", vectorise<of_ratio<arcsine>>,
+    function(1600, "asin(double precision) -> double precision", vectorise<of_ratio<std::asin>>,
              "Inverse sine in radians.", {"SELECT asin(0)", "0"}),
-    function(1601, "acos(double precision) -> double precision", vectorise<of_ratio<arccosine>>,
+    function(1601, "acos(double precision) -> double precision", vectorise<of_ratio<std::acos>>,
              "Inverse cosine in radians.", {"SELECT acos(1)", "0"}),
-    function(1602, "atan(double precision) -> double precision", vectorise<arctangent>,
-             "Inverse tangent in radians.", {"SELECT atan(0)", "0"}),
+    function(1602, "atan(double precision) -> double precision",
+             vectorise<of_any_number<std::atan>>, "Inverse tangent in radians.",
+             {"SELECT atan(0)", "0"}),
     function(1603, "atan2(double precision, double precision) -> double precision",
              vectorise<arctangent2>, "Inverse tangent of y/x, in radians.",
              {"SELECT atan2(0, 1)", "0"}),
-    function(2462, "sinh(double precision) -> double precision", vectorise<hyperbolic_sine>,
-             "Hyperbolic sine.", {"SELECT sinh(0)", "0"}),
-    function(2463, "cosh(double precision) -> double precision", vectorise<hyperbolic_cosine>,
-             "Hyperbolic cosine.", {"SELECT cosh(0)", "1"}),
-    function(2464, "tanh(double precision) -> double precision", vectorise<hyperbolic_tangent>,
-             "Hyperbolic tangent.", {"SELECT tanh(0)", "0"}),
+    function(2462, "sinh(double precision) -> double precision",
+             vectorise<of_any_number<std::sinh>>, "Hyperbolic sine.", {"SELECT sinh(0)", "0"}),
+    function(2463, "cosh(double precision) -> double precision",
+             vectorise<of_any_number<std::cosh>>, "Hyperbolic cosine.", {"SELECT cosh(0)", "1"}),
+    function(2464, "tanh(double precision) -> double precision",
+             vectorise<of_any_number<std::tanh>>, "Hyperbolic tangent.", {"SELECT tanh(0)", "0"}),
     function(
         320,
         "width_bucket(double precision, double precision, double precision, integer) -> integer",

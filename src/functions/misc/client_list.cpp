@@ -34,17 +34,11 @@ std::string_view newest_place(std::string_view, std::string_view place) {
 std::optional<std::int64_t> never_replayed() {
     return std::nullopt;
 }
-Result<bool> is_replay_paused() {
-    return Error(SqlState::kObjectNotInPrerequisiteState, "recovery is not in progress")
-        .hint("Recovery control functions can only be executed during recovery.");
-}
-
 constexpr FunctionSpec kClientFunctions[] = {
     volatile_(internal(3820, "pg_last_wal_receive_lsn() -> pg_lsn", vectorise<never_replayed>)),
     volatile_(internal(3821, "pg_last_wal_replay_lsn() -> pg_lsn", vectorise<never_replayed>)),
     volatile_(internal(3830, "pg_last_xact_replay_timestamp() -> timestamp with time zone",
                        vectorise<never_replayed>)),
-    volatile_(internal(3073, "pg_is_wal_replay_paused() -> boolean", vectorise<is_replay_paused>)),
     function(266, "nameconcatoid(name, oid) -> name", vectorise<name_with_oid>,
              "Appends an underscore and an OID to a name, truncating the name to fit."),
     function(3165, "pg_wal_lsn_diff(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>,

@@ -10,6 +10,7 @@
 #include "functions/families.h"
 #include "functions/misc/extended_hash.h"
 #include "functions/spec.h"
+#include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
 #include "types/range/user_order.h"
 #include "types/range/user_range.h"
@@ -20,49 +21,10 @@
 namespace aerolith {
 namespace {
 
-class Lookup3 {
-  public:
-    static std::uint64_t of(std::string_view bytes) {
-        Lookup3 hash(static_cast<std::uint32_t>(bytes.size()));
-        hash.state_[0] += static_cast<std::uint32_t>(kPartitionHashSeed >> 32);
-        hash.state_[1] += static_cast<std::uint32_t>(kPartitionHashSeed);
-        hash.mix();
-        for (; bytes.size() >= kBlock; bytes.remove_prefix(kBlock)) {
-            hash.add(bytes.data());
-            hash.mix();
-        }
-        // The lowest byte of the last word is left out.
-        char rest[kBlock] = {};
-        for (std::size_t i = 0; i < bytes.size(); ++i) rest[i < 8 ? i : i + 1] = bytes[i];
-        hash.add(rest);
-        return hash.finish();
-    }
-
-  private:
-    static constexpr std::size_t kBlock = 12;
-
-    explicit Lookup3(std::uint32_t size) { state_.fill(0x9e3779b9 + size + 3923095); }
-    std::uint32_t& word(std::size_t at) { return state_[at % 3]; }
-    void add(const char* block) {
-        for (std::size_t i = 0; i < 3; ++i) word(i) += load_little<std::uint32_t>(block + 4 * i);
-    }
-    void mix() {
-        for (std::size_t i = 0; const int bits : {4, 6, 8, 16, 19, 4}) {
-            word(i) = (word(i) - word(i + 2)) ^ std::rotl(word(i + 2), bits);
-            word(i + 2) += word(i + 1);
-            ++i;
-        }
-    }
-    std::uint64_t finish() {
-        for (std::size_t i = 2; const int bits : {14, 11, 25, 16, 4, 14, 24}) {
-            word(i) = (word(i) ^ word(i + 2)) - std::rotl(word(i + 2), bits);
-            ++i;
-        }
-        return std::uint64_t{state_[1]} << 32 | state_[2];
-    }
-
-    std::array<std::uint32_t, 3> state_;
-};
+std::uint64_t hash_key_bytes(std::string_view bytes) {
+    return static_cast<std::uint64_t>(
+        hash_text_extended(bytes, static_cast<std::int64_t>(kPartitionHashSeed)));
+}
 
 /// Equal values hash equally regardless of the width of their integer type.
 std::uint64_t hash_integer(std::int64_t value) {
@@ -70,7 +32,7 @@ std::uint64_t hash_integer(std::int64_t value) {
     const std::uint32_t folded = static_cast<std::uint32_t>(value) ^ (value < 0 ? ~high : high);
     std::string bytes;
     append_little(bytes, folded);
-    return Lookup3::of(bytes);
+    return hash_key_bytes(bytes);
 }
 
 Result<std::uint64_t> hash_value(Oid type, Datum value) {
@@ -79,12 +41,12 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
     if (type == kInt4 || type == kDate) return hash_integer(value.as<std::int32_t>());
     if (type == kInt8 || type == kTimestamp || type == kTimestamptz || type == kTime)
         return hash_integer(value.as<std::int64_t>());
-    if (type == kBytea) return Lookup3::of(value.as<std::string_view>());
+    if (type == kBytea) return hash_key_bytes(value.as<std::string_view>());
     if (type == kText || type == kVarchar || type == kName || type == kBpchar) {
         auto text = value.as<std::string_view>();
         if (type == kBpchar) text = text.substr(0, text.find_last_not_of(' ') + 1);
         std::string buffer;
-        return Lookup3::of(database_bytes(text, buffer));
+        return hash_key_bytes(database_bytes(text, buffer));
     }
     const TypeInfo& info = type_info(type);
     // The key's class is the built-in one, so a default class of the type itself must not change the hash.
@@ -105,7 +67,7 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
     }
     std::string key;
     info.encode_key(value, key);
-    return Lookup3::of(key);
+    return hash_key_bytes(key);
 }
 
 Status in_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,

@@ -8,22 +8,14 @@
 namespace aerolith {
 namespace {
 
-std::int64_t uncounted(std::int32_t) {
+// These ignore the argument of the SQL function, if it has one.
+std::int64_t uncounted() {
     return 0;
 }
-std::int64_t uncounted_at_all() {
+double no_time() {
     return 0;
 }
-double no_time(std::int32_t) {
-    return 0;
-}
-double no_time_at_all() {
-    return 0;
-}
-std::optional<std::int64_t> never(std::int32_t) {
-    return std::nullopt;
-}
-std::optional<std::int64_t> never_at_all() {
+std::optional<std::int64_t> never() {
     return std::nullopt;
 }
 
@@ -37,21 +29,17 @@ constexpr FunctionSpec kStatistics[] = {
     statistic(1944, "pg_stat_get_db_blocks_fetched(oid) -> bigint", vectorise<uncounted>),
     statistic(1945, "pg_stat_get_db_blocks_hit(oid) -> bigint", vectorise<uncounted>),
     statistic(1972, "pg_stat_get_tuples_hot_updated(oid) -> bigint", vectorise<uncounted>),
-    statistic(2769, "pg_stat_get_bgwriter_timed_checkpoints() -> bigint",
-              vectorise<uncounted_at_all>),
-    statistic(2770, "pg_stat_get_bgwriter_requested_checkpoints() -> bigint",
-              vectorise<uncounted_at_all>),
+    statistic(2769, "pg_stat_get_bgwriter_timed_checkpoints() -> bigint", vectorise<uncounted>),
+    statistic(2770, "pg_stat_get_bgwriter_requested_checkpoints() -> bigint", vectorise<uncounted>),
     statistic(2771, "pg_stat_get_bgwriter_buf_written_checkpoints() -> bigint",
-              vectorise<uncounted_at_all>),
-    statistic(2772, "pg_stat_get_bgwriter_buf_written_clean() -> bigint",
-              vectorise<uncounted_at_all>),
-    statistic(2773, "pg_stat_get_bgwriter_maxwritten_clean() -> bigint",
-              vectorise<uncounted_at_all>),
+              vectorise<uncounted>),
+    statistic(2772, "pg_stat_get_bgwriter_buf_written_clean() -> bigint", vectorise<uncounted>),
+    statistic(2773, "pg_stat_get_bgwriter_maxwritten_clean() -> bigint", vectorise<uncounted>),
     statistic(2782, "pg_stat_get_last_autovacuum_time(oid) -> timestamp with time zone",
               vectorise<never>),
     statistic(2844, "pg_stat_get_db_blk_read_time(oid) -> double precision", vectorise<no_time>),
     statistic(2845, "pg_stat_get_db_blk_write_time(oid) -> double precision", vectorise<no_time>),
-    statistic(2859, "pg_stat_get_buf_alloc() -> bigint", vectorise<uncounted_at_all>),
+    statistic(2859, "pg_stat_get_buf_alloc() -> bigint", vectorise<uncounted>),
     statistic(3037, "pg_stat_get_xact_numscans(oid) -> bigint", vectorise<uncounted>),
     statistic(3038, "pg_stat_get_xact_tuples_returned(oid) -> bigint", vectorise<uncounted>),
     statistic(3039, "pg_stat_get_xact_tuples_fetched(oid) -> bigint", vectorise<uncounted>),
@@ -67,11 +55,9 @@ constexpr FunctionSpec kStatistics[] = {
               vectorise<uncounted>),
     statistic(3070, "pg_stat_get_db_conflict_all(oid) -> bigint", vectorise<uncounted>),
     statistic(3075, "pg_stat_get_bgwriter_stat_reset_time() -> timestamp with time zone",
-              vectorise<never_at_all>),
-    statistic(3160, "pg_stat_get_checkpoint_write_time() -> double precision",
-              vectorise<no_time_at_all>),
-    statistic(3161, "pg_stat_get_checkpoint_sync_time() -> double precision",
-              vectorise<no_time_at_all>),
+              vectorise<never>),
+    statistic(3160, "pg_stat_get_checkpoint_write_time() -> double precision", vectorise<no_time>),
+    statistic(3161, "pg_stat_get_checkpoint_sync_time() -> double precision", vectorise<no_time>),
     statistic(3426, "pg_stat_get_db_checksum_failures(oid) -> bigint", vectorise<uncounted>),
     statistic(3428, "pg_stat_get_db_checksum_last_failure(oid) -> timestamp with time zone",
               vectorise<never>),

@@ -78,9 +78,6 @@ Result<std::int64_t> move_lsn(std::int64_t lsn, int sign, std::string_view bytes
 Result<std::int64_t> lsn_plus(std::int64_t lsn, std::string_view bytes) {
     return move_lsn(lsn, 1, bytes, "cannot add NaN to pg_lsn");
 }
-Result<std::int64_t> plus_lsn(std::string_view bytes, std::int64_t lsn) {
-    return lsn_plus(lsn, bytes);
-}
 Result<std::int64_t> lsn_minus(std::int64_t lsn, std::string_view bytes) {
     return move_lsn(lsn, -1, bytes, "cannot subtract NaN from pg_lsn");
 }
@@ -208,7 +205,7 @@ constexpr FunctionSpec kSupportFunctions[] = {
     internal(3251, "pg_lsn_cmp(pg_lsn, pg_lsn) -> integer", compare_typed),
     internal(5071, "xid(xid8) -> xid", vectorise<xid_of_xid8>),
     internal(5022, "pg_lsn_pli(pg_lsn, numeric) -> pg_lsn", vectorise<lsn_plus>),
-    internal(5023, "numeric_pl_pg_lsn(numeric, pg_lsn) -> pg_lsn", vectorise<plus_lsn>),
+    internal(5023, "numeric_pl_pg_lsn(numeric, pg_lsn) -> pg_lsn", vectorise<swapped<lsn_plus>>),
     internal(5024, "pg_lsn_mii(pg_lsn, numeric) -> pg_lsn", vectorise<lsn_minus>),
     internal(6103, "pg_lsn(numeric) -> pg_lsn", vectorise<lsn_of_number>),
     internal(1062, "aclitemeq(aclitem, aclitem) -> boolean", vectorise<same_acl_item>),

@@ -87,6 +87,8 @@ constexpr FunctionSpec kSystemInformationFunctions[] = {
                        vectorise<outside_recovery<std::string_view>>)),
     volatile_(internal(3072, "pg_wal_replay_resume() -> void",
                        vectorise<outside_recovery<std::string_view>>)),
+    volatile_(
+        internal(3073, "pg_is_wal_replay_paused() -> boolean", vectorise<outside_recovery<bool>>)),
     volatile_(internal(1137, "pg_get_wal_replay_pause_state() -> text",
                        vectorise<outside_recovery<std::string_view>>)),
     function(2319, "pg_encoding_max_length(integer) -> integer", vectorise<max_character_bytes>,

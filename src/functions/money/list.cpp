@@ -45,11 +45,6 @@ Result<Cents> multiply_money(Cents cents, Number factor) {
     }
 }
 template <class Number>
-Result<Cents> multiply_by_money(Number factor, Cents cents) {
-    return multiply_money(cents, factor);
-}
-
-template <class Number>
 Result<Cents> divide_money(Cents cents, Number divisor) {
     if (divisor == 0) return division_by_zero();
     if constexpr (std::is_integral_v<Number>) {
@@ -102,28 +97,28 @@ constexpr FunctionSpec kMoneyFunctions[] = {
     internal(3822, "cash_div_cash(money, money) -> double precision", vectorise<divide_by_money>),
     internal(846, "cash_mul_flt4(money, real) -> money", vectorise<multiply_money<float>>),
     internal(847, "cash_div_flt4(money, real) -> money", vectorise<divide_money<float>>),
-    internal(848, "flt4_mul_cash(real, money) -> money", vectorise<multiply_by_money<float>>),
+    internal(848, "flt4_mul_cash(real, money) -> money", vectorise<swapped<multiply_money<float>>>),
     internal(896, "cash_mul_flt8(money, double precision) -> money",
              vectorise<multiply_money<double>>),
     internal(897, "cash_div_flt8(money, double precision) -> money",
              vectorise<divide_money<double>>),
     internal(919, "flt8_mul_cash(double precision, money) -> money",
-             vectorise<multiply_by_money<double>>),
+             vectorise<swapped<multiply_money<double>>>),
     internal(3344, "cash_mul_int8(money, bigint) -> money",
              vectorise<multiply_money<std::int64_t>>),
     internal(3345, "cash_div_int8(money, bigint) -> money", vectorise<divide_money<std::int64_t>>),
     internal(3399, "int8_mul_cash(bigint, money) -> money",
-             vectorise<multiply_by_money<std::int64_t>>),
+             vectorise<swapped<multiply_money<std::int64_t>>>),
     internal(864, "cash_mul_int4(money, integer) -> money",
              vectorise<multiply_money<std::int32_t>>),
     internal(865, "cash_div_int4(money, integer) -> money", vectorise<divide_money<std::int32_t>>),
     internal(862, "int4_mul_cash(integer, money) -> money",
-             vectorise<multiply_by_money<std::int32_t>>),
+             vectorise<swapped<multiply_money<std::int32_t>>>),
     internal(866, "cash_mul_int2(money, smallint) -> money",
              vectorise<multiply_money<std::int16_t>>),
     internal(867, "cash_div_int2(money, smallint) -> money", vectorise<divide_money<std::int16_t>>),
     internal(863, "int2_mul_cash(smallint, money) -> money",
-             vectorise<multiply_by_money<std::int16_t>>),
+             vectorise<swapped<multiply_money<std::int16_t>>>),
     stable(internal(3811, "money(integer) -> money", vectorise<integer_to_money<std::int32_t>>)),
     stable(internal(3812, "money(bigint) -> money", vectorise<integer_to_money<std::int64_t>>)),
     stable(internal(3823, "numeric(money) -> numeric", vectorise<money_to_numeric>)),

@@ -19,20 +19,14 @@ void network(std::string_view value, std::string& out) {
 }
 
 /// Computes the netmask or, if `of_host` is true, the host mask.
-void mask(std::string_view value, bool of_host, std::string& out) {
+template <bool of_host>
+void mask(std::string_view value, std::string& out) {
     NetworkAddress address = load_network(value);
     const int bits = address.bits;
     address.bits = address.max_bits();
     address = address.with_host_bits(0, !of_host).with_host_bits(bits, of_host);
     store_network(address, out);
 }
-void netmask(std::string_view value, std::string& out) {
-    mask(value, false, out);
-}
-void hostmask(std::string_view value, std::string& out) {
-    mask(value, true, out);
-}
-
 std::int32_t address_family(std::string_view value) {
     return load_network(value).size == NetworkAddress::kIpv4 ? 4 : 6;
 }
@@ -130,26 +124,15 @@ Status merge(std::string_view left, std::string_view right, std::string& out) {
 }
 
 /// Returns true if the left network contains the right one and, if `strictly` is true, is larger.
-bool holds(std::string_view left, std::string_view right, bool strictly) {
+template <bool strictly>
+bool contains_network(std::string_view left, std::string_view right) {
     if (!same_family(left, right)) return false;
     const NetworkAddress outer = load_network(left), inner = load_network(right);
     const bool fits = strictly ? outer.bits < inner.bits : outer.bits <= inner.bits;
     return fits && same_bits(outer, inner, outer.bits);
 }
-bool is_within(std::string_view left, std::string_view right) {
-    return holds(right, left, true);
-}
-bool is_within_or_equal(std::string_view left, std::string_view right) {
-    return holds(right, left, false);
-}
-bool contains_network(std::string_view left, std::string_view right) {
-    return holds(left, right, true);
-}
-bool contains_or_equals(std::string_view left, std::string_view right) {
-    return holds(left, right, false);
-}
 bool networks_overlap(std::string_view left, std::string_view right) {
-    return holds(left, right, false) || holds(right, left, false);
+    return contains_network<false>(left, right) || contains_network<false>(right, left);
 }
 
 void invert(std::string_view value, std::string& out) {
@@ -247,7 +230,7 @@ constexpr FunctionSpec kInetFunctions[] = {
              "Address family: 4 for IPv4 or 6 for IPv6.", {"SELECT family('::1')", "6"}),
     function(699, "host(inet) -> text", vectorise<host>, "IP address as text, without the netmask.",
              {"SELECT host('192.168.1.0/24')", "192.168.1.0"}),
-    function(1362, "hostmask(inet) -> inet", vectorise<hostmask>,
+    function(1362, "hostmask(inet) -> inet", vectorise<mask<true>>,
              "Host mask of the address's network.",
              {"SELECT hostmask('192.168.23.20/30')", "0.0.0.3"}),
     function(4063, "inet_merge(inet, inet) -> cidr", vectorise<merge>,
@@ -258,7 +241,8 @@ constexpr FunctionSpec kInetFunctions[] = {
              {"SELECT inet_same_family('192.168.1.5/24', '::1')", "f"}),
     function(697, "masklen(inet) -> integer", vectorise<mask_length>, "Netmask length in bits.",
              {"SELECT masklen('192.168.1.5/24')", "24"}),
-    function(696, "netmask(inet) -> inet", vectorise<netmask>, "Netmask of the address's network.",
+    function(696, "netmask(inet) -> inet", vectorise<mask<false>>,
+             "Netmask of the address's network.",
              {"SELECT netmask('192.168.1.5/24')", "255.255.255.0"}),
     function(683, "network(inet) -> cidr", vectorise<network>,
              "Network part of an address, with the host bits set to zero.",
@@ -280,10 +264,11 @@ constexpr FunctionSpec kInetFunctions[] = {
     internal(2631, "int8pl_inet(bigint, inet) -> inet", vectorise<add_to_distance>),
     internal(2632, "inetmi_int8(inet, bigint) -> inet", vectorise<subtract_distance>),
     internal(2633, "inetmi(inet, inet) -> bigint", vectorise<network_distance>),
-    internal(927, "network_sub(inet, inet) -> boolean", vectorise<is_within>),
-    internal(928, "network_subeq(inet, inet) -> boolean", vectorise<is_within_or_equal>),
-    internal(929, "network_sup(inet, inet) -> boolean", vectorise<contains_network>),
-    internal(930, "network_supeq(inet, inet) -> boolean", vectorise<contains_or_equals>),
+    internal(927, "network_sub(inet, inet) -> boolean", vectorise<swapped<contains_network<true>>>),
+    internal(928, "network_subeq(inet, inet) -> boolean",
+             vectorise<swapped<contains_network<false>>>),
+    internal(929, "network_sup(inet, inet) -> boolean", vectorise<contains_network<true>>),
+    internal(930, "network_supeq(inet, inet) -> boolean", vectorise<contains_network<false>>),
     internal(3551, "network_overlap(inet, inet) -> boolean", vectorise<networks_overlap>),
     internal(3562, "network_larger(inet, inet) -> inet", vectorise<choose<true>>, kGreaterOf),
     internal(3563, "network_smaller(inet, inet) -> inet", vectorise<choose<false>>, kLesserOf),

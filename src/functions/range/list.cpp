@@ -102,9 +102,6 @@ Status contains_value(EvalContext&, std::span<const Vector> arguments, std::size
 bool contains_ranges(std::string_view left, std::string_view right) {
     return subtract_ranges(ranges_of(right), ranges_of(left)).ranges.empty();
 }
-bool are_ranges_within(std::string_view left, std::string_view right) {
-    return contains_ranges(right, left);
-}
 bool do_ranges_meet(std::string_view left, std::string_view right) {
     return !multirange_intersection(ranges_of(left), ranges_of(right)).ranges.empty();
 }
@@ -167,9 +164,6 @@ void subtract_multiranges(std::string_view left, std::string_view right, std::st
 void to_multirange(std::string_view range, std::string& out) {
     store_multirange(ranges_of(range), out);
 }
-std::string_view as_it_is(std::string_view range) {
-    return range;
-}
 Status gather_ranges(std::string_view given, std::string& out) {
     const ArrayView array(given);
     if (array.dimension_count() > 1)
@@ -194,50 +188,39 @@ Status no_ranges(EvalContext&, std::span<const Vector>, std::size_t count, Vecto
     return {};
 }
 
+constexpr std::string_view kHalfOpenRange =
+    "Creates a range that includes the lower bound and excludes the upper bound.";
+constexpr std::string_view kFlaggedRange =
+    "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.";
+
 constexpr FunctionSpec kRangeFunctions[] = {
     on_null(function(3840, "int4range(integer, integer) -> int4range", construct_range,
-                     "Creates a range that includes the lower bound and excludes the upper bound.",
-                     {"SELECT int4range(1, 5)", "[1,5)"})),
+                     kHalfOpenRange, {"SELECT int4range(1, 5)", "[1,5)"})),
     on_null(function(3841, "int4range(integer, integer, text) -> int4range", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
-                     "'[)', '(]' or '()'.",
-                     {"SELECT int4range(1, 5, '[]')", "[1,6)"})),
+                     kFlaggedRange, {"SELECT int4range(1, 5, '[]')", "[1,6)"})),
     on_null(
-        function(3844, "numrange(numeric, numeric) -> numrange", construct_range,
-                 "Creates a range that includes the lower bound and excludes the upper bound.")),
+        function(3844, "numrange(numeric, numeric) -> numrange", construct_range, kHalfOpenRange)),
     on_null(function(3845, "numrange(numeric, numeric, text) -> numrange", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
-                     "'[)', '(]' or '()'.")),
-    on_null(function(
-        3933, "tsrange(timestamp without time zone, timestamp without time zone) -> tsrange",
-        construct_range,
-        "Creates a range that includes the lower bound and excludes the upper bound.")),
+                     kFlaggedRange)),
+    on_null(function(3933,
+                     "tsrange(timestamp without time zone, timestamp without time zone) -> tsrange",
+                     construct_range, kHalfOpenRange)),
     on_null(function(
         3934, "tsrange(timestamp without time zone, timestamp without time zone, text) -> tsrange",
-        construct_range,
-        "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or "
-        "'()'.")),
-    on_null(
-        function(3937, "tstzrange(timestamp with time zone, timestamp with time zone) -> tstzrange",
-                 construct_range,
-                 "Creates a range that includes the lower bound and excludes the upper bound.")),
+        construct_range, kFlaggedRange)),
+    on_null(function(3937,
+                     "tstzrange(timestamp with time zone, timestamp with time zone) -> tstzrange",
+                     construct_range, kHalfOpenRange)),
     on_null(function(
         3938, "tstzrange(timestamp with time zone, timestamp with time zone, text) -> tstzrange",
-        construct_range,
-        "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or "
-        "'()'.")),
+        construct_range, kFlaggedRange)),
+    on_null(function(3941, "daterange(date, date) -> daterange", construct_range, kHalfOpenRange)),
     on_null(
-        function(3941, "daterange(date, date) -> daterange", construct_range,
-                 "Creates a range that includes the lower bound and excludes the upper bound.")),
-    on_null(function(3942, "daterange(date, date, text) -> daterange", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
-                     "'[)', '(]' or '()'.")),
+        function(3942, "daterange(date, date, text) -> daterange", construct_range, kFlaggedRange)),
     on_null(
-        function(3945, "int8range(bigint, bigint) -> int8range", construct_range,
-                 "Creates a range that includes the lower bound and excludes the upper bound.")),
+        function(3945, "int8range(bigint, bigint) -> int8range", construct_range, kHalfOpenRange)),
     on_null(function(3946, "int8range(bigint, bigint, text) -> int8range", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
-                     "'[)', '(]' or '()'.")),
+                     kFlaggedRange)),
     on_null(function(3848, "lower(anyrange) -> anyelement", end_value<true>,
                      "Lower bound of a range, or null if the range is empty or has no lower bound.",
                      {"SELECT lower(numrange(1.1, 2.2))", "1.1"})),
@@ -266,7 +249,7 @@ constexpr FunctionSpec kRangeFunctions[] = {
     internal(3860, "elem_contained_by_range(anyelement, anyrange) -> boolean", contains_value<0>),
     internal(3859, "range_contains(anyrange, anyrange) -> boolean", vectorise<contains_ranges>),
     internal(3861, "range_contained_by(anyrange, anyrange) -> boolean",
-             vectorise<are_ranges_within>),
+             vectorise<swapped<contains_ranges>>),
     internal(3862, "range_adjacent(anyrange, anyrange) -> boolean",
              vectorise<compare_spans<are_ranges_adjacent>>),
     internal(3863, "range_before(anyrange, anyrange) -> boolean",
@@ -343,11 +326,11 @@ constexpr FunctionSpec kRangeFunctions[] = {
     internal(4541, "range_contains_multirange(anyrange, anymultirange) -> boolean",
              vectorise<contains_ranges>),
     internal(4253, "range_contained_by_multirange(anyrange, anymultirange) -> boolean",
-             vectorise<are_ranges_within>),
+             vectorise<swapped<contains_ranges>>),
     internal(4254, "multirange_contained_by_multirange(anymultirange, anymultirange) -> boolean",
-             vectorise<are_ranges_within>),
+             vectorise<swapped<contains_ranges>>),
     internal(4542, "multirange_contained_by_range(anymultirange, anyrange) -> boolean",
-             vectorise<are_ranges_within>),
+             vectorise<swapped<contains_ranges>>),
     internal(4255, "range_adjacent_multirange(anyrange, anymultirange) -> boolean",
              vectorise<compare_spans<are_ranges_adjacent>>),
     internal(4256, "multirange_adjacent_multirange(anymultirange, anymultirange) -> boolean",
@@ -378,9 +361,12 @@ constexpr FunctionSpec kRangeFunctions[] = {
              vectorise<compare_spans<kNotLeft>>),
     internal(4269, "multirange_overright_multirange(anymultirange, anymultirange) -> boolean",
              vectorise<compare_spans<kNotLeft>>),
-    internal(3914, "int4range_canonical(int4range) -> int4range", vectorise<as_it_is>),
-    internal(3915, "daterange_canonical(daterange) -> daterange", vectorise<as_it_is>),
-    internal(3928, "int8range_canonical(int8range) -> int8range", vectorise<as_it_is>),
+    internal(3914, "int4range_canonical(int4range) -> int4range",
+             vectorise<unchanged<std::string_view>>),
+    internal(3915, "daterange_canonical(daterange) -> daterange",
+             vectorise<unchanged<std::string_view>>),
+    internal(3928, "int8range_canonical(int8range) -> int8range",
+             vectorise<unchanged<std::string_view>>),
     internal(4270, "multirange_union(anymultirange, anymultirange) -> anymultirange",
              vectorise<union_multiranges>),
     internal(4271, "multirange_minus(anymultirange, anymultirange) -> anymultirange",

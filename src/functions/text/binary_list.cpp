@@ -1,6 +1,7 @@
 // Checksums of byte strings, and binary representations of integers.
 #include <isa-l/crc.h>
 
+#include "common/byte_numbers.h"
 #include "common/bytes.h"
 #include "functions/families.h"
 #include "functions/spec.h"
@@ -39,9 +40,7 @@ void integer_to_bytea(T value, std::string& out) {
 template <class T>
 Result<T> bytea_to_integer(std::string_view bytes) {
     if (bytes.size() > sizeof(T)) return integer_out_of_range<T>();
-    std::uint64_t value = 0;
-    for (const char byte : bytes) value = value << 8 | static_cast<std::uint8_t>(byte);
-    return static_cast<T>(value);
+    return static_cast<T>(number_of_bytes(bytes));
 }
 
 constexpr FunctionSpec kBinaryFormFunctions[] = {
@@ -57,6 +56,10 @@ constexpr FunctionSpec kBinaryFormFunctions[] = {
              "Converts an integer to octal."),
     function(15836, "to_oct(bigint) -> text", vectorise<integer_in_base<std::int64_t, 8>>,
              "Converts an integer to octal."),
+    function(2089, "to_hex(integer) -> text", vectorise<integer_in_base<std::int32_t, 16>>,
+             "Converts an integer to hexadecimal.", {"SELECT to_hex(255)", "ff"}),
+    function(2090, "to_hex(bigint) -> text", vectorise<integer_in_base<std::int64_t, 16>>,
+             "Converts an integer to hexadecimal.", {"SELECT to_hex(2147483648)", "80000000"}),
     internal(15837, "bytea(smallint) -> bytea", vectorise<integer_to_bytea<std::int16_t>>),
     internal(15838, "bytea(integer) -> bytea", vectorise<integer_to_bytea<std::int32_t>>),
     internal(15839, "bytea(bigint) -> bytea", vectorise<integer_to_bytea<std::int64_t>>),

@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "common/bytes.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/on_database_bytes.h"
@@ -36,7 +37,8 @@ Status md5_hex(std::string_view bytes, std::string& out) {
     return {};
 }
 
-/// Bob Jenkins's lookup3, the hash function that PostgreSQL uses for strings.
+/// Bob Jenkins's lookup3, the hash function that PostgreSQL uses for strings. The placement of rows in hash
+/// partitions depends on it, so it must never change.
 struct Lookup3 {
     std::uint32_t a, b, c;
 
@@ -77,22 +79,18 @@ Lookup3 seeded_hash(std::string_view text, std::int64_t seed) {
         hash.b += static_cast<std::uint32_t>(seed);
         hash.mix();
     }
-    // Little-endian number of up to four bytes from `at` on.
-    auto word = [&](std::size_t at) {
-        std::uint32_t value = 0;
-        for (std::size_t i = 0; i < 4 && at + i < text.size(); ++i)
-            value |= std::uint32_t{static_cast<unsigned char>(text[at + i])} << (8 * i);
-        return value;
-    };
+    const auto word = load_little<std::uint32_t>;
     for (; text.size() >= 12; text.remove_prefix(12)) {
-        hash.a += word(0);
-        hash.b += word(4);
-        hash.c += word(8);
+        hash.a += word(&text[0]);
+        hash.b += word(&text[4]);
+        hash.c += word(&text[8]);
         hash.mix();
     }
-    hash.a += word(0);
-    hash.b += word(4);
-    hash.c += word(8) << 8;  // the lowest byte is reserved for the length
+    char rest[12] = {};
+    text.copy(rest, text.size());
+    hash.a += word(&rest[0]);
+    hash.b += word(&rest[4]);
+    hash.c += word(&rest[8]) << 8;  // the lowest byte is reserved for the length
     hash.finish();
     return hash;
 }

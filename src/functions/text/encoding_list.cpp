@@ -4,6 +4,7 @@
 #include "functions/vectorise.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -135,31 +136,27 @@ Status decode_escape(std::string_view text, std::string& out) {
     return {};
 }
 
-bool named(std::string_view given, std::string_view name) {
-    return std::equal(given.begin(), given.end(), name.begin(), name.end(), [](char a, char b) {
-        return (a >= 'A' && a <= 'Z' ? static_cast<char>(a + 32) : a) == b;
-    });
-}
 Error unknown_encoding(std::string_view name) {
     return error(SqlState::kInvalidParameterValue, "unrecognized encoding: \"{}\"", name);
 }
 
 Status encode_bytes(std::string_view bytes, std::string_view encoding, std::string& out) {
-    if (named(encoding, "hex"))
+    if (equals_ignoring_case(encoding, "hex"))
         encode_hex(bytes, out);
-    else if (named(encoding, "base64"))
+    else if (equals_ignoring_case(encoding, "base64"))
         encode_base64(bytes, out);
-    else if (named(encoding, "escape"))
+    else if (equals_ignoring_case(encoding, "escape"))
         encode_escape(bytes, out);
     else
         return unknown_encoding(encoding);
     return {};
 }
 Status decode_bytes(std::string_view text, std::string_view encoding, std::string& out) {
-    if (named(encoding, "hex")) return decode_hex(text, out);
-    if (named(encoding, "base64")) return decode_base64(text, out);
+    if (equals_ignoring_case(encoding, "hex")) return decode_hex(text, out);
+    if (equals_ignoring_case(encoding, "base64")) return decode_base64(text, out);
     std::string buffer;
-    if (named(encoding, "escape")) return decode_escape(database_bytes(text, buffer), out);
+    if (equals_ignoring_case(encoding, "escape"))
+        return decode_escape(database_bytes(text, buffer), out);
     return unknown_encoding(encoding);
 }
 

@@ -161,8 +161,8 @@ std::string_view trim_bytes(std::string_view bytes, std::string_view set) {
 constexpr std::string_view kLengthLimit = "requested length too large";
 
 /// Pads `text` to `length` characters, or truncates it if it is longer.
-Status pad(std::string_view text, std::int32_t length, std::string_view fill, bool left,
-           std::string& out) {
+template <bool left>
+Status pad(std::string_view text, std::int32_t length, std::string_view fill, std::string& out) {
     if (length <= 0) return {};
     const std::size_t have = count_characters(text);
     std::size_t wanted = static_cast<std::size_t>(length);
@@ -180,19 +180,9 @@ Status pad(std::string_view text, std::int32_t length, std::string_view fill, bo
     if (left) out.append(kept);
     return {};
 }
-Status pad_left(std::string_view text, std::int32_t length, std::string_view fill,
-                std::string& out) {
-    return pad(text, length, fill, true, out);
-}
-Status pad_right(std::string_view text, std::int32_t length, std::string_view fill,
-                 std::string& out) {
-    return pad(text, length, fill, false, out);
-}
-Status pad_left_spaces(std::string_view text, std::int32_t length, std::string& out) {
-    return pad(text, length, " ", true, out);
-}
-Status pad_right_spaces(std::string_view text, std::int32_t length, std::string& out) {
-    return pad(text, length, " ", false, out);
+template <bool left>
+Status pad_with_spaces(std::string_view text, std::int32_t length, std::string& out) {
+    return pad<left>(text, length, " ", out);
 }
 
 Status repeat(std::string_view text, std::int32_t times, std::string& out) {
@@ -316,13 +306,6 @@ Status character_of(std::int32_t code, std::string& out) {
     return {};
 }
 
-void hexadecimal4(std::int32_t value, std::string& out) {
-    fmt::format_to(std::back_inserter(out), "{:x}", static_cast<std::uint32_t>(value));
-}
-void hexadecimal8(std::int64_t value, std::string& out) {
-    fmt::format_to(std::back_inserter(out), "{:x}", static_cast<std::uint64_t>(value));
-}
-
 Status byte_at(std::string_view bytes, std::int32_t at) {
     if (at >= 0 && static_cast<std::size_t>(at) < bytes.size()) return {};
     return error(SqlState::kArraySubscriptError, "index {} out of valid range, 0..{}", at,
@@ -433,15 +416,15 @@ constexpr FunctionSpec kTextFunctions[] = {
     function(876, "rtrim(text, text) -> text", vectorise<trim_right>,
              "Removes any of the given characters from the end of a string.",
              {"SELECT rtrim('testxxzx', 'xyz')", "test"}),
-    function(879, "lpad(text, integer) -> text", vectorise<pad_left_spaces>,
+    function(879, "lpad(text, integer) -> text", vectorise<pad_with_spaces<true>>,
              "Pads a string on the left with spaces to the given length, or truncates it.",
              {"SELECT lpad('hi', 5)", "   hi"}),
-    function(873, "lpad(text, integer, text) -> text", vectorise<pad_left>,
+    function(873, "lpad(text, integer, text) -> text", vectorise<pad<true>>,
              "Pads a string on the left with a fill string to the given length, or truncates it.",
              {"SELECT lpad('hi', 5, 'xy')", "xyxhi"}),
-    function(880, "rpad(text, integer) -> text", vectorise<pad_right_spaces>,
+    function(880, "rpad(text, integer) -> text", vectorise<pad_with_spaces<false>>,
              "Pads a string on the right with spaces to the given length, or truncates it."),
-    function(874, "rpad(text, integer, text) -> text", vectorise<pad_right>,
+    function(874, "rpad(text, integer, text) -> text", vectorise<pad<false>>,
              "Pads a string on the right with a fill string to the given length, or truncates it.",
              {"SELECT rpad('hi', 5, 'xy')", "hixyx"}),
     function(1622, "repeat(text, integer) -> text", vectorise<repeat>,
@@ -468,10 +451,6 @@ constexpr FunctionSpec kTextFunctions[] = {
              {"SELECT ascii('x')", "120"}),
     function(1621, "chr(integer) -> text", vectorise<character_of>,
              "Character with the given Unicode code point.", {"SELECT chr(65)", "A"}),
-    function(2089, "to_hex(integer) -> text", vectorise<hexadecimal4>,
-             "Converts an integer to hexadecimal.", {"SELECT to_hex(255)", "ff"}),
-    function(2090, "to_hex(bigint) -> text", vectorise<hexadecimal8>,
-             "Converts an integer to hexadecimal.", {"SELECT to_hex(2147483648)", "80000000"}),
     function(721, "get_byte(bytea, integer) -> integer", vectorise<get_byte>,
              "Extracts the byte at a position, counted from 0.",
              {"SELECT get_byte('\\x1234'::bytea, 1)", "52"}),

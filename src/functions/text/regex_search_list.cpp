@@ -9,7 +9,7 @@ namespace {
 
 /// The start position of a search, and the match and capture group to return.
 struct SearchOptions {
-    std::int32_t start = 1, nth = 1, group = 0;
+    std::int32_t start, nth, group;
     std::string_view letters;
 };
 
@@ -52,8 +52,8 @@ Result<Regex::Span> find_match(EvalContext& context, std::string_view text,
 }
 
 Result<std::int32_t> count_matches(EvalContext& context, std::string_view text,
-                                   std::string_view pattern, std::int32_t start,
-                                   std::string_view letters) {
+                                   std::string_view pattern, std::int32_t start = 1,
+                                   std::string_view letters = {}) {
     auto from = TRY(start_offset(text, start));
     RegexFlags flags = TRY(parse_regex_flags(letters, "regexp_count()", false));
     auto regex = TRY(Regex::compile(pattern, flags.options));
@@ -66,86 +66,44 @@ Result<std::int32_t> count_matches(EvalContext& context, std::string_view text,
                    }));
     return count;
 }
-Result<std::int32_t> regexp_count(EvalContext& context, std::string_view text,
-                                  std::string_view pattern) {
-    return count_matches(context, text, pattern, 1, "");
-}
-Result<std::int32_t> regexp_count_from(EvalContext& context, std::string_view text,
-                                       std::string_view pattern, std::int32_t start) {
-    return count_matches(context, text, pattern, start, "");
-}
-
 Result<std::int32_t> position_of(EvalContext& context, std::string_view text,
-                                 std::string_view pattern, const SearchOptions& options,
-                                 std::int32_t at_end) {
-    if (options.start <= 0) return bad_parameter("start", options.start);
-    if (options.nth <= 0) return bad_parameter("n", options.nth);
+                                 std::string_view pattern, std::int32_t start = 1,
+                                 std::int32_t nth = 1, std::int32_t at_end = 0,
+                                 std::string_view letters = {}, std::int32_t group = 0) {
+    if (start <= 0) return bad_parameter("start", start);
+    if (nth <= 0) return bad_parameter("n", nth);
     if (at_end != 0 && at_end != 1) return bad_parameter("endoption", at_end);
-    Regex::Span span = TRY(find_match(context, text, pattern, options, "regexp_instr()"));
+    Regex::Span span =
+        TRY(find_match(context, text, pattern, {start, nth, group, letters}, "regexp_instr()"));
     if (!span.matched()) return 0;
     std::size_t offset = at_end ? span.end : span.start;
     return static_cast<std::int32_t>(count_characters(text.substr(0, offset))) + 1;
 }
-Result<std::int32_t> regexp_instr(EvalContext& context, std::string_view text,
-                                  std::string_view pattern) {
-    return position_of(context, text, pattern, {}, 0);
-}
-Result<std::int32_t> regexp_instr_from(EvalContext& context, std::string_view text,
-                                       std::string_view pattern, std::int32_t start) {
-    return position_of(context, text, pattern, {.start = start}, 0);
-}
-Result<std::int32_t> regexp_instr_nth(EvalContext& context, std::string_view text,
-                                      std::string_view pattern, std::int32_t start,
-                                      std::int32_t nth) {
-    return position_of(context, text, pattern, {.start = start, .nth = nth}, 0);
-}
-Result<std::int32_t> regexp_instr_end(EvalContext& context, std::string_view text,
-                                      std::string_view pattern, std::int32_t start,
-                                      std::int32_t nth, std::int32_t at_end) {
-    return position_of(context, text, pattern, {.start = start, .nth = nth}, at_end);
-}
-Result<std::int32_t> regexp_instr_flags(EvalContext& context, std::string_view text,
-                                        std::string_view pattern, std::int32_t start,
-                                        std::int32_t nth, std::int32_t at_end,
-                                        std::string_view letters) {
-    return position_of(context, text, pattern, {.start = start, .nth = nth, .letters = letters},
-                       at_end);
-}
-Result<std::int32_t> regexp_instr_group(EvalContext& context, std::string_view text,
-                                        std::string_view pattern, std::int32_t start,
-                                        std::int32_t nth, std::int32_t at_end,
-                                        std::string_view letters, std::int32_t group) {
-    return position_of(context, text, pattern, {start, nth, group, letters}, at_end);
-}
-
 using OptionalText = Result<std::optional<std::string_view>>;
 OptionalText part_of(EvalContext& context, std::string_view text, std::string_view pattern,
-                     const SearchOptions& options) {
-    Regex::Span span = TRY(find_match(context, text, pattern, options, "regexp_substr()"));
+                     std::int32_t start = 1, std::int32_t nth = 1, std::string_view letters = {},
+                     std::int32_t group = 0) {
+    Regex::Span span =
+        TRY(find_match(context, text, pattern, {start, nth, group, letters}, "regexp_substr()"));
     if (!span.matched()) return std::optional<std::string_view>();
     return std::optional(text.substr(span.start, span.end - span.start));
 }
-OptionalText regexp_substr(EvalContext& context, std::string_view text, std::string_view pattern) {
-    return part_of(context, text, pattern, {});
-}
-OptionalText regexp_substr_from(EvalContext& context, std::string_view text,
-                                std::string_view pattern, std::int32_t start) {
-    return part_of(context, text, pattern, {.start = start});
-}
-OptionalText regexp_substr_nth(EvalContext& context, std::string_view text,
-                               std::string_view pattern, std::int32_t start, std::int32_t nth) {
-    return part_of(context, text, pattern, {.start = start, .nth = nth});
-}
-OptionalText regexp_substr_flags(EvalContext& context, std::string_view text,
-                                 std::string_view pattern, std::int32_t start, std::int32_t nth,
-                                 std::string_view letters) {
-    return part_of(context, text, pattern, {.start = start, .nth = nth, .letters = letters});
-}
-OptionalText regexp_substr_group(EvalContext& context, std::string_view text,
-                                 std::string_view pattern, std::int32_t start, std::int32_t nth,
-                                 std::string_view letters, std::int32_t group) {
-    return part_of(context, text, pattern, {start, nth, group, letters});
-}
+/// The overloads whose arguments after the pattern are `Given`. The omitted arguments have their default values.
+template <class... Given>
+struct RegexOverload {
+    static Result<std::int32_t> count(EvalContext& context, std::string_view text,
+                                      std::string_view pattern, Given... given) {
+        return count_matches(context, text, pattern, given...);
+    }
+    static Result<std::int32_t> instr(EvalContext& context, std::string_view text,
+                                      std::string_view pattern, Given... given) {
+        return position_of(context, text, pattern, given...);
+    }
+    static OptionalText substr(EvalContext& context, std::string_view text,
+                               std::string_view pattern, Given... given) {
+        return part_of(context, text, pattern, given...);
+    }
+};
 
 Result<bool> match_groups(EvalContext& context, std::string_view text, std::string_view pattern,
                           const RegexOptions& options, std::string& out) {
@@ -193,34 +151,34 @@ constexpr std::string_view kCount = "Number of matches of a regular expression."
                            kSplit = "Splits a string into an array at the matches of a regular expression.";
 
 constexpr FunctionSpec kRegexSearchFunctions[] = {
-    function(6254, "regexp_count(text, text) -> integer", vectorise<regexp_count>, kCount,
+    function(6254, "regexp_count(text, text) -> integer", vectorise<RegexOverload<>::count>, kCount,
              {"SELECT regexp_count('123456789012', '\\d\\d\\d')", "4"}),
-    function(6255, "regexp_count(text, text, integer) -> integer", vectorise<regexp_count_from>,
-             kCount),
+    function(6255, "regexp_count(text, text, integer) -> integer",
+             vectorise<RegexOverload<int>::count>, kCount),
     function(6256, "regexp_count(text, text, integer, text) -> integer", vectorise<count_matches>,
              kCount, {"SELECT regexp_count('ABCABCAXYaxy', 'A.', 1, 'i')", "4"}),
-    function(6257, "regexp_instr(text, text) -> integer", vectorise<regexp_instr>, kInstr,
+    function(6257, "regexp_instr(text, text) -> integer", vectorise<RegexOverload<>::instr>, kInstr,
              {"SELECT regexp_instr('ABCDEF', 'C.')", "3"}),
-    function(6258, "regexp_instr(text, text, integer) -> integer", vectorise<regexp_instr_from>,
-             kInstr),
+    function(6258, "regexp_instr(text, text, integer) -> integer",
+             vectorise<RegexOverload<int>::instr>, kInstr),
     function(6259, "regexp_instr(text, text, integer, integer) -> integer",
-             vectorise<regexp_instr_nth>, kInstr),
+             vectorise<RegexOverload<int, int>::instr>, kInstr),
     function(6260, "regexp_instr(text, text, integer, integer, integer) -> integer",
-             vectorise<regexp_instr_end>, kInstr),
+             vectorise<RegexOverload<int, int, int>::instr>, kInstr),
     function(6261, "regexp_instr(text, text, integer, integer, integer, text) -> integer",
-             vectorise<regexp_instr_flags>, kInstr),
+             vectorise<RegexOverload<int, int, int, std::string_view>::instr>, kInstr),
     function(6262, "regexp_instr(text, text, integer, integer, integer, text, integer) -> integer",
-             vectorise<regexp_instr_group>, kInstr),
-    function(6265, "regexp_substr(text, text) -> text", vectorise<regexp_substr>, kSubstr,
+             vectorise<RegexOverload<int, int, int, std::string_view, int>::instr>, kInstr),
+    function(6265, "regexp_substr(text, text) -> text", vectorise<RegexOverload<>::substr>, kSubstr,
              {"SELECT regexp_substr('ABCDEF', 'c.', 1, 1, 'i')", "CD"}),
-    function(6266, "regexp_substr(text, text, integer) -> text", vectorise<regexp_substr_from>,
-             kSubstr),
+    function(6266, "regexp_substr(text, text, integer) -> text",
+             vectorise<RegexOverload<int>::substr>, kSubstr),
     function(6267, "regexp_substr(text, text, integer, integer) -> text",
-             vectorise<regexp_substr_nth>, kSubstr),
+             vectorise<RegexOverload<int, int>::substr>, kSubstr),
     function(6268, "regexp_substr(text, text, integer, integer, text) -> text",
-             vectorise<regexp_substr_flags>, kSubstr),
+             vectorise<RegexOverload<int, int, std::string_view>::substr>, kSubstr),
     function(6269, "regexp_substr(text, text, integer, integer, text, integer) -> text",
-             vectorise<regexp_substr_group>, kSubstr),
+             vectorise<RegexOverload<int, int, std::string_view, int>::substr>, kSubstr),
     function(3396, "regexp_match(text, text) -> text[]", vectorise<regexp_match>, kMatch,
              {"SELECT regexp_match('foobarbequebaz', '(bar)(beque)')", "{bar,beque}"}),
     function(3397, "regexp_match(text, text, text) -> text[]", vectorise<regexp_match_flags>,

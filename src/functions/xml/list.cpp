@@ -17,10 +17,6 @@ Status text_to_xml(EvalContext& context, std::string_view text, std::string& out
     return {};
 }
 
-void xml_to_text(std::string_view value, std::string& out) {
-    out += value;
-}
-
 template <XmlForm form>
 bool is_well_formed(std::string_view text) {
     return check_xml(text, form).ok();
@@ -51,8 +47,8 @@ constexpr FunctionSpec kXmlFunctions[] = {
     stable(function(2896, "xml(text) -> xml", vectorise<text_to_xml>,
                     "Converts text to XML content or to a document, as xmloption specifies.",
                     {"SELECT xml('<a>1</a>')", "<a>1</a>"})),
-    function(2922, "text(xml) -> text", vectorise<xml_to_text>, "Converts an XML value to text.",
-             {"SELECT text('<a/>'::xml)", "<a/>"}),
+    function(2922, "text(xml) -> text", vectorise<unchanged<std::string_view>>,
+             "Converts an XML value to text.", {"SELECT text('<a/>'::xml)", "<a/>"}),
     function(15713, "xmltext(text) -> xml", vectorise<make_xml_text>, "Creates an XML text node.",
              {"SELECT xmltext('a < b')", "a &lt; b"}),
     function(2895, "xmlcomment(text) -> xml", vectorise<make_comment>,

@@ -1,5 +1,6 @@
 #include "functions/json/path/evaluator.h"
 
+#include "functions/json/path/language.h"
 #include "types/numeric/numeric_math.h"
 
 namespace aerolith {
@@ -21,23 +22,6 @@ Result<Numeric> calculate(JsonPathKind kind, const Numeric& left, const Numeric&
     }
 }
 
-std::string_view sign_of(JsonPathKind kind) {
-    switch (kind) {
-        case JsonPathKind::kPlus:
-        case JsonPathKind::kAdd:
-            return "+";
-        case JsonPathKind::kMinus:
-        case JsonPathKind::kSubtract:
-            return "-";
-        case JsonPathKind::kMultiply:
-            return "*";
-        case JsonPathKind::kDivide:
-            return "/";
-        default:
-            return "%";
-    }
-}
-
 bool is_one_number(const PathSequence& items) {
     return items.size() == 1 && items[0].is(JsonKind::kNumber);
 }
@@ -54,7 +38,7 @@ PathOutcome PathEvaluator::binary(const PathStep& step, const PathItem& item, Pa
         return report_error(
             error(SqlState::kSingletonSqlJsonItemRequired,
                   "{} operand of jsonpath operator {} is not a single numeric value", side,
-                  sign_of(step.kind)));
+                  path_operator_text(step.kind)));
     }
     Result<Numeric> result =
         calculate(step.kind, jsonb_number(left[0].json()), jsonb_number(right[0].json()));
@@ -73,7 +57,7 @@ PathOutcome PathEvaluator::unary(const PathStep& step, const PathItem& item, Pat
             return report_error(
                 error(SqlState::kSqlJsonNumberNotFound,
                       "operand of unary jsonpath operator {} is not a numeric value",
-                      sign_of(step.kind)));
+                      path_operator_text(step.kind)));
         }
         PathOutcome outcome =
             step.kind == Kind::kPlus

@@ -15,6 +15,9 @@ namespace aerolith {
 /// Nodes are numbered from 1, as in JsonPathTree. Numbers are stored in the text form of numeric.
 JsonPathTree decode_json_path(std::string_view bytes);
 
+/// Returns the spelling of a unary or binary operator, such as "&&".
+std::string_view path_operator_text(JsonPathKind kind);
+
 /// Converts the flags of like_regex to RegexOptions. Fails with 0A000 for the "x" flag unless "q" is also set.
 Result<RegexOptions> regex_options(std::uint32_t flags);
 

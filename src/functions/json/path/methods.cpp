@@ -2,6 +2,7 @@
 
 #include "functions/json/path/evaluator.h"
 #include "functions/json/path/method_families.h"
+#include "functions/json/populate.h"
 #include "types/numeric/numeric_math.h"
 #include "types/type_info.h"
 
@@ -44,12 +45,8 @@ PathOutcome size(Path& path, const PathStep& step, const PathItem& item, PathSeq
 }
 
 /// Parses the text of a JSON string or number with the input function of `type`.
-Result<Value> read_as(Oid type, std::string_view text, std::int32_t typmod = -1) {
-    const TypeInfo& info = type_info(type);
-    std::string bytes;
-    Datum datum = TRY(info.parse(text, typmod, FormatSettings(), bytes));
-    if (info.physical == Physical::kBytes) datum = Datum::of<std::string_view>(bytes);
-    return Value::from({type, typmod}, info.physical, datum);
+Result<Value> read_as(Oid type, std::string_view text) {
+    return value_of_text(text, {type}, FormatSettings());
 }
 
 PathOutcome to_double(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {

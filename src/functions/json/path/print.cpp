@@ -1,3 +1,4 @@
+#include "functions/json/path/language.h"
 #include "parser/jsonpath/json_path.h"
 #include "types/json/json_tree.h"
 
@@ -6,41 +7,6 @@ namespace aerolith {
 namespace {
 
 using Kind = JsonPathKind;
-
-std::string_view operator_text(Kind kind) {
-    switch (kind) {
-        case Kind::kAnd:
-            return "&&";
-        case Kind::kOr:
-            return "||";
-        case Kind::kEqual:
-            return "==";
-        case Kind::kNotEqual:
-            return "!=";
-        case Kind::kLess:
-            return "<";
-        case Kind::kLessEqual:
-            return "<=";
-        case Kind::kGreater:
-            return ">";
-        case Kind::kGreaterEqual:
-            return ">=";
-        case Kind::kPlus:
-        case Kind::kAdd:
-            return "+";
-        case Kind::kMinus:
-        case Kind::kSubtract:
-            return "-";
-        case Kind::kMultiply:
-            return "*";
-        case Kind::kDivide:
-            return "/";
-        case Kind::kModulo:
-            return "%";
-        default:
-            return "starts with";
-    }
-}
 
 /// Returns the precedence of an operator. Anything that is not an operator binds most tightly.
 int priority(Kind kind) {
@@ -156,13 +122,13 @@ class Printer {
 
     void operation(const JsonPathNode& node) {
         if (node.kind == Kind::kPlus || node.kind == Kind::kMinus) {
-            out_ += operator_text(node.kind);
+            out_ += path_operator_text(node.kind);
             return operand(node.left, node);
         }
         operand(node.left, node);
         out_ += ' ';
         if (node.kind != Kind::kLikeRegex) {
-            out_ += operator_text(node.kind);
+            out_ += path_operator_text(node.kind);
             out_ += ' ';
             return operand(node.right, node);
         }
@@ -212,6 +178,41 @@ class Printer {
 };
 
 }  // namespace
+
+std::string_view path_operator_text(JsonPathKind kind) {
+    switch (kind) {
+        case Kind::kAnd:
+            return "&&";
+        case Kind::kOr:
+            return "||";
+        case Kind::kEqual:
+            return "==";
+        case Kind::kNotEqual:
+            return "!=";
+        case Kind::kLess:
+            return "<";
+        case Kind::kLessEqual:
+            return "<=";
+        case Kind::kGreater:
+            return ">";
+        case Kind::kGreaterEqual:
+            return ">=";
+        case Kind::kPlus:
+        case Kind::kAdd:
+            return "+";
+        case Kind::kMinus:
+        case Kind::kSubtract:
+            return "-";
+        case Kind::kMultiply:
+            return "*";
+        case Kind::kDivide:
+            return "/";
+        case Kind::kModulo:
+            return "%";
+        default:
+            return "starts with";
+    }
+}
 
 void print_json_path(const JsonPathTree& tree, std::string& out) {
     if (!tree.lax) out += "strict ";

@@ -165,15 +165,6 @@ std::unique_ptr<BatchSetSource> open_rows(EvalContext& context, std::vector<Vect
     return std::make_unique<Rows>(context, std::move(arguments), count);
 }
 
-/// Supports views stored by older versions, in which JSON_TABLE is a call with these arguments: document, path,
-/// variables, and whether to report errors.
-std::unique_ptr<BatchSetSource> open_stored_rows(EvalContext& context,
-                                                 std::vector<Vector> arguments, std::size_t count) {
-    arguments[3] =
-        Vector::constant(Value::boolean(arguments[3].is_null(0) || !arguments[3].at(0).as<bool>()));
-    return open_rows<PathRows<true>>(context, std::move(arguments), count);
-}
-
 constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
     {.oid = 4006,
      .signature = "jsonb_path_query(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
@@ -192,12 +183,7 @@ constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
      .volatility = Volatility::kStable,
      .nulls = Nulls::kCalled,
      .open_batch = open_rows<JsonTableRows>},
-    {.oid = 15222,
-     .signature = "aerolith.json_table_rows(jsonb, jsonpath, jsonb, boolean) -> setof jsonb",
-     .summary = "Produces the rows of one JSON_TABLE path in views stored by older versions; for "
-                "internal use.",
-     .volatility = Volatility::kStable,
-     .open_batch = open_stored_rows},
+
 };
 
 }  // namespace
