@@ -19,50 +19,27 @@ namespace aerolith {
 /// static bool add_each(const Vector&, std::size_t count, Arena&, auto state_of_row)
 /// An aggregate that ignores the values of its arguments may provide this, to add `count` rows without NULLs:
 /// void add_count(std::size_t count)
-struct AggregateCode {
-    std::uint32_t state_size;
-    void (*initialise)(std::byte*);
-    Status (*update)(EvalContext&, std::span<const Vector>, std::size_t, std::byte* const*, Arena&);
-    Status (*combine)(EvalContext&, const std::byte*, std::byte*, Arena&);
-    Status (*finish)(EvalContext&, const std::byte*, Vector&, std::size_t);
-    void (*encode)(const std::byte*, std::string&) = nullptr;
-    Status (*decode)(std::string_view, std::byte*, Arena&) = nullptr;
-    Status (*update_one)(std::span<const Vector>, std::size_t, std::byte*, Arena&) = nullptr;
-};
+using AggregateCode = AggregateSpec;
 
-namespace detail {
-
-/// Serializes and deserializes a State that provides fields().
+/// Returns the State in the bytes of a transition state.
 template <class State>
-struct StateCodec {
-    static void encode(const std::byte* state, std::string& out) {
-        StateWriter writer(out);
-        writer(*std::launder(reinterpret_cast<const State*>(state)));
-    }
-    static Status decode(std::string_view in, std::byte* state, Arena& arena) {
-        StateReader reader(in, arena);
-        reader(*std::launder(reinterpret_cast<State*>(state)));
-        return reader.finish();
-    }
-};
-
-/// Returns the encoder of State, or nullptr if State has no fields() and so cannot be sent to another node.
-template <class State>
-constexpr void (*encoder_of())(const std::byte*, std::string&) {
-    if constexpr (requires(State state, StateWriter writer) { state.fields(writer); })
-        return StateCodec<State>::encode;
-    else
-        return nullptr;
+State& state_in(std::byte* state) {
+    return *std::launder(reinterpret_cast<State*>(state));
 }
 template <class State>
-constexpr Status (*decoder_of())(std::string_view, std::byte*, Arena&) {
-    if constexpr (requires(State state, StateReader reader) { state.fields(reader); })
-        return StateCodec<State>::decode;
-    else
-        return nullptr;
+const State& state_in(const std::byte* state) {
+    return *std::launder(reinterpret_cast<const State*>(state));
 }
 
-}  // namespace detail
+/// Returns the callbacks of an aggregate whose initial state is State{} and whose states cannot be combined.
+template <class State>
+constexpr AggregateCode sequential_code(decltype(AggregateSpec::update) update,
+                                        decltype(AggregateSpec::finish) finish) {
+    return {.state_size = sizeof(State),
+            .initialise = [](std::byte* state) { new (state) State{}; },
+            .update = update,
+            .finish = finish};
+}
 
 namespace detail {
 
@@ -72,11 +49,8 @@ template <class State>
 struct AggregateFunctions {
     static_assert(std::is_trivially_copyable_v<State> && std::is_trivially_destructible_v<State>);
 
-    static void initialise(std::byte* state) { new (state) State{}; }
-    static State& at(std::byte* state) { return *std::launder(reinterpret_cast<State*>(state)); }
-    static const State& at(const std::byte* state) {
-        return *std::launder(reinterpret_cast<const State*>(state));
-    }
+    static State& at(std::byte* state) { return state_in<State>(state); }
+    static const State& at(const std::byte* state) { return state_in<State>(state); }
 
     static Status update(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          std::byte* const* states, Arena& arena) {
@@ -140,38 +114,45 @@ struct AggregateFunctions {
             TRY(at(state).finish(out, row));
         return {};
     }
+
+    static void encode(const std::byte* state, std::string& out) {
+        StateWriter writer(out);
+        writer(at(state));
+    }
+
+    static Status decode(std::string_view in, std::byte* state, Arena& arena) {
+        StateReader reader(in, arena);
+        reader(at(state));
+        return reader.finish();
+    }
+
+    static constexpr AggregateCode code() {
+        AggregateCode all = sequential_code<State>(update, finish);
+        all.update_one = update_one;
+        all.combine = combine;
+        // A State without fields() cannot be sent to another node.
+        if constexpr (requires(State state, StateWriter writer) { state.fields(writer); }) {
+            all.encode = encode;
+            all.decode = decode;
+        }
+        return all;
+    }
 };
 
 }  // namespace detail
 
 template <class State>
-constexpr AggregateCode kAggregateCode = {
-    sizeof(State),
-    detail::AggregateFunctions<State>::initialise,
-    detail::AggregateFunctions<State>::update,
-    detail::AggregateFunctions<State>::combine,
-    detail::AggregateFunctions<State>::finish,
-    detail::encoder_of<State>(),
-    detail::decoder_of<State>(),
-    detail::AggregateFunctions<State>::update_one,
-};
+constexpr AggregateCode kAggregateCode = detail::AggregateFunctions<State>::code();
 
 /// Defines an aggregate that skips rows with a NULL argument.
 constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const AggregateCode& code,
                                   std::string_view summary, FunctionSpec::Example example = {}) {
-    return {.oid = oid,
-            .signature = signature,
-            .summary = summary,
-            .example = example,
-            .state_size = code.state_size,
-            .skips_nulls = true,
-            .initialise = code.initialise,
-            .update = code.update,
-            .update_one = code.update_one,
-            .combine = code.combine,
-            .finish = code.finish,
-            .encode = code.encode,
-            .decode = code.decode};
+    AggregateSpec spec = code;
+    spec.oid = oid;
+    spec.signature = signature;
+    spec.summary = summary;
+    spec.example = example;
+    return spec;
 }
 
 /// Marks `spec` as not strict: its `update` handles NULL arguments itself.

@@ -29,7 +29,6 @@ struct Extreme {
         bool any = false;
     };
     static void initialise(std::byte* state) { new (state) State{}; }
-    static State& at(std::byte* state) { return *std::launder(reinterpret_cast<State*>(state)); }
 
     static void keep(State& state, Datum value, bool is_bytes, Arena& arena) {
         state.any = true;
@@ -57,8 +56,9 @@ struct Extreme {
 
     static Status update(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          std::byte* const* states, Arena& arena) {
-        return add_rows(arguments[0], count, arena,
-                        [states](std::size_t row) -> State& { return at(states[row]); });
+        return add_rows(arguments[0], count, arena, [states](std::size_t row) -> State& {
+            return state_in<State>(states[row]);
+        });
     }
     static Status update_one(std::span<const Vector> arguments, std::size_t count, std::byte* state,
                              Arena& arena) {
@@ -74,7 +74,8 @@ struct Extreme {
                 }
             });
         }
-        return add_rows(values, count, arena, [state](std::size_t) -> State& { return at(state); });
+        return add_rows(values, count, arena,
+                        [state](std::size_t) -> State& { return state_in<State>(state); });
     }
     static Status add_rows(const Vector& values, std::size_t count, Arena& arena, auto state_of) {
         const TypeInfo& type = type_info(values.type().oid);
@@ -111,17 +112,17 @@ struct Extreme {
         return compared;
     }
     static Status combine(EvalContext&, const std::byte* from, std::byte* into, Arena& arena) {
-        const State& other = at(const_cast<std::byte*>(from));
+        const State& other = state_in<State>(from);
         if (!other.any) return {};
         const TypeInfo& type = type_info(other.type);
-        State& state = at(into);
+        State& state = state_in<State>(into);
         if (!is_better(type, other.best, state)) return {};
         state.type = other.type;
         keep(state, other.best, type.physical == Physical::kBytes, arena);
         return {};
     }
     static Status finish(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-        const State& state = at(const_cast<std::byte*>(from));
+        const State& state = state_in<State>(from);
         if (state.any)
             out.set(row, state.best);
         else
@@ -130,7 +131,7 @@ struct Extreme {
     }
     /// Writes the type's OID (0 if there is no value yet), followed by the best value.
     static void encode(const std::byte* from, std::string& out) {
-        const State& state = at(const_cast<std::byte*>(from));
+        const State& state = state_in<State>(from);
         append_little(out, state.any ? state.type : kInvalidOid);
         if (!state.any) return;
         dispatch_physical(type_info(state.type).physical, [&]<class T>() {
@@ -149,7 +150,7 @@ struct Extreme {
         const TypeInfo* type = find_type(oid);
         if (!type || (!keeps_first && !type->compare)) return corrupt.clone();
         in.remove_prefix(sizeof(Oid));
-        State& state = at(into);
+        State& state = state_in<State>(into);
         state.type = oid;
         return dispatch_physical(type->physical, [&]<class T>() -> Status {
             if constexpr (std::is_same_v<T, std::string_view>) {
@@ -161,8 +162,14 @@ struct Extreme {
             return {};
         });
     }
-    static constexpr AggregateCode kCode = {sizeof(State), initialise, update, combine,
-                                            finish,        encode,     decode, update_one};
+    static constexpr AggregateCode kCode = {.state_size = sizeof(State),
+                                            .initialise = initialise,
+                                            .update = update,
+                                            .update_one = update_one,
+                                            .combine = combine,
+                                            .finish = finish,
+                                            .encode = encode,
+                                            .decode = decode};
 };
 
 constexpr AggregateCode kMin = Extreme<true>::kCode, kMax = Extreme<false>::kCode;
@@ -211,7 +218,7 @@ Status update_joined(EvalContext&, std::span<const Vector> arguments, std::size_
     VectorView values = arguments[0].view(), delimiters = arguments[1].view();
     for (std::size_t row = 0; row < count; ++row) {
         if (values.is_null(row)) continue;
-        auto& state = *std::launder(reinterpret_cast<ArenaStringBuffer*>(states[row]));
+        auto& state = state_in<ArenaStringBuffer>(states[row]);
         if (state.any && !delimiters.is_null(row))
             TRY(state.append(delimiters.get<std::string_view>(row), arena));
         state.any = true;
@@ -221,7 +228,7 @@ Status update_joined(EvalContext&, std::span<const Vector> arguments, std::size_
 }
 
 Status finish_joined(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const auto& state = *std::launder(reinterpret_cast<const ArenaStringBuffer*>(from));
+    const auto& state = state_in<ArenaStringBuffer>(from);
     if (state.any)
         out.set(row, Datum::of(std::string_view(state.text, state.size)));
     else
@@ -229,12 +236,7 @@ Status finish_joined(EvalContext&, const std::byte* from, Vector& out, std::size
     return {};
 }
 
-void start_joined(std::byte* state) {
-    new (state) ArenaStringBuffer{};
-}
-
-constexpr AggregateCode kJoin = {sizeof(ArenaStringBuffer), start_joined, update_joined, nullptr,
-                                 finish_joined};
+constexpr AggregateCode kJoin = sequential_code<ArenaStringBuffer>(update_joined, finish_joined);
 
 constexpr AggregateSpec kExtremes[] = {
     aggregate(2131, "min(bigint) -> bigint", kMin, kMinSummary),

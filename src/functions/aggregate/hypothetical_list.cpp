@@ -17,11 +17,6 @@ struct HypotheticalRank {
     std::int64_t rows, rows_before, peers, groups_before;
     Key* last_group;  // the sort keys of the last group that was counted
 
-    static HypotheticalRank& of(std::byte* state) {
-        return *std::launder(reinterpret_cast<HypotheticalRank*>(state));
-    }
-    static void initialize(std::byte* state) { new (state) HypotheticalRank{}; }
-
     /// Counts a new group unless `row` equals the previous one. REQUIRES: the rows arrive in sort order.
     void count_group(std::span<const Vector> keys, std::size_t row, Arena& arena) {
         bool is_same = last_group != nullptr;
@@ -61,7 +56,7 @@ template <bool counts_groups>
 Status rank_rows(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                  std::byte* const* states, Arena& arena) {
     for (std::size_t row = 0; row < count; ++row) {
-        HypotheticalRank& state = HypotheticalRank::of(states[row]);
+        HypotheticalRank& state = state_in<HypotheticalRank>(states[row]);
         const int order = compare_with_hypothetical(arguments, row);
         ++state.rows;
         state.rows_before += order < 0;
@@ -74,7 +69,7 @@ Status rank_rows(EvalContext&, std::span<const Vector> arguments, std::size_t co
 
 template <WindowKind kind>
 Status finish_rank(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const auto& state = *std::launder(reinterpret_cast<const HypotheticalRank*>(from));
+    const auto& state = state_in<HypotheticalRank>(from);
     const auto share = [](std::int64_t part, std::int64_t all) {
         return Datum::of(all == 0 ? 0.0 : static_cast<double>(part) / static_cast<double>(all));
     };
@@ -89,9 +84,8 @@ Status finish_rank(EvalContext&, const std::byte* from, Vector& out, std::size_t
 template <WindowKind kind>
 constexpr AggregateSpec hypothetical(Oid oid, std::string_view signature, std::string_view summary,
                                      FunctionSpec::Example example) {
-    constexpr AggregateCode kCode{sizeof(HypotheticalRank), HypotheticalRank::initialize,
-                                  rank_rows<kind == WindowKind::kDenseRank>, nullptr,
-                                  finish_rank<kind>};
+    constexpr AggregateCode kCode = sequential_code<HypotheticalRank>(
+        rank_rows<kind == WindowKind::kDenseRank>, finish_rank<kind>);
     AggregateSpec spec = non_strict_aggregate(aggregate(oid, signature, kCode, summary, example));
     spec.ordered_set = true;
     return spec;

@@ -36,17 +36,6 @@ struct Percentile {
     std::string_view fractions;  // set if the argument is an array of fractions
 };
 
-Percentile& percentile(std::byte* state) {
-    return *std::launder(reinterpret_cast<Percentile*>(state));
-}
-const Percentile& percentile(const std::byte* state) {
-    return *std::launder(reinterpret_cast<const Percentile*>(state));
-}
-
-void start_percentile(std::byte* state) {
-    new (state) Percentile{};
-}
-
 Status check_fraction(double fraction) {
     if (fraction >= 0 && fraction <= 1) return {};
     return error(SqlState::kNumericValueOutOfRange, "percentile value {:g} is not between 0 and 1",
@@ -56,7 +45,7 @@ Status check_fraction(double fraction) {
 Status add_percentile(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       std::byte* const* states, Arena& arena) {
     for (std::size_t row = 0; row < count; ++row) {
-        Percentile& state = percentile(states[row]);
+        Percentile& state = state_in<Percentile>(states[row]);
         if (state.sorted.count == 0 && arguments[0].physical() == Physical::kBytes) {
             state.fractions = arena.copy(arguments[0].at(row).as<std::string_view>());
         } else if (state.sorted.count == 0) {
@@ -88,7 +77,7 @@ Datum discrete(const SortedValues& sorted, double fraction) {
 }
 
 Status finish_continuous(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const Percentile& state = percentile(from);
+    const Percentile& state = state_in<Percentile>(from);
     if (state.sorted.count == 0)
         out.set_null(row);
     else
@@ -97,7 +86,7 @@ Status finish_continuous(EvalContext&, const std::byte* from, Vector& out, std::
 }
 
 Status finish_discrete(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const Percentile& state = percentile(from);
+    const Percentile& state = state_in<Percentile>(from);
     if (state.sorted.count == 0)
         out.set_null(row);
     else
@@ -108,7 +97,7 @@ Status finish_discrete(EvalContext&, const std::byte* from, Vector& out, std::si
 /// Returns an array with one percentile for each requested fraction.
 template <bool kContinuous>
 Status finish_many(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const Percentile& state = percentile(from);
+    const Percentile& state = state_in<Percentile>(from);
     if (state.sorted.count == 0) {
         out.set_null(row);
         return {};
@@ -139,20 +128,12 @@ struct Mode {
     std::uint64_t best_count, current_count;
 };
 
-Mode& mode(std::byte* state) {
-    return *std::launder(reinterpret_cast<Mode*>(state));
-}
-
-void start_mode(std::byte* state) {
-    new (state) Mode{};
-}
-
 Status add_mode(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                 std::byte* const* states, Arena& arena) {
     const Vector& values = arguments[0];
     const TypeInfo& info = type_info(values.type().oid);
     for (std::size_t row = 0; row < count; ++row) {
-        Mode& state = mode(states[row]);
+        Mode& state = state_in<Mode>(states[row]);
         Datum value = values.at(row);
         if (state.current_count == 0 || !ValueOrder(info.oid).equals(state.current, value)) {
             state.current =
@@ -170,7 +151,7 @@ Status add_mode(EvalContext&, std::span<const Vector> arguments, std::size_t cou
 }
 
 Status finish_mode(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const Mode& state = *std::launder(reinterpret_cast<const Mode*>(from));
+    const Mode& state = state_in<Mode>(from);
     if (state.best_count == 0)
         out.set_null(row);
     else
@@ -178,11 +159,10 @@ Status finish_mode(EvalContext&, const std::byte* from, Vector& out, std::size_t
     return {};
 }
 
-constexpr AggregateCode percentile_code(Status (*finish)(EvalContext&, const std::byte*, Vector&,
-                                                         std::size_t)) {
-    return {sizeof(Percentile), start_percentile, add_percentile, nullptr, finish};
+constexpr AggregateCode percentile_code(decltype(AggregateSpec::finish) finish) {
+    return sequential_code<Percentile>(add_percentile, finish);
 }
-constexpr AggregateCode kMode = {sizeof(Mode), start_mode, add_mode, nullptr, finish_mode};
+constexpr AggregateCode kMode = sequential_code<Mode>(add_mode, finish_mode);
 
 constexpr AggregateSpec ordered(AggregateSpec spec) {
     spec.ordered_set = true;

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "functions/aggregate/transition_state.h"
+#include "functions/arithmetic/float_arithmetic.h"
 #include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "functions/spec.h"
@@ -20,10 +21,6 @@ using CountAndSum = std::array<std::int64_t, 2>;
 /// The sum, and the count as a number of microseconds.
 using IntervalSumAndCount = std::array<Interval, 2>;
 
-Error moments_overflow() {
-    return Error(SqlState::kNumericValueOutOfRange, "value out of range: overflow");
-}
-
 /// Uses the update formula of Youngs and Cramer (1971), which avoids cancellation.
 template <class T>
 Status accumulate_moments(std::string_view bytes, T value, std::string& out) {
@@ -32,7 +29,7 @@ Status accumulate_moments(std::string_view bytes, T value, std::string& out) {
     const double deviation = value * next[0] - next[1];
     if (count > 0) next[2] += deviation * deviation / (next[0] * count);
     if (count > 0 ? std::isinf(next[1]) || std::isinf(next[2]) : !std::isfinite(value)) {
-        if (count > 0 && !std::isinf(sum) && !std::isinf(value)) return moments_overflow();
+        if (count > 0 && !std::isinf(sum) && !std::isinf(value)) return float_overflow();
         next[2] = std::nan("");
     }
     return store_transition_state(next, out);
@@ -46,7 +43,7 @@ Status combine_moments(std::string_view left, std::string_view right, std::strin
     const MomentArray both{count, a[1] + b[1], a[2] + b[2] + a[0] * b[0] * gap * gap / count};
     for (std::size_t at = 1; at < both.size(); ++at)
         if (std::isinf(both[at]) && !std::isinf(a[at]) && !std::isinf(b[at]))
-            return moments_overflow();
+            return float_overflow();
     return store_transition_state(both, out);
 }
 

@@ -16,10 +16,6 @@ struct GatheredElements {
     std::size_t inner_count = 0;
 };
 
-GatheredElements& gathered(std::byte* state) {
-    return *std::launder(reinterpret_cast<GatheredElements*>(state));
-}
-
 Status append_gathered(GatheredElements& state, std::string_view bytes, Arena& arena) {
     std::uint64_t needed = std::uint64_t{state.size} + bytes.size();
     if (needed > kMaxArrayBytes) return array_too_large();
@@ -40,7 +36,7 @@ Status update_gathered(EvalContext&, std::span<const Vector> arguments, std::siz
     const Vector& values = arguments[0];
     std::string scratch;
     for (std::size_t row = 0; row < count; ++row) {
-        GatheredElements& state = gathered(states[row]);
+        GatheredElements& state = state_in<GatheredElements>(states[row]);
         state.element = values.type().oid;
         ArrayBuilder one(values.type().oid);
         if (values.is_null(row)) {
@@ -70,10 +66,7 @@ Status accept_dimensions(GatheredElements& state, const ArrayView& array, Arena&
         state.inner_count = dimensions.size();
         return {};
     }
-    const auto same = [](const ArrayDimension& one, const ArrayDimension& other) {
-        return one.size == other.size && one.lower == other.lower;
-    };
-    if (std::ranges::equal(dimensions, std::span(state.inner, state.inner_count), same)) return {};
+    if (std::ranges::equal(dimensions, std::span(state.inner, state.inner_count))) return {};
     return Error(SqlState::kArraySubscriptError,
                  "cannot accumulate arrays of different dimensionality");
 }
@@ -83,7 +76,7 @@ Status update_arrays(EvalContext&, std::span<const Vector> arguments, std::size_
     const Vector& values = arguments[0];
     std::string scratch;
     for (std::size_t row = 0; row < count; ++row) {
-        GatheredElements& state = gathered(states[row]);
+        GatheredElements& state = state_in<GatheredElements>(states[row]);
         if (values.is_null(row))
             return Error(SqlState::kNullValueNotAllowed, "cannot accumulate null arrays");
         const ArrayView array(values.at(row).as<std::string_view>());
@@ -107,7 +100,7 @@ Status update_arrays(EvalContext&, std::span<const Vector> arguments, std::size_
 }
 
 Status finish_gathered(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const GatheredElements& state = gathered(const_cast<std::byte*>(from));
+    const GatheredElements& state = state_in<GatheredElements>(from);
     if (!state.count) {
         out.set_null(row);
         return {};
@@ -123,16 +116,12 @@ Status finish_gathered(EvalContext&, const std::byte* from, Vector& out, std::si
     return {};
 }
 
-void start_gathered(std::byte* state) {
-    new (state) GatheredElements{};
-}
-
 /// There is no combine function, because the elements must keep the order of the input rows.
-constexpr AggregateCode kGather = {sizeof(GatheredElements), start_gathered, update_gathered,
-                                   nullptr, finish_gathered};
+constexpr AggregateCode kGather =
+    sequential_code<GatheredElements>(update_gathered, finish_gathered);
 
-constexpr AggregateCode kGatherArrays = {sizeof(GatheredElements), start_gathered, update_arrays,
-                                         nullptr, finish_gathered};
+constexpr AggregateCode kGatherArrays =
+    sequential_code<GatheredElements>(update_arrays, finish_gathered);
 
 constexpr AggregateSpec kArrayAggregates[] = {
     non_strict_aggregate(aggregate(

@@ -25,10 +25,6 @@ struct State {
     bool has_null_key = false;
 };
 
-State& state_at(const std::byte* state) {
-    return *std::launder(reinterpret_cast<State*>(const_cast<std::byte*>(state)));
-}
-
 Status add(unsigned form, EvalContext& context, std::span<const Vector> arguments, std::size_t row,
            State& state, Arena& arena) {
     auto says = [&](Form flag, std::size_t at) {
@@ -75,19 +71,16 @@ Status close(unsigned form, EvalContext& context, const State& state, Vector& ou
     return return_json(text, context, out, row);
 }
 
-void initialise(std::byte* state) {
-    new (state) State{};
-}
 template <unsigned form>
 Status update(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
               std::byte* const* states, Arena& arena) {
     for (std::size_t row = 0; row < count; ++row)
-        TRY(add(form, context, arguments, row, state_at(states[row]), arena));
+        TRY(add(form, context, arguments, row, state_in<State>(states[row]), arena));
     return {};
 }
 template <unsigned form>
 Status finish(EvalContext& context, const std::byte* state, Vector& out, std::size_t row) {
-    return close(form, context, state_at(state), out, row);
+    return close(form, context, state_in<State>(state), out, row);
 }
 
 /// There is no combine function, because the output must keep the order of the input rows.
@@ -95,7 +88,7 @@ template <unsigned form>
 constexpr AggregateSpec gathering(Oid oid, std::string_view signature,
                                   FunctionSpec::Example example = {}) {
     return non_strict_aggregate(
-        aggregate(oid, signature, {sizeof(State), initialise, update<form>, nullptr, finish<form>},
+        aggregate(oid, signature, sequential_code<State>(update<form>, finish<form>),
                   form & kObject ? "Collects the input keys and values into a JSON object."
                                  : "Collects the input values into a JSON array.",
                   example));

@@ -158,15 +158,12 @@ struct XmlAggregation {
     std::string_view first_declaration;  // a single value is returned unchanged
     bool has_several;
 
-    static XmlAggregation& of(std::byte* state) {
-        return *std::launder(reinterpret_cast<XmlAggregation*>(state));
-    }
-    static void initialize(std::byte* state) { new (state) XmlAggregation{}; }
     static Status update(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          std::byte* const* states, Arena& arena) {
         for (std::size_t row = 0; row < count; ++row)
             if (!arguments[0].is_null(row))
-                TRY(of(states[row]).add(arguments[0].at(row).as<std::string_view>(), arena));
+                TRY(state_in<XmlAggregation>(states[row])
+                        .add(arguments[0].at(row).as<std::string_view>(), arena));
         return {};
     }
     Status add(std::string_view value, Arena& arena) {
@@ -178,7 +175,7 @@ struct XmlAggregation {
         return content.append(rest, arena);
     }
     static Status finish(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-        const auto& state = *std::launder(reinterpret_cast<const XmlAggregation*>(from));
+        const auto& state = state_in<XmlAggregation>(from);
         if (state.all.is_empty()) {
             out.set_null(row);
             return {};
@@ -220,8 +217,7 @@ constexpr FunctionSpec kXmlConstructors[] = {
 
 constexpr AggregateSpec kXmlAggregates[] = {
     aggregate(2901, "xmlagg(xml) -> xml",
-              {sizeof(XmlAggregation), XmlAggregation::initialize, XmlAggregation::update, nullptr,
-               XmlAggregation::finish},
+              sequential_code<XmlAggregation>(XmlAggregation::update, XmlAggregation::finish),
               "Concatenates the non-null XML values.",
               {"SELECT xmlagg(x) FROM (VALUES (xml '<a/>'), ('<b/>')) t(x)", "<a/><b/>"}),
 };
