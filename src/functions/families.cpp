@@ -108,13 +108,19 @@ Families all_families() {
         xml_aggregates(),         hypothetical_set_aggregates(),
     };
     families.sets = {
-        json_set_functions(),        json_path_set_functions(),
-        json_record_set_functions(), json_text_set_functions(),
-        option_set_functions(),      view_set_functions(),
-        snapshot_set_functions(),    catalog_row_set_functions(),
-        client_set_functions(),      set_functions(),
-        full_text_set_functions(),   input_set_functions(),
-        xml_set_functions(),         system_information_set_functions(),
+        json_set_functions(),
+        json_path_set_functions(),
+        json_record_set_functions(),
+        json_text_set_functions(),
+        view_set_functions(),
+        snapshot_set_functions(),
+        catalog_row_set_functions(),
+        client_set_functions(),
+        set_functions(),
+        full_text_set_functions(),
+        input_set_functions(),
+        xml_set_functions(),
+        system_information_set_functions(),
     };
     std::ranges::copy(added_families().scalars, std::back_inserter(families.scalars));
     std::ranges::copy(added_families().sets, std::back_inserter(families.sets));

@@ -103,7 +103,6 @@ std::span<const FunctionSpec> number_reader_functions();
 std::span<const AggregateSpec> range_aggregates();
 std::span<const FunctionSpec> json_text_functions();
 std::span<const SetFunctionSpec> json_text_set_functions();
-std::span<const SetFunctionSpec> option_set_functions();
 std::span<const SetFunctionSpec> view_set_functions();
 std::span<const SetFunctionSpec> snapshot_set_functions();
 std::span<const SetFunctionSpec> input_set_functions();

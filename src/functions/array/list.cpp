@@ -1,5 +1,6 @@
 #include "common/bytes.h"
 #include "common/long_value.h"
+#include "functions/argument_row.h"
 #include "functions/array/slice_bounds.h"
 #include "functions/families.h"
 #include "functions/spec.h"
@@ -66,34 +67,21 @@ Status concatenate_arrays(Bytes left_bytes, Bytes right_bytes, std::string& out)
         return Error(SqlState::kArraySubscriptError, "cannot concatenate incompatible arrays")
             .detail(std::move(detail));
     };
-    auto tail = [](const std::vector<ArrayDimension>& all) {
-        std::vector<std::int32_t> sizes;
-        for (std::size_t at = 1; at < all.size(); ++at) sizes.push_back(all[at].size);
-        return sizes;
-    };
-    auto sizes = [](const std::vector<ArrayDimension>& all) {
-        std::vector<std::int32_t> result;
-        result.reserve(all.size());
-        for (const ArrayDimension& dimension : all) result.push_back(dimension.size);
-        return result;
+    auto have_equal_sizes = [](std::span<const ArrayDimension> a,
+                               std::span<const ArrayDimension> b) {
+        return std::ranges::equal(a, b, {}, &ArrayDimension::size, &ArrayDimension::size);
     };
     if (l.size() == r.size()) {
-        if (tail(l) != tail(r))
+        if (!have_equal_sizes(std::span(l).subspan(1), std::span(r).subspan(1)))
             return incompatible(
                 "Arrays with differing element dimensions are not compatible for concatenation.");
         dimensions = l;
         dimensions[0].size += r[0].size;
-    } else if (l.size() == r.size() + 1) {
-        if (tail(l) != sizes(r))
+    } else if (l.size() == r.size() + 1 || r.size() == l.size() + 1) {
+        dimensions = l.size() > r.size() ? l : r;
+        if (!have_equal_sizes(std::span(dimensions).subspan(1), l.size() > r.size() ? r : l))
             return incompatible(
                 "Arrays with differing dimensions are not compatible for concatenation.");
-        dimensions = l;
-        dimensions[0].size += 1;
-    } else if (r.size() == l.size() + 1) {
-        if (tail(r) != sizes(l))
-            return incompatible(
-                "Arrays with differing dimensions are not compatible for concatenation.");
-        dimensions = r;
         dimensions[0].size += 1;
     } else {
         return incompatible(
@@ -107,58 +95,40 @@ Status concatenate_arrays(Bytes left_bytes, Bytes right_bytes, std::string& out)
     return {};
 }
 
-Status array_cat(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
-    std::string bytes;
-    for (std::size_t row = 0; row < count; ++row) {
-        bool left_null = arguments[0].is_null(row), right_null = arguments[1].is_null(row);
-        if (left_null && right_null) {
-            out.set_null(row);
-            continue;
-        }
-        bytes.clear();
-        if (left_null || right_null)
-            bytes = arguments[left_null].at(row).as<Bytes>();
-        else
-            TRY(concatenate_arrays(arguments[0].at(row).as<Bytes>(),
-                                   arguments[1].at(row).as<Bytes>(), bytes));
-        out.set(row, Datum::of<Bytes>(bytes));
-    }
-    return {};
+Result<bool> array_cat(const ArgumentRow& call, std::string& out) {
+    if (call.is_null(0) && call.is_null(1)) return false;
+    if (call.is_null(0) || call.is_null(1))
+        out = call.bytes(call.is_null(0) ? 1 : 0);
+    else
+        TRY(concatenate_arrays(call.bytes(0), call.bytes(1), out));
+    return true;
 }
 
 /// array_append (element second) and array_prepend (element first); a NULL array is an empty one.
 template <bool append>
-Status add_element(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                   Vector& out) {
-    const Vector& arrays = arguments[append ? 0 : 1];
-    const Vector& elements = arguments[append ? 1 : 0];
-    Oid element = type_info(out.type().oid).element;
-    std::string bytes;
-    for (std::size_t row = 0; row < count; ++row) {
-        ArrayBuilder builder(element);
-        std::vector<ArrayDimension> dimensions{{1, 1}};
-        auto add = [&] {
-            elements.is_null(row) ? builder.add_null() : builder.add(elements.at(row));
-        };
-        if (!append) add();
-        if (!arrays.is_null(row)) {
-            ArrayView array(arrays.at(row).as<Bytes>());
-            if (array.dimension_count() > 1)
-                return Error(SqlState::kDataException,
-                             "argument must be empty or one-dimensional array");
-            if (array.dimension_count()) {
-                dimensions = array.dimensions();
-                if (std::int64_t{dimensions[0].lower} + ++dimensions[0].size > INT32_MAX)
-                    return error(SqlState::kProgramLimitExceeded,
-                                 "array lower bound is too large: {}", dimensions[0].lower);
-            }
-            add_all(array, builder);
+Status add_element(const ArgumentRow& call, std::string& out) {
+    constexpr std::size_t kArray = append ? 0 : 1, kElement = 1 - kArray;
+    ArrayBuilder builder(type_info(call.result_type).element);
+    std::vector<ArrayDimension> dimensions{{1, 1}};
+    auto add = [&] {
+        call.is_null(kElement) ? builder.add_null() : builder.add(call.datum(kElement));
+    };
+    if (!append) add();
+    if (!call.is_null(kArray)) {
+        ArrayView array(call.bytes(kArray));
+        if (array.dimension_count() > 1)
+            return Error(SqlState::kDataException,
+                         "argument must be empty or one-dimensional array");
+        if (array.dimension_count()) {
+            dimensions = array.dimensions();
+            if (std::int64_t{dimensions[0].lower} + ++dimensions[0].size > INT32_MAX)
+                return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
+                             dimensions[0].lower);
         }
-        if (append) add();
-        bytes.clear();
-        builder.finish(dimensions, bytes);
-        out.set(row, Datum::of<Bytes>(bytes));
+        add_all(array, builder);
     }
+    if (append) add();
+    builder.finish(dimensions, out);
     return {};
 }
 
@@ -189,34 +159,26 @@ void name_bytes(Bytes name, std::string& out) {
 }
 
 /// Implements UPDATE t SET shape[i] = v. The shape is unchanged if it or v is NULL.
-Status assign_shape_part(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                         Vector& out) {
-    const Vector &shapes = arguments[0], &parts = arguments[1];
-    for (std::size_t row = 0; row < count; ++row) {
-        const ArrayView places(arguments[2].at(row).as<Bytes>());
-        ArrayView::Cursor place = places.elements();
-        std::int64_t index = 0;
-        for (; place.next(); index = place.datum().as<std::int32_t>())
-            if (place.is_null()) return null_subscript();
-        if (shapes.is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        std::string shape(shapes.at(row).as<Bytes>()), part;
-        if (!parts.is_null(row)) {
-            if (parts.physical() == Physical::kBytes)
-                part = parts.at(row).as<Bytes>();
-            else
-                append_little(part, parts.at(row).as<double>());
-            if (places.size() != 1)
-                return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts");
-            if (index < 0 || index >= std::ssize(shape) / std::ssize(part))
-                return Error(SqlState::kArraySubscriptError, "array subscript out of range");
-            shape.replace(static_cast<std::size_t>(index) * part.size(), part.size(), part);
-        }
-        out.set(row, Datum::of<Bytes>(shape));
-    }
-    return {};
+Result<bool> assign_shape_part(const ArgumentRow& call, std::string& out) {
+    const ArrayView places(call.bytes(2));
+    ArrayView::Cursor place = places.elements();
+    std::int64_t index = 0;
+    for (; place.next(); index = place.datum().as<std::int32_t>())
+        if (place.is_null()) return null_subscript();
+    if (call.is_null(0)) return false;
+    out = call.bytes(0);
+    if (call.is_null(1)) return true;
+    std::string part;
+    if (call.vectors[1].physical() == Physical::kBytes)
+        part = call.bytes(1);
+    else
+        append_little(part, call.datum(1).as<double>());
+    if (places.size() != 1)
+        return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts");
+    if (index < 0 || index >= std::ssize(out) / std::ssize(part))
+        return Error(SqlState::kArraySubscriptError, "array subscript out of range");
+    out.replace(static_cast<std::size_t>(index) * part.size(), part.size(), part);
+    return true;
 }
 
 /// UPDATE t SET a[i] = v. A NULL array is an empty one.
@@ -273,79 +235,39 @@ Status assign_slice(EvalContext&, std::span<const Vector> arguments, std::size_t
     return {};
 }
 
-Status array_to_text(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                     Vector& out) {
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row) || arguments[1].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        text.clear();
-        ArrayView array(arguments[0].at(row).as<Bytes>());
-        Bytes delimiter = arguments[1].at(row).as<Bytes>();
-        // Reserve the space up front, because the reallocation of a very large string cannot be canceled.
-        if (array.size() > 1)
-            text.reserve(std::min((array.size() - 1) * delimiter.size(), kMaxArrayBytes));
-        bool shows_nulls = arguments.size() == 3 && !arguments[2].is_null(row), first = true;
-        ArrayView::Cursor cursor = array.elements();
-        while (cursor.next()) {
-            if (cursor.is_null() && !shows_nulls) continue;
-            if (text.size() + delimiter.size() > kMaxArrayBytes)
-                return Error(SqlState::kProgramLimitExceeded, "out of memory");
-            stop_point_for_bytes(text.size(), text.size() + delimiter.size());
-            if (!first) text += delimiter;
-            first = false;
-            if (cursor.is_null())
-                text += arguments[2].at(row).as<Bytes>();
-            else
-                array.element_info().print(cursor.datum(), context.format(), text);
-        }
-        out.set(row, Datum::of<Bytes>(text));
+Status array_to_text(const ArgumentRow& call, std::string& out) {
+    ArrayView array(call.bytes(0));
+    Bytes delimiter = call.bytes(1);
+    // Reserve the space up front, because the reallocation of a very large string cannot be canceled.
+    if (array.size() > 1)
+        out.reserve(std::min((array.size() - 1) * delimiter.size(), kMaxArrayBytes));
+    bool shows_nulls = call.size() == 3 && !call.is_null(2), first = true;
+    ArrayView::Cursor cursor = array.elements();
+    while (cursor.next()) {
+        if (cursor.is_null() && !shows_nulls) continue;
+        if (out.size() + delimiter.size() > kMaxArrayBytes)
+            return Error(SqlState::kProgramLimitExceeded, "out of memory");
+        stop_point_for_bytes(out.size(), out.size() + delimiter.size());
+        if (!first) out += delimiter;
+        first = false;
+        if (cursor.is_null())
+            out += call.bytes(2);
+        else
+            array.element_info().print(cursor.datum(), call.context.format(), out);
     }
     return {};
 }
 
-Status text_to_array(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                     Vector& out) {
-    std::string bytes;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        ArrayBuilder builder(type_oid::kText);
-        Bytes text = arguments[0].at(row).as<Bytes>();
-        auto add = [&](Bytes part) {
-            bool is_null = arguments.size() == 3 && !arguments[2].is_null(row) &&
-                           part == arguments[2].at(row).as<Bytes>();
-            if (is_null)
-                builder.add_null();
-            else
-                builder.add(Datum::of(part));
-        };
-        if (text.empty()) {
-        } else if (arguments[1].is_null(row)) {  // a NULL delimiter splits into characters
-            for (std::size_t at = 0; at < text.size();) {
-                std::size_t length = 1;
-                while (at + length < text.size() && (text[at + length] & 0xC0) == 0x80) ++length;
-                add(text.substr(at, length));
-                at += length;
-            }
-        } else if (Bytes delimiter = arguments[1].at(row).as<Bytes>(); delimiter.empty()) {
-            add(text);
-        } else {
-            for (std::size_t at = 0;;) {
-                std::size_t end = find_part(text, delimiter, at);
-                add(text.substr(at, end - at));
-                if (end == text.npos) break;
-                at = end + delimiter.size();
-            }
-        }
-        bytes.clear();
-        builder.finish(bytes);
-        out.set(row, Datum::of<Bytes>(bytes));
-    }
+Status text_to_array(const ArgumentRow& call, std::string& out) {
+    ArrayBuilder builder(type_oid::kText);
+    const auto delimiter = call.is_null(1) ? std::nullopt : std::optional(call.bytes(1));
+    each_field(call.bytes(0), delimiter, [&](Bytes part) {
+        if (call.size() == 3 && !call.is_null(2) && part == call.bytes(2))
+            builder.add_null();
+        else
+            builder.add(Datum::of(part));
+    });
+    builder.finish(out);
     return {};
 }
 
@@ -388,17 +310,17 @@ constexpr FunctionSpec kArrayFunctions[] = {
     internal(15907, "aerolith_fixed_array(point) -> double precision[]",
              vectorise<shape_parts<type_oid::kFloat8>>),
     on_null(internal(15911, "aerolith_shape_assign(point, double precision, integer[]) -> point",
-                     assign_shape_part)),
+                     row_by_row<assign_shape_part>)),
     internal(15908, "aerolith_fixed_array(line) -> double precision[]",
              vectorise<shape_parts<type_oid::kFloat8>>),
     on_null(internal(15912, "aerolith_shape_assign(line, double precision, integer[]) -> line",
-                     assign_shape_part)),
+                     row_by_row<assign_shape_part>)),
     internal(15909, "aerolith_fixed_array(lseg) -> point[]", vectorise<shape_parts<kPointPart>>),
     on_null(internal(15913, "aerolith_shape_assign(lseg, point, integer[]) -> lseg",
-                     assign_shape_part)),
+                     row_by_row<assign_shape_part>)),
     internal(15910, "aerolith_fixed_array(box) -> point[]", vectorise<shape_parts<kPointPart>>),
-    on_null(
-        internal(15914, "aerolith_shape_assign(box, point, integer[]) -> box", assign_shape_part)),
+    on_null(internal(15914, "aerolith_shape_assign(box, point, integer[]) -> box",
+                     row_by_row<assign_shape_part>)),
     internal(15915, "aerolith_fixed_array(name) -> \"char\"[]", vectorise<name_bytes>),
     function(2176, "array_length(anyarray, integer) -> integer", vectorise<array_length>,
              "Length of the given array dimension.", {"SELECT array_length(ARRAY[1,2,3], 1)", "3"}),
@@ -421,26 +343,27 @@ constexpr FunctionSpec kArrayFunctions[] = {
              "Removes the given number of elements from the end of an array.",
              {"SELECT trim_array(ARRAY[1,2,3,4,5,6], 2)", "{1,2,3,4}"}),
     on_null(function(378, "array_append(anycompatiblearray, anycompatible) -> anycompatiblearray",
-                     add_element<true>, "Appends an element to an array.",
+                     row_by_row<add_element<true>>, "Appends an element to an array.",
                      {"SELECT array_append(ARRAY[1,2], 3)", "{1,2,3}"})),
     on_null(function(379, "array_prepend(anycompatible, anycompatiblearray) -> anycompatiblearray",
-                     add_element<false>, "Prepends an element to an array.",
+                     row_by_row<add_element<false>>, "Prepends an element to an array.",
                      {"SELECT array_prepend(1, ARRAY[2,3])", "{1,2,3}"})),
     on_null(function(383, "array_cat(anycompatiblearray, anycompatiblearray) -> anycompatiblearray",
-                     array_cat, "Concatenates two arrays.",
+                     row_by_row<array_cat>, "Concatenates two arrays.",
                      {"SELECT array_cat(ARRAY[1,2,3], ARRAY[4,5])", "{1,2,3,4,5}"})),
     format_dependent(
-        function(395, "array_to_string(anyarray, text) -> text", array_to_text,
+        function(395, "array_to_string(anyarray, text) -> text", row_by_row<array_to_text, 2>,
                  "Joins the non-null array elements into a string, separated by a delimiter.",
                  {"SELECT array_to_string(ARRAY[1,2,3], ',')", "1,2,3"})),
     on_null(format_dependent(function(
-        384, "array_to_string(anyarray, text, text) -> text", array_to_text,
+        384, "array_to_string(anyarray, text, text) -> text", row_by_row<array_to_text, 2>,
         "Joins the array elements into a delimited string, writing the third argument for nulls.",
         {"SELECT array_to_string(ARRAY[1,2,3,NULL,5], ',', '*')", "1,2,3,*,5"}))),
-    on_null(function(394, "string_to_array(text, text) -> text[]", text_to_array,
+    on_null(function(394, "string_to_array(text, text) -> text[]", row_by_row<text_to_array, 1>,
                      "Splits a string into an array at a delimiter.",
                      {"SELECT string_to_array('xx~~yy~~zz', '~~')", "{xx,yy,zz}"})),
-    on_null(function(376, "string_to_array(text, text, text) -> text[]", text_to_array,
+    on_null(function(376, "string_to_array(text, text, text) -> text[]",
+                     row_by_row<text_to_array, 1>,
                      "Splits a string into an array at a delimiter; fields equal to the third "
                      "argument become null.",
                      {"SELECT string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"})),

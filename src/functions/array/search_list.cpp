@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "common/stop_point.h"
+#include "functions/argument_row.h"
 #include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/spec.h"
@@ -105,24 +106,15 @@ Status array_position(EvalContext&, std::span<const Vector> arguments, std::size
     return {};
 }
 
-Status array_positions(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                       Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        const ArrayView array(arguments[0].at(row).as<Bytes>());
-        TRY(check_searchable(array));
-        ArrayBuilder positions(type_oid::kInt4);
-        ArrayView::Cursor cursor = array.elements();
-        for (std::int32_t at = 0; cursor.next(); ++at)
-            if (TRY(same_element(array, cursor, arguments[1], row)))
-                positions.add(Datum::of(array.dimension(0).lower + at));
-        std::string bytes;
-        positions.finish(bytes);
-        out.set(row, Datum::of<Bytes>(bytes));
-    }
+Status array_positions(const ArgumentRow& call, std::string& out) {
+    const ArrayView array(call.bytes(0));
+    TRY(check_searchable(array));
+    ArrayBuilder positions(type_oid::kInt4);
+    ArrayView::Cursor cursor = array.elements();
+    for (std::int32_t at = 0; cursor.next(); ++at)
+        if (TRY(same_element(array, cursor, call.vectors[1], call.row)))
+            positions.add(Datum::of(array.dimension(0).lower + at));
+    positions.finish(out);
     return {};
 }
 
@@ -151,38 +143,28 @@ Status bucket_by_bounds(EvalContext&, std::span<const Vector> arguments, std::si
 }
 
 /// array_remove (two arguments) and array_replace (three).
-Status change_elements(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                       Vector& out) {
-    bool replace = arguments.size() == 3;
-    std::string bytes;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        ArrayView array(arguments[0].at(row).as<Bytes>());
-        if (!replace && array.dimension_count() > 1) {
-            return Error(SqlState::kFeatureNotSupported,
-                         "removing elements from multidimensional arrays is not supported");
-        }
-        ArrayBuilder builder(array.element_type());
-        ArrayView::Cursor cursor = array.elements();
-        while (cursor.next()) {
-            bool found = TRY(same_element(array, cursor, arguments[1], row));
-            if (found && !replace) continue;
-            if (found)
-                arguments[2].is_null(row) ? builder.add_null() : builder.add(arguments[2].at(row));
-            else
-                cursor.is_null() ? builder.add_null() : builder.add(cursor.datum());
-        }
-        bytes.clear();
-        std::vector<ArrayDimension> dimensions = array.dimensions();
-        if (!replace && !dimensions.empty())
-            dimensions[0].size = static_cast<std::int32_t>(builder.size());
-        if (!builder.size()) dimensions.clear();
-        builder.finish(dimensions, bytes);
-        out.set(row, Datum::of<Bytes>(bytes));
+Status change_elements(const ArgumentRow& call, std::string& out) {
+    const bool replace = call.size() == 3;
+    ArrayView array(call.bytes(0));
+    if (!replace && array.dimension_count() > 1) {
+        return Error(SqlState::kFeatureNotSupported,
+                     "removing elements from multidimensional arrays is not supported");
     }
+    ArrayBuilder builder(array.element_type());
+    ArrayView::Cursor cursor = array.elements();
+    while (cursor.next()) {
+        bool found = TRY(same_element(array, cursor, call.vectors[1], call.row));
+        if (found && !replace) continue;
+        if (found)
+            call.is_null(2) ? builder.add_null() : builder.add(call.datum(2));
+        else
+            cursor.is_null() ? builder.add_null() : builder.add(cursor.datum());
+    }
+    std::vector<ArrayDimension> dimensions = array.dimensions();
+    if (!replace && !dimensions.empty())
+        dimensions[0].size = static_cast<std::int32_t>(builder.size());
+    if (!builder.size()) dimensions.clear();
+    builder.finish(dimensions, out);
     return {};
 }
 
@@ -199,15 +181,18 @@ constexpr FunctionSpec kArraySearches[] = {
                      "Subscript of the first occurrence of a value in an array, searching from the "
                      "given subscript.")),
     on_null(function(3167, "array_remove(anycompatiblearray, anycompatible) -> anycompatiblearray",
-                     change_elements, "Removes all elements equal to a value from an array.",
+                     row_by_row<change_elements, 1>,
+                     "Removes all elements equal to a value from an array.",
                      {"SELECT array_remove(ARRAY[1,2,3,2], 2)", "{1,3}"})),
     on_null(function(
         3168,
         "array_replace(anycompatiblearray, anycompatible, anycompatible) -> anycompatiblearray",
-        change_elements, "Replaces each array element equal to the second argument with the third.",
+        row_by_row<change_elements, 1>,
+        "Replaces each array element equal to the second argument with the third.",
         {"SELECT array_replace(ARRAY[1,2,5,4], 5, 3)", "{1,2,3,4}"})),
     on_null(function(3279, "array_positions(anycompatiblearray, anycompatible) -> integer[]",
-                     array_positions, "Subscripts of all occurrences of a value in an array.",
+                     row_by_row<array_positions, 1>,
+                     "Subscripts of all occurrences of a value in an array.",
                      {"SELECT array_positions(ARRAY['a','b','a'], 'a')", "{1,3}"})),
     function(3218, "width_bucket(anycompatible, anycompatiblearray) -> integer", bucket_by_bounds,
              "Number of the bucket that contains a value, given the buckets' lower bounds in "

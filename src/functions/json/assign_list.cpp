@@ -1,6 +1,7 @@
 #include <charconv>
 
 #include "common/stop_point.h"
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
 #include "functions/json/query_options.h"
@@ -81,42 +82,32 @@ Status assign_at(JsonTree& tree, const std::vector<std::string>& steps, JsonTree
 }
 
 /// The arguments are the document, the new value and the subscripts.
-Status assign_jsonb(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                    Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        std::vector<std::string> steps;
-        ArrayView subscripts(arguments[2].at(row).as<Bytes>());
-        for (ArrayView::Cursor step = subscripts.elements(); step.next();) {
-            if (step.is_null()) {
-                return Error(SqlState::kNullValueNotAllowed,
-                             "jsonb subscript in assignment must not be null");
-            }
-            steps.emplace_back(step.datum().as<Bytes>());
+Status assign_jsonb(const ArgumentRow& call, std::string& out) {
+    std::vector<std::string> steps;
+    ArrayView subscripts(call.bytes(2));
+    for (ArrayView::Cursor step = subscripts.elements(); step.next();) {
+        if (step.is_null()) {
+            return Error(SqlState::kNullValueNotAllowed,
+                         "jsonb subscript in assignment must not be null");
         }
-        std::string bytes;
-        if (!arguments[0].is_null(row) && !arguments[1].is_null(row) &&
-            append_with_member(JsonbView(arguments[0].at(row).as<Bytes>()),
-                               std::vector<Bytes>(steps.begin(), steps.end()),
-                               JsonbView(arguments[1].at(row).as<Bytes>()), true, bytes)) {
-            out.set(row, Datum::of<Bytes>(bytes));
-            continue;
-        }
-        JsonTree tree = arguments[0].is_null(row)
-                            ? container_for(steps[0])
-                            : TRY(bounded_tree(JsonbView(arguments[0].at(row).as<Bytes>())));
-        JsonTree value = arguments[1].is_null(row)
-                             ? JsonTree::null()
-                             : TRY(bounded_tree(JsonbView(arguments[1].at(row).as<Bytes>())));
-        TRY(assign_at(tree, steps, std::move(value)));
-        encode_jsonb(tree, bytes);
-        out.set(row, Datum::of<Bytes>(bytes));
+        steps.emplace_back(step.datum().as<Bytes>());
     }
+    if (!call.is_null(0) && !call.is_null(1) &&
+        append_with_member(JsonbView(call.bytes(0)), std::vector<Bytes>(steps.begin(), steps.end()),
+                           JsonbView(call.bytes(1)), true, out))
+        return {};
+    JsonTree tree =
+        call.is_null(0) ? container_for(steps[0]) : TRY(bounded_tree(JsonbView(call.bytes(0))));
+    JsonTree value =
+        call.is_null(1) ? JsonTree::null() : TRY(bounded_tree(JsonbView(call.bytes(1))));
+    TRY(assign_at(tree, steps, std::move(value)));
+    encode_jsonb(tree, out);
     return {};
 }
 
 constexpr FunctionSpec kAssignFunctions[] = {
     on_null(internal(json_function::kAssign, "aerolith.jsonb_assign(jsonb, jsonb, text[]) -> jsonb",
-                     assign_jsonb)),
+                     row_by_row<assign_jsonb>)),
 };
 
 }  // namespace

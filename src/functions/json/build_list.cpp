@@ -1,3 +1,4 @@
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/to_json.h"
 #include "functions/spec.h"
@@ -15,93 +16,59 @@ Error odd_arguments(std::string_view function) {
                           function));
 }
 
-void set_jsonb(const JsonTree& tree, Vector& out, std::size_t row) {
-    std::string bytes;
-    encode_jsonb(tree, bytes);
-    out.set(row, Datum::of<std::string_view>(bytes));
+Status to_jsonb(const ArgumentRow& call, std::string& out) {
+    encode_jsonb(TRY(tree_of(call.context.format(), call.vectors[0], call.row)), out);
+    return {};
+}
+Status to_json(const ArgumentRow& call, std::string& out) {
+    return json_text_of(call.context.format(), call.vectors[0], call.row, out);
 }
 
-Status to_jsonb(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                Vector& out) {
-    detail::propagate_nulls(arguments, count, out);
-    for (std::size_t row = 0; row < count; ++row)
-        if (!out.is_null(row))
-            set_jsonb(TRY(tree_of(context.format(), arguments[0], row)), out, row);
+Status build_jsonb_array(const ArgumentRow& call, std::string& out) {
+    JsonTree tree = JsonTree::array();
+    for (const Vector& argument : call.vectors)
+        tree.items.push_back(TRY(tree_of(call.context.format(), argument, call.row)));
+    encode_jsonb(tree, out);
     return {};
 }
-Status to_json(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-               Vector& out) {
-    detail::propagate_nulls(arguments, count, out);
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (out.is_null(row)) continue;
-        text.clear();
-        TRY(json_text_of(context.format(), arguments[0], row, text));
-        out.set(row, Datum::of<std::string_view>(text));
+Status build_jsonb_object(const ArgumentRow& call, std::string& out) {
+    if (call.size() % 2) return odd_arguments("jsonb_build_object");
+    JsonTree tree = JsonTree::object();
+    for (std::size_t at = 0; at < call.size(); at += 2) {
+        if (call.is_null(at))
+            return error(SqlState::kInvalidParameterValue, "argument {}: key must not be null",
+                         at + 1);
+        std::string key = TRY(object_key_of(call.context.format(), call.vectors[at], call.row));
+        tree.members.emplace_back(
+            std::move(key), TRY(tree_of(call.context.format(), call.vectors[at + 1], call.row)));
     }
+    encode_jsonb(tree, out);
     return {};
 }
-
-Status build_jsonb_array(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                         Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        JsonTree tree = JsonTree::array();
-        for (const Vector& argument : arguments)
-            tree.items.push_back(TRY(tree_of(context.format(), argument, row)));
-        set_jsonb(tree, out, row);
+Status build_json_array(const ArgumentRow& call, std::string& out) {
+    out = "[";
+    for (std::size_t at = 0; at < call.size(); ++at) {
+        if (at) out += ", ";
+        TRY(json_text_of(call.context.format(), call.vectors[at], call.row, out));
     }
+    out += ']';
     return {};
 }
-Status build_jsonb_object(EvalContext& context, std::span<const Vector> arguments,
-                          std::size_t count, Vector& out) {
-    if (arguments.size() % 2) return odd_arguments("jsonb_build_object");
-    for (std::size_t row = 0; row < count; ++row) {
-        JsonTree tree = JsonTree::object();
-        for (std::size_t at = 0; at < arguments.size(); at += 2) {
-            if (arguments[at].is_null(row))
-                return error(SqlState::kInvalidParameterValue, "argument {}: key must not be null",
-                             at + 1);
-            std::string key = TRY(object_key_of(context.format(), arguments[at], row));
-            tree.members.emplace_back(std::move(key),
-                                      TRY(tree_of(context.format(), arguments[at + 1], row)));
+Status build_json_object(const ArgumentRow& call, std::string& out) {
+    if (call.size() % 2) return odd_arguments("json_build_object");
+    out = "{";
+    for (std::size_t at = 0; at < call.size(); at += 2) {
+        if (call.is_null(at)) {
+            return error(SqlState::kInvalidParameterValue, "argument {} cannot be null", at + 1)
+                .hint("Object keys should be text.");
         }
-        set_jsonb(tree, out, row);
+        if (at) out += ", ";
+        append_json_string(TRY(object_key_of(call.context.format(), call.vectors[at], call.row)),
+                           out);
+        out += " : ";
+        TRY(json_text_of(call.context.format(), call.vectors[at + 1], call.row, out));
     }
-    return {};
-}
-Status build_json_array(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                        Vector& out) {
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        text = "[";
-        for (std::size_t at = 0; at < arguments.size(); ++at) {
-            if (at) text += ", ";
-            TRY(json_text_of(context.format(), arguments[at], row, text));
-        }
-        text += ']';
-        out.set(row, Datum::of<std::string_view>(text));
-    }
-    return {};
-}
-Status build_json_object(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                         Vector& out) {
-    if (arguments.size() % 2) return odd_arguments("json_build_object");
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        text = "{";
-        for (std::size_t at = 0; at < arguments.size(); at += 2) {
-            if (arguments[at].is_null(row)) {
-                return error(SqlState::kInvalidParameterValue, "argument {} cannot be null", at + 1)
-                    .hint("Object keys should be text.");
-            }
-            if (at) text += ", ";
-            append_json_string(TRY(object_key_of(context.format(), arguments[at], row)), text);
-            text += " : ";
-            TRY(json_text_of(context.format(), arguments[at + 1], row, text));
-        }
-        text += '}';
-        out.set(row, Datum::of<std::string_view>(text));
-    }
+    out += '}';
     return {};
 }
 
@@ -114,41 +81,43 @@ constexpr FunctionSpec kBuildFunctions[] = {
         3154, "array_to_json(anyarray, boolean) -> json", vectorise<array_as_json>,
         "Converts an array to json, optionally with a line break between top-level elements.",
         {"SELECT array_to_json(ARRAY[1, 2], true)", "[1,\n 2]"})),
-    format_dependent(function(
-        3787, "to_jsonb(anyelement) -> jsonb", to_jsonb, "Converts any SQL value to jsonb.",
-        {"SELECT to_jsonb('Fred said \"Hi.\"'::text)", "\"Fred said \\\"Hi.\\\"\""})),
-    format_dependent(function(3176, "to_json(anyelement) -> json", to_json,
+    format_dependent(
+        function(3787, "to_jsonb(anyelement) -> jsonb", row_by_row<to_jsonb, 1>,
+                 "Converts any SQL value to jsonb.",
+                 {"SELECT to_jsonb('Fred said \"Hi.\"'::text)", "\"Fred said \\\"Hi.\\\"\""})),
+    format_dependent(function(3176, "to_json(anyelement) -> json", row_by_row<to_json, 1>,
                               "Converts any SQL value to json.", {"SELECT to_json(1.50)", "1.50"})),
     format_dependent(
-        function(3153, "array_to_json(anyarray) -> json", to_json, "Converts an array to json.",
+        function(3153, "array_to_json(anyarray) -> json", row_by_row<to_json, 1>,
+                 "Converts an array to json.",
                  {"SELECT array_to_json('{{1,5},{99,100}}'::int[])", "[[1,5],[99,100]]"})),
-    on_null(
-        format_dependent(function(3271, "jsonb_build_array(variadic \"any\") -> jsonb",
-                                  build_jsonb_array, "Builds a JSON array from the arguments.",
-                                  {"SELECT jsonb_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
-    on_null(format_dependent(function(3272, "jsonb_build_array() -> jsonb", build_jsonb_array,
-                                      "Builds an empty JSON array.",
-                                      {"SELECT jsonb_build_array()", "[]"}))),
     on_null(format_dependent(
-        function(3273, "jsonb_build_object(variadic \"any\") -> jsonb", build_jsonb_object,
-                 "Builds a JSON object from alternating keys and values.",
-                 {"SELECT jsonb_build_object('foo', 1, 'bar', 2)", "{\"bar\": 2, \"foo\": 1}"}))),
-    on_null(format_dependent(function(3274, "jsonb_build_object() -> jsonb", build_jsonb_object,
-                                      "Builds an empty JSON object.",
-                                      {"SELECT jsonb_build_object()", "{}"}))),
-    on_null(
-        format_dependent(function(3198, "json_build_array(variadic \"any\") -> json",
-                                  build_json_array, "Builds a JSON array from the arguments.",
-                                  {"SELECT json_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
-    on_null(format_dependent(function(3199, "json_build_array() -> json", build_json_array,
-                                      "Builds an empty JSON array.",
+        function(3271, "jsonb_build_array(variadic \"any\") -> jsonb",
+                 row_by_row<build_jsonb_array>, "Builds a JSON array from the arguments.",
+                 {"SELECT jsonb_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
+    on_null(format_dependent(function(3272, "jsonb_build_array() -> jsonb",
+                                      row_by_row<build_jsonb_array>, "Builds an empty JSON array.",
+                                      {"SELECT jsonb_build_array()", "[]"}))),
+    on_null(format_dependent(function(
+        3273, "jsonb_build_object(variadic \"any\") -> jsonb", row_by_row<build_jsonb_object>,
+        "Builds a JSON object from alternating keys and values.",
+        {"SELECT jsonb_build_object('foo', 1, 'bar', 2)", "{\"bar\": 2, \"foo\": 1}"}))),
+    on_null(format_dependent(
+        function(3274, "jsonb_build_object() -> jsonb", row_by_row<build_jsonb_object>,
+                 "Builds an empty JSON object.", {"SELECT jsonb_build_object()", "{}"}))),
+    on_null(format_dependent(
+        function(3198, "json_build_array(variadic \"any\") -> json", row_by_row<build_json_array>,
+                 "Builds a JSON array from the arguments.",
+                 {"SELECT json_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
+    on_null(format_dependent(function(3199, "json_build_array() -> json",
+                                      row_by_row<build_json_array>, "Builds an empty JSON array.",
                                       {"SELECT json_build_array()", "[]"}))),
     on_null(format_dependent(
-        function(3200, "json_build_object(variadic \"any\") -> json", build_json_object,
+        function(3200, "json_build_object(variadic \"any\") -> json", row_by_row<build_json_object>,
                  "Builds a JSON object from alternating keys and values.",
                  {"SELECT json_build_object('foo', 1, 'bar', 2)", "{\"foo\" : 1, \"bar\" : 2}"}))),
-    on_null(format_dependent(function(3201, "json_build_object() -> json", build_json_object,
-                                      "Builds an empty JSON object.",
+    on_null(format_dependent(function(3201, "json_build_object() -> json",
+                                      row_by_row<build_json_object>, "Builds an empty JSON object.",
                                       {"SELECT json_build_object()", "{}"}))),
 };
 

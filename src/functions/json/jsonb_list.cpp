@@ -2,6 +2,7 @@
 
 #include <set>
 #include "common/stop_point.h"
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
 #include "functions/json/containment_matcher.h"
@@ -328,39 +329,31 @@ Status insert_path(Bytes value, Bytes path, Bytes added, bool after, std::string
 }
 
 /// Implements jsonb_set_lax: like jsonb_set, but the last argument specifies how to treat a new value of SQL NULL.
-Status set_path_lax(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                    Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row) || arguments[1].is_null(row) || arguments[3].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        Bytes target = arguments[0].at(row).as<Bytes>(), path = arguments[1].at(row).as<Bytes>();
-        Bytes treatment = arguments[4].is_null(row) ? Bytes() : arguments[4].at(row).as<Bytes>();
-        bool create = arguments[3].at(row).as<bool>();
-        std::string bytes;
-        if (!arguments[2].is_null(row) && !arguments[4].is_null(row)) {
-            TRY(set_path(target, path, arguments[2].at(row).as<Bytes>(), create, bytes));
-        } else if (treatment == "use_json_null") {
-            TRY(set_path(target, path, Bytes("\0", 1), create, bytes));
-        } else if (treatment == "delete_key") {
-            TRY(delete_path(target, path, bytes));
-        } else if (treatment == "return_target") {
-            bytes = target;
-        } else if (treatment == "raise_exception") {
-            return Error(SqlState::kNullValueNotAllowed, "JSON value must not be null")
-                .detail("Exception was raised because null_value_treatment is \"raise_exception\".")
-                .hint(
-                    "To avoid, either change the null_value_treatment argument or ensure that an "
-                    "SQL NULL is not passed.");
-        } else {
-            return Error(SqlState::kInvalidParameterValue,
-                         "null_value_treatment must be \"delete_key\", \"return_target\", "
-                         "\"use_json_null\", or \"raise_exception\"");
-        }
-        out.set(row, Datum::of<Bytes>(bytes));
+Result<bool> set_path_lax(const ArgumentRow& call, std::string& out) {
+    if (call.is_null(0) || call.is_null(1) || call.is_null(3)) return false;
+    Bytes target = call.bytes(0), path = call.bytes(1);
+    Bytes treatment = call.is_null(4) ? Bytes() : call.bytes(4);
+    bool create = call.datum(3).as<bool>();
+    if (!call.is_null(2) && !call.is_null(4)) {
+        TRY(set_path(target, path, call.bytes(2), create, out));
+    } else if (treatment == "use_json_null") {
+        TRY(set_path(target, path, Bytes("\0", 1), create, out));
+    } else if (treatment == "delete_key") {
+        TRY(delete_path(target, path, out));
+    } else if (treatment == "return_target") {
+        out = target;
+    } else if (treatment == "raise_exception") {
+        return Error(SqlState::kNullValueNotAllowed, "JSON value must not be null")
+            .detail("Exception was raised because null_value_treatment is \"raise_exception\".")
+            .hint(
+                "To avoid, either change the null_value_treatment argument or ensure that an "
+                "SQL NULL is not passed.");
+    } else {
+        return Error(SqlState::kInvalidParameterValue,
+                     "null_value_treatment must be \"delete_key\", \"return_target\", "
+                     "\"use_json_null\", or \"raise_exception\"");
     }
-    return {};
+    return true;
 }
 
 void jsonb_strip(JsonTree& tree, bool in_arrays) {
@@ -454,7 +447,7 @@ constexpr FunctionSpec kJsonbFunctions[] = {
         5054,
         "jsonb_set_lax(jsonb, text[], jsonb, boolean = true, text = use_json_null) -> "
         "jsonb",
-        set_path_lax,
+        row_by_row<set_path_lax>,
         "Like jsonb_set, but the last argument specifies how to treat a new value of SQL NULL.",
         {"SELECT jsonb_set_lax('{\"a\": 1}', '{a}', null, true, 'delete_key')", "{}"})),
     function(

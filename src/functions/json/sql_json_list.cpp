@@ -1,3 +1,4 @@
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/populate.h"
 #include "functions/json/returning.h"
@@ -61,18 +62,8 @@ Status make_array(EvalContext& context, std::span<const Vector> arguments, std::
     return {};
 }
 
-Status make_scalar(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                   Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        std::string text;
-        TRY(json_text_of(context.format(), arguments[0], row, text));
-        out.set(row, Datum::of<Bytes>(text));
-    }
-    return {};
+Status make_scalar(const ArgumentRow& call, std::string& out) {
+    return json_text_of(call.context.format(), call.vectors[0], call.row, out);
 }
 
 /// Returns the JSON text held by a string, bytea, json or jsonb value.
@@ -139,8 +130,8 @@ constexpr FunctionSpec kSqlJsonFunctions[] = {
     on_null(format_dependent(internal(15212, "aerolith.json_array(boolean) -> json", make_array))),
     on_null(format_dependent(
         internal(15213, "aerolith.json_array(boolean, variadic \"any\") -> json", make_array))),
-    on_null(
-        format_dependent(internal(15214, "aerolith.json_scalar(\"any\") -> json", make_scalar))),
+    on_null(format_dependent(
+        internal(15214, "aerolith.json_scalar(\"any\") -> json", row_by_row<make_scalar, 1>))),
     on_null(internal(15215, "aerolith.json_serialize(\"any\") -> text", read_json)),
     on_null(internal(15216, "aerolith.json(\"any\", boolean) -> json", read_json)),
     on_null(internal(15217, "aerolith.json_text(\"any\") -> json", read_json)),

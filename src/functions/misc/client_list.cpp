@@ -2,6 +2,7 @@
 
 #include "functions/eval_context.h"
 #include "functions/families.h"
+#include "functions/set/value_rows.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/numeric/numeric.h"
@@ -71,32 +72,15 @@ std::string_view describe(char category) {
     }
 }
 
-class KeywordRows final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext&, std::span<const Value>) {
-        return std::unique_ptr<SetSource>(new KeywordRows);
-    }
-    Status next(EvalContext&, Chunk& out) override {
-        out = {};
-        for (Oid type :
-             {type_oid::kText, type_oid::kChar, type_oid::kBool, type_oid::kText, type_oid::kText})
-            out.columns.emplace_back(Type{type}, kVectorSize);
-        for (; given_ < std::size(kSqlWords) && out.size < kVectorSize; ++given_, ++out.size) {
-            const SqlWord& keyword = kSqlWords[given_];
-            const std::string_view label = keyword.is_label ? "can be bare label" : "requires AS";
-            out.columns[0].set_value(out.size, Value::text(keyword.word));
-            out.columns[1].set_value(
-                out.size, Value::of<std::string_view>({type_oid::kChar}, {&keyword.category, 1}));
-            out.columns[2].set_value(out.size, Value::boolean(keyword.is_label));
-            out.columns[3].set_value(out.size, Value::text(describe(keyword.category)));
-            out.columns[4].set_value(out.size, Value::text(label));
-        }
-        return {};
-    }
-
-  private:
-    std::size_t given_ = 0;
-};
+Result<std::unique_ptr<SetSource>> open_keywords(EvalContext&, std::span<const Value>) {
+    PendingRows rows;
+    for (const SqlWord& keyword : kSqlWords)
+        rows.push_back({Value::text(keyword.word),
+                        Value::of<std::string_view>({type_oid::kChar}, {&keyword.category, 1}),
+                        Value::boolean(keyword.is_label), Value::text(describe(keyword.category)),
+                        Value::text(keyword.is_label ? "can be bare label" : "requires AS")});
+    return listed_rows(std::move(rows));
+}
 
 constexpr std::pair<std::string_view, Oid> kKeywordColumns[] = {{"word", type_oid::kText},
                                                                 {"catcode", type_oid::kChar},
@@ -110,7 +94,7 @@ constexpr SetFunctionSpec kClientSets[] = {
      .summary = "Lists the SQL keywords and their categories.",
      .columns = kKeywordColumns,
      .volatility = Volatility::kStable,
-     .open = KeywordRows::open},
+     .open = open_keywords},
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "functions/eval_context.h"
 #include "functions/families.h"
 #include "functions/misc/input_errors.h"
+#include "functions/set/value_rows.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/type_info.h"
@@ -51,34 +52,19 @@ Status input_is_valid(EvalContext& context, std::span<const Vector> arguments, s
     return {};
 }
 
-class InputErrorRow final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext& context,
-                                                   std::span<const Value> arguments) {
-        const Type type = TRY(type_for_input(arguments[1].as<std::string_view>(), context));
-        auto row = std::make_unique<InputErrorRow>();
-        if (const auto failure =
-                TRY(input_error_of(arguments[0].as<std::string_view>(), type, context))) {
-            const Diagnostic& fields = failure->diagnostic();
-            row->fields_ = {fields.message, fields.detail, fields.hint,
-                            std::string(sqlstate_code(failure->state()))};
-        }
-        return std::unique_ptr<SetSource>(std::move(row));
-    }
-
-    Status next(EvalContext&, Chunk& out) override {
-        out = {};
-        for (const std::string& field : fields_)
-            out.columns.push_back(Vector::constant(field.empty() ? Value::null({type_oid::kText})
-                                                                 : Value::text(field)));
-        out.size = std::exchange(is_done_, true) ? 0 : 1;
-        return {};
-    }
-
-  private:
-    std::array<std::string, 4> fields_;
-    bool is_done_ = false;
-};
+Result<std::unique_ptr<SetSource>> open_input_error(EvalContext& context,
+                                                    std::span<const Value> arguments) {
+    const Type type = TRY(type_for_input(arguments[1].as<std::string_view>(), context));
+    std::array<std::string_view, 4> fields;
+    const auto failure = TRY(input_error_of(arguments[0].as<std::string_view>(), type, context));
+    if (failure)
+        fields = {failure->message(), failure->diagnostic().detail, failure->diagnostic().hint,
+                  sqlstate_code(failure->state())};
+    PendingRows rows(1);
+    for (const std::string_view field : fields)
+        rows[0].push_back(field.empty() ? Value::null({type_oid::kText}) : Value::text(field));
+    return listed_rows(std::move(rows));
+}
 
 std::optional<std::int32_t> base_type_of_domain(std::int32_t type) {
     if (!find_type(static_cast<Oid>(type))) return std::nullopt;
@@ -105,7 +91,7 @@ constexpr SetFunctionSpec kInputSets[] = {
      .summary = "Error that a string causes as input for the named type, or a row of nulls.",
      .columns = kInputErrorColumns,
      .volatility = Volatility::kStable,
-     .open = InputErrorRow::open},
+     .open = open_input_error},
 };
 
 }  // namespace

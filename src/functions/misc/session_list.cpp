@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "common/version.h"
+#include "functions/argument_row.h"
 #include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "functions/misc/domain_value.h"
@@ -76,22 +77,12 @@ Result<bool> current_setting_if_set(EvalContext& context, std::string_view name,
     return true;
 }
 /// A NULL value resets the setting, and a NULL third argument means false.
-Status set_config(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                  Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row))
-            return Error(SqlState::kNullValueNotAllowed, "SET requires parameter name");
-        const bool is_local = !arguments[2].is_null(row) && arguments[2].at(row).as<bool>();
-        if (arguments[1].is_null(row)) {
-            const auto name = arguments[0].at(row).as<std::string_view>();
-            out.set_value(row, Value::text(TRY(context.reset_setting(name, is_local))));
-            continue;
-        }
-        const std::string shown =
-            TRY(context.set_setting(arguments[0].at(row).as<std::string_view>(),
-                                    arguments[1].at(row).as<std::string_view>(), is_local));
-        out.set(row, Datum::of<std::string_view>(shown));
-    }
+Status set_config(const ArgumentRow& call, std::string& out) {
+    if (call.is_null(0))
+        return Error(SqlState::kNullValueNotAllowed, "SET requires parameter name");
+    const bool is_local = !call.is_null(2) && call.datum(2).as<bool>();
+    out = TRY(call.is_null(1) ? call.context.reset_setting(call.bytes(0), is_local)
+                              : call.context.set_setting(call.bytes(0), call.bytes(1), is_local));
     return {};
 }
 
@@ -198,23 +189,14 @@ Status sleep_an_interval(EvalContext& context, Interval length, std::string& out
     return sleep_until(context, *end, out);
 }
 
-Status format_type_name(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                        Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        std::int32_t typmod =
-            arguments[1].is_null(row) ? -1 : arguments[1].at(row).as<std::int32_t>();
-        const auto oid = static_cast<Oid>(arguments[0].at(row).as<std::int32_t>());
-        std::string name = shown_type_name(context, {oid, typmod});
-        // Without a modifier, the names "character" and "bit" would imply a length of 1.
-        if (typmod < 0 && !arguments[1].is_null(row)) {
-            if (name == "character" || name == "character[]") name.replace(0, 9, "bpchar");
-            if (name == "bit" || name == "bit[]") name.replace(0, 3, "\"bit\"");
-        }
-        out.set(row, Datum::of<std::string_view>(name));
+Status format_type_name(const ArgumentRow& call, std::string& out) {
+    std::int32_t typmod = call.is_null(1) ? -1 : call.datum(1).as<std::int32_t>();
+    const auto oid = static_cast<Oid>(call.datum(0).as<std::int32_t>());
+    out = shown_type_name(call.context, {oid, typmod});
+    // Without a modifier, the names "character" and "bit" would imply a length of 1.
+    if (typmod < 0 && !call.is_null(1)) {
+        if (out == "character" || out == "character[]") out.replace(0, 9, "bpchar");
+        if (out == "bit" || out == "bit[]") out.replace(0, 3, "\"bit\"");
     }
     return {};
 }
@@ -259,7 +241,7 @@ constexpr FunctionSpec kSessionFunctions[] = {
         "Current value of a setting, or null if it does not exist and the second argument is true.",
         {})),
     in_turn(on_null(
-        function(2078, "set_config(text, text, boolean) -> text", set_config,
+        function(2078, "set_config(text, text, boolean) -> text", row_by_row<set_config>,
                  "Changes a setting for the session, or only for the transaction if the third "
                  "argument is true.",
                  {}))),
@@ -308,9 +290,10 @@ constexpr FunctionSpec kSessionFunctions[] = {
     on_null(stable(internal(kDomainValueFunction, "aerolith.domain_value(\"any\", oid) -> text",
                             domain_value,
                             "Checks a value against the constraints of a domain and returns it."))),
-    on_null(stable(function(1081, "format_type(oid, integer) -> text", format_type_name,
-                            "SQL name of a data type, given its OID and type modifier.",
-                            {"SELECT format_type(23, NULL)", "integer"}))),
+    on_null(
+        stable(function(1081, "format_type(oid, integer) -> text", row_by_row<format_type_name, 1>,
+                        "SQL name of a data type, given its OID and type modifier.",
+                        {"SELECT format_type(23, NULL)", "integer"}))),
 };
 
 }  // namespace

@@ -1,3 +1,4 @@
+#include "functions/argument_row.h"
 #include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/spec.h"
@@ -61,62 +62,55 @@ Error nested_dimensions() {
 }
 
 /// Implements array_fill. The arguments are the element, the dimensions and, optionally, the lower bounds.
-Status fill_array(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[1].is_null(row) || (arguments.size() > 2 && arguments[2].is_null(row))) {
-            return Error(SqlState::kNullValueNotAllowed,
-                         "dimension array or low bound array cannot be null");
-        }
-        std::vector<ArrayDimension> dimensions;
-        ArrayView sizes(arguments[1].at(row).as<std::string_view>());
-        if (sizes.dimension_count() > 1) return nested_dimensions();
-        for (ArrayView::Cursor size = sizes.elements(); size.next();) {
-            if (size.is_null())
-                return Error(SqlState::kNullValueNotAllowed, "dimension values cannot be null");
-            dimensions.push_back({size.datum().as<std::int32_t>(), 1});
-        }
-        if (dimensions.size() > static_cast<std::size_t>(kMaxArrayDimensions))
-            return too_many_dimensions(dimensions.size());
-        if (arguments.size() > 2) {
-            ArrayView lower(arguments[2].at(row).as<std::string_view>());
-            if (lower.dimension_count() > 1) return nested_dimensions();
-            if (has_null_element(lower))
-                return Error(SqlState::kNullValueNotAllowed, "dimension values cannot be null");
-            if (lower.size() != dimensions.size()) {
-                return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts")
-                    .detail("Low bound array has different size than dimensions array.");
-            }
-            std::size_t at = 0;
-            for (ArrayView::Cursor bound = lower.elements(); bound.next();)
-                dimensions[at++].lower = bound.datum().as<std::int32_t>();
-        }
-        std::size_t total = 1;
-        for (const ArrayDimension& dimension : dimensions) {
-            if (dimension.size < 0 ||
-                (total *= static_cast<std::size_t>(dimension.size)) > 134217727) {
-                return Error(SqlState::kProgramLimitExceeded,
-                             "array size exceeds the maximum allowed (134217727)");
-            }
-        }
-        for (const ArrayDimension& dimension : dimensions) {
-            if (std::int64_t{dimension.lower} + dimension.size > INT32_MAX)
-                return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
-                             dimension.lower);
-        }
-        ArrayBuilder builder(type_info(out.type().oid).element);
-        for (std::size_t i = 0; i < total && !dimensions.empty(); ++i) {
-            if (arguments[0].is_null(row))
-                builder.add_null();
-            else
-                builder.add(arguments[0].at(row));
-        }
-        std::string bytes;
-        if (total == 0 || dimensions.empty())
-            ArrayBuilder(type_info(out.type().oid).element).finish(bytes);
-        else
-            builder.finish(dimensions, bytes);
-        out.set(row, Datum::of<std::string_view>(bytes));
+Status fill_array(const ArgumentRow& call, std::string& out) {
+    if (call.is_null(1) || (call.size() > 2 && call.is_null(2))) {
+        return Error(SqlState::kNullValueNotAllowed,
+                     "dimension array or low bound array cannot be null");
     }
+    std::vector<ArrayDimension> dimensions;
+    ArrayView sizes(call.bytes(1));
+    if (sizes.dimension_count() > 1) return nested_dimensions();
+    for (ArrayView::Cursor size = sizes.elements(); size.next();) {
+        if (size.is_null())
+            return Error(SqlState::kNullValueNotAllowed, "dimension values cannot be null");
+        dimensions.push_back({size.datum().as<std::int32_t>(), 1});
+    }
+    if (dimensions.size() > static_cast<std::size_t>(kMaxArrayDimensions))
+        return too_many_dimensions(dimensions.size());
+    if (call.size() > 2) {
+        ArrayView lower(call.bytes(2));
+        if (lower.dimension_count() > 1) return nested_dimensions();
+        if (has_null_element(lower))
+            return Error(SqlState::kNullValueNotAllowed, "dimension values cannot be null");
+        if (lower.size() != dimensions.size()) {
+            return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts")
+                .detail("Low bound array has different size than dimensions array.");
+        }
+        std::size_t at = 0;
+        for (ArrayView::Cursor bound = lower.elements(); bound.next();)
+            dimensions[at++].lower = bound.datum().as<std::int32_t>();
+    }
+    std::size_t total = 1;
+    for (const ArrayDimension& dimension : dimensions) {
+        if (dimension.size < 0 || (total *= static_cast<std::size_t>(dimension.size)) > 134217727) {
+            return Error(SqlState::kProgramLimitExceeded,
+                         "array size exceeds the maximum allowed (134217727)");
+        }
+    }
+    for (const ArrayDimension& dimension : dimensions) {
+        if (std::int64_t{dimension.lower} + dimension.size > INT32_MAX)
+            return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
+                         dimension.lower);
+    }
+    ArrayBuilder builder(type_info(call.result_type).element);
+    for (std::size_t i = 0; i < total && !dimensions.empty(); ++i) {
+        if (call.is_null(0))
+            builder.add_null();
+        else
+            builder.add(call.datum(0));
+    }
+    if (total == 0) dimensions.clear();
+    builder.finish(dimensions, out);
     return {};
 }
 
@@ -165,18 +159,21 @@ Status overlaps(EvalContext&, std::span<const Vector> arguments, std::size_t cou
 }
 
 constexpr FunctionSpec kSmallFunctions[] = {
-    stable(function(1269, "pg_column_size(\"any\") -> integer", column_size, "Number of bytes used to store a value.",
-                    {"SELECT pg_column_size(1)", "4"})),
+    stable(function(1269, "pg_column_size(\"any\") -> integer", column_size,
+                    "Number of bytes used to store a value.", {"SELECT pg_column_size(1)", "4"})),
     stable(function(kColumnCompressionFunction, "pg_column_compression(\"any\") -> text",
-                    compression_in_memory, "Compression method of a stored value, or null if it is not compressed.",
+                    compression_in_memory,
+                    "Compression method of a stored value, or null if it is not compressed.",
                     {"SELECT pg_column_compression(1) IS NULL", "t"})),
     stable(internal(kStoredCompressionFunction, "aerolith.stored_compression(\"any\") -> text",
                     stored_compression)),
-    on_null(function(1193, "array_fill(anyelement, integer[]) -> anyarray", fill_array,
-                     "Creates an array of the given dimensions, filled with one value.", {"SELECT array_fill(7, array[2])", "{7,7}"})),
-    on_null(function(1286, "array_fill(anyelement, integer[], integer[]) -> anyarray", fill_array,
-                     "Creates an array of the given dimensions and lower bounds, filled with one value.",
-                     {"SELECT array_fill(7, array[2], array[2])", "[2:3]={7,7}"})),
+    on_null(function(1193, "array_fill(anyelement, integer[]) -> anyarray", row_by_row<fill_array>,
+                     "Creates an array of the given dimensions, filled with one value.",
+                     {"SELECT array_fill(7, array[2])", "{7,7}"})),
+    on_null(function(
+        1286, "array_fill(anyelement, integer[], integer[]) -> anyarray", row_by_row<fill_array>,
+        "Creates an array of the given dimensions and lower bounds, filled with one value.",
+        {"SELECT array_fill(7, array[2], array[2])", "[2:3]={7,7}"})),
     on_null(internal(2041,
                      "overlaps(timestamp without time zone, timestamp without time zone, timestamp "
                      "without time zone, timestamp without time zone) -> boolean",

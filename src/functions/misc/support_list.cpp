@@ -1,6 +1,7 @@
 // Functions behind PostgreSQL's operators and aggregates that have no family of their own. User-defined aggregates and
 // the views in old dumps call them by name.
 #include "common/name_list.h"
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/similar.h"
@@ -42,19 +43,8 @@ Result<T> plus_one(T number) {
 }
 
 /// A NULL escape character means the default one.
-Status similar_escape(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                      Vector& out) {
-    detail::propagate_nulls(arguments.first(1), count, out);
-    for (std::size_t row = 0; row < count; ++row) {
-        if (out.is_null(row)) continue;
-        std::string pattern;
-        TRY(similar_to_escape_by(
-            arguments[0].at(row).as<std::string_view>(),
-            arguments[1].is_null(row) ? "\\" : arguments[1].at(row).as<std::string_view>(),
-            pattern));
-        out.set(row, Datum::of<std::string_view>(pattern));
-    }
-    return {};
+Status similar_escape(const ArgumentRow& call, std::string& out) {
+    return similar_to_escape_by(call.bytes(0), call.is_null(1) ? "\\" : call.bytes(1), out);
 }
 
 std::int32_t xid_of_xid8(std::int64_t id) {
@@ -200,7 +190,7 @@ constexpr FunctionSpec kSupportFunctions[] = {
     internal(2516, "boolor_statefunc(boolean, boolean) -> boolean", vectorise<either_true>),
     internal(766, "int4inc(integer) -> integer", vectorise<plus_one<std::int32_t>>),
     internal(1219, "int8inc(bigint) -> bigint", vectorise<plus_one<std::int64_t>>),
-    on_null(internal(1623, "similar_escape(text, text) -> text", similar_escape)),
+    on_null(internal(1623, "similar_escape(text, text) -> text", row_by_row<similar_escape, 1>)),
     internal(5096, "xid8cmp(xid8, xid8) -> integer", compare_typed),
     internal(3251, "pg_lsn_cmp(pg_lsn, pg_lsn) -> integer", compare_typed),
     internal(5071, "xid(xid8) -> xid", vectorise<xid_of_xid8>),

@@ -1,5 +1,6 @@
 #include "types/record/record.h"
 
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/to_json.h"
 #include "functions/misc/order_key.h"
@@ -15,22 +16,9 @@ Result<std::int32_t> compare_record_values(std::string_view left, std::string_vi
     return compare_records(left, right);
 }
 
-Status row_to_json(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                   Vector& out) {
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        bool pretty =
-            arguments.size() > 1 && !arguments[1].is_null(row) && arguments[1].at(row).as<bool>();
-        if (arguments[0].is_null(row) || (arguments.size() > 1 && arguments[1].is_null(row))) {
-            out.set_null(row);
-            continue;
-        }
-        text.clear();
-        TRY(append_record_json(context.format(), arguments[0].type().oid,
-                               arguments[0].at(row).as<std::string_view>(), pretty, text));
-        out.set(row, Datum::of<std::string_view>(text));
-    }
-    return {};
+Status row_to_json(const ArgumentRow& call, std::string& out) {
+    const bool pretty = call.size() > 1 && call.datum(1).as<bool>();
+    return append_record_json(call.context.format(), call.type(0), call.bytes(0), pretty, out);
 }
 
 Status reject_order_call(EvalContext&, std::span<const Vector>, std::size_t, Vector&) {
@@ -63,11 +51,11 @@ constexpr FunctionSpec kRecordFunctions[] = {
                                "aerolith_order_operand(anyelement, integer) -> anyelement",
                                reject_order_call))),
     internal(2987, "btrecordcmp(record, record) -> integer", vectorise<compare_record_values>),
-    format_dependent(function(3155, "row_to_json(record) -> json", row_to_json,
+    format_dependent(function(3155, "row_to_json(record) -> json", row_by_row<row_to_json, 2>,
                               "Converts a row to a JSON object.",
                               {"SELECT row_to_json(row(1, 'foo'))", "{\"f1\":1,\"f2\":\"foo\"}"})),
     format_dependent(function(
-        3156, "row_to_json(record, boolean) -> json", row_to_json,
+        3156, "row_to_json(record, boolean) -> json", row_by_row<row_to_json, 2>,
         "Converts a row to a JSON object, optionally with a line break between top-level fields.",
         {"SELECT row_to_json(row(1), false)", "{\"f1\":1}"})),
 };

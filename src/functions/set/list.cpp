@@ -193,27 +193,14 @@ Opened generate_subscripts(EvalContext&, std::span<const Value> arguments) {
 Opened string_to_table(EvalContext&, std::span<const Value> arguments) {
     auto rows = std::make_unique<ReadyRows>(type_oid::kText);
     if (arguments[0].is_null()) return std::unique_ptr<SetSource>(std::move(rows));
-    std::string_view text = arguments[0].as<std::string_view>();
     auto add = [&](std::string_view part) {
         bool is_null = arguments.size() == 3 && !arguments[2].is_null() &&
                        part == arguments[2].as<std::string_view>();
         rows->rows.push_back(is_null ? Value::null({type_oid::kText}) : Value::text(part));
     };
-    if (text.empty()) return std::unique_ptr<SetSource>(std::move(rows));
-    if (arguments[1].is_null()) {
-        for (std::size_t at = 0; at < text.size(); at += utf8_length(text[at]))
-            add(text.substr(at, utf8_length(text[at])));
-    } else if (std::string_view delimiter = arguments[1].as<std::string_view>();
-               delimiter.empty()) {
-        add(text);
-    } else {
-        for (std::size_t at = 0;;) {
-            std::size_t end = find_part(text, delimiter, at);
-            add(text.substr(at, end - at));
-            if (end == text.npos) break;
-            at = end + delimiter.size();
-        }
-    }
+    std::optional<std::string_view> delimiter;
+    if (!arguments[1].is_null()) delimiter = arguments[1].as<std::string_view>();
+    each_field(arguments[0].as<std::string_view>(), delimiter, add);
     return std::unique_ptr<SetSource>(std::move(rows));
 }
 

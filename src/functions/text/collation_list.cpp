@@ -1,5 +1,6 @@
 #include "functions/text/collation_list.h"
 
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/collated_case.h"
@@ -38,19 +39,8 @@ Status with_mapped_strings(EvalContext& context, std::span<const Vector> argumen
     return {};
 }
 
-Status with_collation_tags(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                           Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        std::string tagged;
-        append_with_collation_tag(
-            arguments[0].type().oid, arguments[0].at(row).as<std::string_view>(),
-            find_collation(arguments[1].at(row).as<std::string_view>()), tagged);
-        out.set(row, Datum::of<std::string_view>(tagged));
-    }
+Status with_collation_tags(const ArgumentRow& call, std::string& out) {
+    append_with_collation_tag(call.type(0), call.bytes(0), find_collation(call.bytes(1)), out);
     return {};
 }
 
@@ -91,7 +81,7 @@ constexpr FunctionSpec kCollationFunctions[] = {
              "aerolith.comparison_key(anyelement, text) -> anyelement",
              with_mapped_strings<append_comparison_key>),
     internal(collation_function::kClassKey, "aerolith.class_key(anyelement, text) -> anyelement",
-             with_collation_tags),
+             row_by_row<with_collation_tags, 1>),
     internal(collation_function::kOfKey, "aerolith.of_collation_key(anyelement) -> anyelement",
              with_mapped_strings<append_text_of_key>),
     on_null(stable(function(collation_function::kCollationFor, "pg_collation_for(\"any\") -> text",

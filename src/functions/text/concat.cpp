@@ -1,3 +1,4 @@
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/registry.h"
 #include "functions/spec.h"
@@ -9,50 +10,32 @@
 namespace aerolith {
 namespace {
 
-void append_printed(EvalContext& context, const Vector& vector, std::size_t row, std::string& out) {
-    const TypeInfo& type = type_info(vector.type().oid);
-    type.print(vector.at(row), context.format(), out);
+void append_printed(const ArgumentRow& call, std::size_t at, std::string& out) {
+    type_info(call.type(at)).print(call.datum(at), call.context.format(), out);
 }
 
-Status concat_all(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                  Vector& out) {
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        text.clear();
-        for (const Vector& argument : arguments)
-            if (!argument.is_null(row)) append_printed(context, argument, row, text);
-        out.set(row, Datum::of<std::string_view>(text));
-    }
+Status concat_all(const ArgumentRow& call, std::string& out) {
+    for (std::size_t at = 0; at < call.size(); ++at)
+        if (!call.is_null(at)) append_printed(call, at, out);
     return {};
 }
 
-Status concat_separated(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                        Vector& out) {
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        text.clear();
-        bool first = true;
-        for (const Vector& argument : arguments.subspan(1)) {
-            if (argument.is_null(row)) continue;
-            if (!first) text += arguments[0].at(row).as<std::string_view>();
-            first = false;
-            append_printed(context, argument, row, text);
-        }
-        out.set(row, Datum::of<std::string_view>(text));
+Status concat_separated(const ArgumentRow& call, std::string& out) {
+    bool first = true;
+    for (std::size_t at = 1; at < call.size(); ++at) {
+        if (call.is_null(at)) continue;
+        if (!first) out += call.bytes(0);
+        first = false;
+        append_printed(call, at, out);
     }
     return {};
 }
 
 /// Returns one argument of format() as text, or nullopt for NULL.
-std::optional<std::string> format_argument(EvalContext& context, std::span<const Vector> arguments,
-                                           std::size_t at, std::size_t row) {
-    if (arguments[at].is_null(row)) return std::nullopt;
+std::optional<std::string> format_argument(const ArgumentRow& call, std::size_t at) {
+    if (call.is_null(at)) return std::nullopt;
     std::string text;
-    append_printed(context, arguments[at], row, text);
+    append_printed(call, at, text);
     return text;
 }
 
@@ -66,8 +49,7 @@ Error too_few_arguments() {
 /// Evaluates one call of format(). A conversion has the form %[position$][-][width]type.
 class FormatCall {
   public:
-    FormatCall(EvalContext& context, std::span<const Vector> arguments, std::size_t row)
-        : context_(context), arguments_(arguments), row_(row) {}
+    explicit FormatCall(const ArgumentRow& call) : call_(call) {}
 
     Status run(std::string_view pattern, std::string& out) {
         for (std::size_t at = 0; at < pattern.size();) {
@@ -115,8 +97,8 @@ class FormatCall {
         } else {
             ++next_;
         }
-        if (next_ >= arguments_.size()) return too_few_arguments();
-        std::optional<std::string> text = format_argument(context_, arguments_, next_, row_);
+        if (next_ >= call_.size()) return too_few_arguments();
+        std::optional<std::string> text = format_argument(call_, next_);
         return text ? static_cast<std::int32_t>(std::strtol(text->c_str(), nullptr, 10)) : 0;
     }
     Status convert(std::string_view pattern, std::size_t& at, std::string& out) {
@@ -157,9 +139,9 @@ class FormatCall {
         }
         ++at;
         next_ = position ? static_cast<std::size_t>(*position) : next_ + 1;
-        if (next_ >= arguments_.size()) return too_few_arguments();
+        if (next_ >= call_.size()) return too_few_arguments();
         std::string text;
-        TRY(render(type, format_argument(context_, arguments_, next_, row_), text));
+        TRY(render(type, format_argument(call_, next_), text));
         std::size_t have = count_characters(text);
         std::size_t missing =
             static_cast<std::size_t>(width) > have ? static_cast<std::size_t>(width) - have : 0;
@@ -179,32 +161,18 @@ class FormatCall {
         if (type == 's')
             text = *value;
         else if (type == 'I')
-            quote_identifier(*value, text, context_.format().quotes_all_names);
+            quote_identifier(*value, text, call_.context.format().quotes_all_names);
         else
             quote_literal(*value, text);
         return {};
     }
 
-    EvalContext& context_;
-    std::span<const Vector> arguments_;
-    std::size_t row_;
+    const ArgumentRow& call_;
     std::size_t next_ = 0;
 };
 
-Status format_values(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                     Vector& out) {
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        text.clear();
-        TRY(FormatCall(context, arguments, row)
-                .run(arguments[0].at(row).as<std::string_view>(), text));
-        out.set(row, Datum::of<std::string_view>(text));
-    }
-    return {};
+Status format_values(const ArgumentRow& call, std::string& out) {
+    return FormatCall(call).run(call.bytes(0), out);
 }
 
 /// Applies the cast to text, which for some types differs from the output function ("true", "10.0.0.1/32").
@@ -217,7 +185,7 @@ Result<Vector> cast_to_text(EvalContext& context, const Vector& values, std::siz
         return texts;
     }
     if (values.type().oid == type_oid::kText) return values;
-    TRY(concat_all(context, {&values, 1}, count, texts));
+    TRY(row_by_row<concat_all>(context, {&values, 1}, count, texts));
     detail::propagate_nulls({&values, 1}, count, texts);
     return texts;
 }
@@ -234,18 +202,19 @@ Status over_texts(EvalContext& context, std::span<const Vector> arguments, std::
 constexpr Oid kTextConcatenation = 1258, kQuoteLiteral = 1283, kQuoteNullable = 1289;
 
 constexpr FunctionSpec kConcatFunctions[] = {
-    on_null(format_dependent(function(3058, "concat(variadic \"any\") -> text", concat_all,
-                                      "Concatenates the text forms of all non-null arguments.",
-                                      {"SELECT concat('abcde', 2, NULL, 22)", "abcde222"}))),
+    on_null(
+        format_dependent(function(3058, "concat(variadic \"any\") -> text", row_by_row<concat_all>,
+                                  "Concatenates the text forms of all non-null arguments.",
+                                  {"SELECT concat('abcde', 2, NULL, 22)", "abcde222"}))),
     on_null(format_dependent(function(
-        3059, "concat_ws(text, variadic \"any\") -> text", concat_separated,
+        3059, "concat_ws(text, variadic \"any\") -> text", row_by_row<concat_separated, 1>,
         "Concatenates the non-null arguments after the first, using the first as the separator.",
         {"SELECT concat_ws(',', 'abcde', 2, NULL, 22)", "abcde,2,22"}))),
     on_null(format_dependent(function(
-        3539, "format(text, variadic \"any\") -> text", format_values,
+        3539, "format(text, variadic \"any\") -> text", row_by_row<format_values, 1>,
         "Formats the arguments according to a format string with %s, %I and %L specifiers.",
         {"SELECT format('Hello %s, %1$s', 'World')", "Hello World, World"}))),
-    on_null(format_dependent(function(3540, "format(text) -> text", format_values,
+    on_null(format_dependent(function(3540, "format(text) -> text", row_by_row<format_values, 1>,
                                       "Evaluates a format string that takes no arguments.",
                                       {"SELECT format('100%%')", "100%"}))),
     format_dependent(

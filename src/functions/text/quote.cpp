@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
@@ -25,17 +26,11 @@ bool is_special(std::string_view word) {
     return found != std::end(kSpecialWords) && found->word == word && found->category != 'U';
 }
 
-Status nullable_literal(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                        Vector& out) {
-    VectorView view = arguments[0].view();
-    for (std::size_t row = 0; row < count; ++row) {
-        std::string text = "NULL";
-        if (!view.is_null(row)) {
-            text.clear();
-            quote_literal(view.get<std::string_view>(row), text);
-        }
-        out.set(row, Datum::of<std::string_view>(text));
-    }
+Status nullable_literal(const ArgumentRow& call, std::string& out) {
+    if (call.is_null(0))
+        out = "NULL";
+    else
+        quote_literal(call.bytes(0), out);
     return {};
 }
 
@@ -47,10 +42,12 @@ constexpr FunctionSpec kQuoteFunctions[] = {
     function(1282, "quote_ident(text) -> text", vectorise<quote_ident>,
              "Quotes a string as a SQL identifier, if quoting is necessary.",
              {"SELECT quote_ident('Foo bar')", "\"Foo bar\""}),
-    function(1283, "quote_literal(text) -> text", vectorise<quote_literal>, "Quotes a string as a SQL string literal.",
+    function(1283, "quote_literal(text) -> text", vectorise<quote_literal>,
+             "Quotes a string as a SQL string literal.",
              {"SELECT quote_literal(E'O\\'Reilly')", "'O''Reilly'"}),
-    on_null(function(1289, "quote_nullable(text) -> text", nullable_literal,
-                     "Quotes a string as a SQL string literal; returns the string NULL for null.", {"SELECT quote_nullable(NULL)", "NULL"})),
+    on_null(function(1289, "quote_nullable(text) -> text", row_by_row<nullable_literal>,
+                     "Quotes a string as a SQL string literal; returns the string NULL for null.",
+                     {"SELECT quote_nullable(NULL)", "NULL"})),
 };
 
 }  // namespace
