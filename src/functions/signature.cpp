@@ -3,16 +3,12 @@
 #include <map>
 
 #include "common/assert.h"
+#include "common/name_list.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-    while (text.starts_with(' ')) text.remove_prefix(1);
-    while (text.ends_with(' ')) text.remove_suffix(1);
-    return text;
-}
 
 const std::map<std::string_view, const TypeInfo*>& types_by_sql_name() {
     static const auto* names = [] {
@@ -38,10 +34,10 @@ Oid named_type(std::string_view name) {
 void parse_argument(std::string_view text, Signature& signature) {
     if (std::size_t equals = text.find('='); equals != text.npos) {
         ++signature.defaults;
-        text = trimmed(text.substr(0, equals));
+        text = trim_spaces(text.substr(0, equals));
     }
     bool variadic = text.starts_with("variadic ");
-    if (variadic) text = trimmed(text.substr(9));
+    if (variadic) text = trim_spaces(text.substr(9));
     Oid type = named_type(text);
     if (variadic) {
         bool any = type == type_oid::kAny;
@@ -64,12 +60,8 @@ Signature parse_signature(std::string_view text) {
         signature.schema = signature.name.substr(0, dot);
         signature.name.remove_prefix(dot + 1);
     }
-    std::string_view arguments = trimmed(text.substr(open + 1, arrow - open - 1));
-    while (!arguments.empty()) {
-        std::size_t comma = std::min(arguments.find(','), arguments.size());
-        parse_argument(trimmed(arguments.substr(0, comma)), signature);
-        arguments.remove_prefix(std::min(comma + 1, arguments.size()));
-    }
+    for (const std::string_view argument : split_names(text.substr(open + 1, arrow - open - 1)))
+        parse_argument(argument, signature);
     std::string_view result = text.substr(arrow + 5);
     signature.returns_set = result.starts_with("setof ");
     if (signature.returns_set) result.remove_prefix(6);

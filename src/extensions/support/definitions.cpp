@@ -72,14 +72,6 @@ Status call_by_row(EvalContext& context, std::span<const Vector> arguments, std:
     return {};
 }
 
-std::vector<NullableBytes> byte_elements(std::string_view array) {
-    std::vector<NullableBytes> elements;
-    for (auto element = ArrayView(array).elements(); element.next();)
-        elements.push_back(element.is_null() ? NullableBytes()
-                                             : element.datum().as<std::string_view>());
-    return elements;
-}
-
 std::optional<std::string> printed_value(const Value& value, EvalContext& context) {
     if (value.is_null()) return std::nullopt;
     std::string text;

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "extensions/extensions.h"
+#include "functions/array/null_elements.h"
 #include "functions/vectorise.h"
 #include "postgresql/extension_comments.h"
 #include "types/type_parts.h"
@@ -70,13 +71,9 @@ Status by_row(EvalContext& context, std::span<const Vector> arguments, std::size
     return call_by_row(context, arguments, count, out, fn, nulls);
 }
 
-/// A nullable value of a type that is stored as bytes.
-using NullableBytes = std::optional<std::string_view>;
 inline NullableBytes nullable_bytes(const Value& value) {
     return value.is_null() ? NullableBytes() : value.as<std::string_view>();
 }
-/// Returns the elements of an array whose element type is stored as bytes. They point into `array`.
-std::vector<NullableBytes> byte_elements(std::string_view array);
 /// Returns the text form of a value, or nullopt for NULL.
 std::optional<std::string> printed_value(const Value& value, EvalContext& context);
 /// Converts text or NULL to `type` with its input function, and checks domain constraints.

@@ -71,31 +71,23 @@ Result<Datum> continuous(const SortedValues& sorted, double fraction, Oid type) 
     return Datum::of(TRY(add_intervals(TRY(multiply_interval(between, at - low)), first)));
 }
 
-Datum discrete(const SortedValues& sorted, double fraction) {
+Result<Datum> discrete(const SortedValues& sorted, double fraction, Oid) {
     auto at = static_cast<std::size_t>(std::ceil(fraction * sorted.count));
     return sorted.values[at == 0 ? 0 : at - 1];
 }
 
-Status finish_continuous(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
+template <auto percentile>
+Status finish_one(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
     const Percentile& state = state_in<Percentile>(from);
     if (state.sorted.count == 0)
         out.set_null(row);
     else
-        out.set(row, TRY(continuous(state.sorted, state.fraction, out.type().oid)));
-    return {};
-}
-
-Status finish_discrete(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const Percentile& state = state_in<Percentile>(from);
-    if (state.sorted.count == 0)
-        out.set_null(row);
-    else
-        out.set(row, discrete(state.sorted, state.fraction));
+        out.set(row, TRY(percentile(state.sorted, state.fraction, out.type().oid)));
     return {};
 }
 
 /// Returns an array with one percentile for each requested fraction.
-template <bool kContinuous>
+template <auto percentile>
 Status finish_many(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
     const Percentile& state = state_in<Percentile>(from);
     if (state.sorted.count == 0) {
@@ -112,10 +104,7 @@ Status finish_many(EvalContext&, const std::byte* from, Vector& out, std::size_t
         }
         double value = fraction.datum().as<double>();
         TRY(check_fraction(value));
-        if constexpr (kContinuous)
-            builder.add(TRY(continuous(state.sorted, value, element)));
-        else
-            builder.add(discrete(state.sorted, value));
+        builder.add(TRY(percentile(state.sorted, value, element)));
     }
     std::string bytes;
     builder.finish(array.dimensions(), bytes);
@@ -172,7 +161,7 @@ constexpr AggregateSpec ordered(AggregateSpec spec) {
 constexpr AggregateSpec kOrderedSet[] = {
     ordered(aggregate(3974,
                       "percentile_cont(double precision, double precision) -> double precision",
-                      percentile_code(finish_continuous),
+                      percentile_code(finish_one<continuous>),
                       "Continuous percentile: the value at the given fraction of the sorted input, "
                       "interpolated if needed.",
                       {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES (1), "
@@ -180,30 +169,30 @@ constexpr AggregateSpec kOrderedSet[] = {
                        "3"})),
     ordered(aggregate(3980,
                       "percentile_cont(double precision[], double precision) -> double precision[]",
-                      percentile_code(finish_many<true>),
+                      percentile_code(finish_many<continuous>),
                       "Array with the continuous percentile for each of the given fractions.",
                       {"SELECT percentile_cont(array[0, 0.5]) WITHIN GROUP (ORDER BY x) FROM "
                        "(VALUES (1), (3)) t(x)",
                        "{1,2}"})),
     ordered(aggregate(3976, "percentile_cont(double precision, interval) -> interval",
-                      percentile_code(finish_continuous),
+                      percentile_code(finish_one<continuous>),
                       "Continuous percentile: the interval at the given fraction of the sorted "
                       "input, interpolated if needed.",
                       {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES "
                        "(interval '1 day'), ('2 days')) t(x)",
                        "1 day 12:00:00"})),
     ordered(aggregate(3982, "percentile_cont(double precision[], interval) -> interval[]",
-                      percentile_code(finish_many<true>),
+                      percentile_code(finish_many<continuous>),
                       "Array with the continuous percentile for each of the given fractions.")),
     ordered(aggregate(3972, "percentile_disc(double precision, anyelement) -> anyelement",
-                      percentile_code(finish_discrete),
+                      percentile_code(finish_one<discrete>),
                       "Discrete percentile: the first sorted value whose position is at or after "
                       "the given fraction.",
                       {"SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES ('a'), "
                        "('b'), ('c'), ('d')) t(x)",
                        "b"})),
     ordered(aggregate(3978, "percentile_disc(double precision[], anyelement) -> anyarray",
-                      percentile_code(finish_many<false>),
+                      percentile_code(finish_many<discrete>),
                       "Array with the discrete percentile for each of the given fractions.",
                       {"SELECT percentile_disc(array[0, 1]) WITHIN GROUP (ORDER BY x) FROM (VALUES "
                        "(1), (3)) t(x)",

@@ -1,9 +1,9 @@
-#include <charconv>
 
 #include "common/stop_point.h"
 #include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
+#include "functions/json/path_index.h"
 #include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
 #include "functions/spec.h"
@@ -21,21 +21,14 @@ Error not_composite() {
         .detail("The path assumes key is a composite object, but it is a scalar value.");
 }
 
-std::optional<std::int64_t> index_of_step(const std::string& step) {
-    std::int32_t index = 0;
-    auto [end, failure] = std::from_chars(step.data(), step.data() + step.size(), index);
-    if (failure != std::errc() || end != step.data() + step.size()) return std::nullopt;
-    return index;
-}
-
 /// Returns the container to create for a missing path element: an array if the next subscript is an integer, otherwise
 /// an object.
 JsonTree container_for(const std::string& step) {
-    return index_of_step(step) ? JsonTree::array() : JsonTree::object();
+    return path_index<std::int32_t>(step) ? JsonTree::array() : JsonTree::object();
 }
 
 Result<JsonTree*> element_at_step(JsonTree& array, const std::string& step, std::size_t depth) {
-    auto index = index_of_step(step);
+    auto index = path_index<std::int32_t>(step);
     if (!index) {
         return error(SqlState::kInvalidTextRepresentation,
                      "path element at position {} is not an integer: \"{}\"", depth + 1, step);

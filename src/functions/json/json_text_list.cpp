@@ -1,7 +1,7 @@
-#include <charconv>
 
 #include "functions/families.h"
 #include "functions/json/json_text_iterator.h"
+#include "functions/json/path_index.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
@@ -84,10 +84,9 @@ MaybeText follow_json(std::string_view json, std::string_view path) {
             at = member(*at, name);
             continue;
         }
-        std::int64_t index = 0;
-        auto [end, failure] = std::from_chars(name.data(), name.data() + name.size(), index);
-        if (failure != std::errc() || end != name.data() + name.size()) return std::nullopt;
-        at = element(*at, index);
+        const auto index = path_index<std::int64_t>(name);
+        if (!index) return std::nullopt;
+        at = element(*at, *index);
     }
     return at;
 }
@@ -186,14 +185,6 @@ class JsonSetSource final : public SetSource {
     }
 
     Status next(EvalContext&, Chunk& out) override {
-        out.columns.clear();
-        out.size = 0;
-        constexpr bool kPairs = part == JsonPart::kEach || part == JsonPart::kEachText;
-        out.columns.emplace_back(
-            Type{part == JsonPart::kElements ? type_oid::kJson : type_oid::kText}, kVectorSize);
-        if constexpr (kPairs)
-            out.columns.emplace_back(
-                Type{part == JsonPart::kEach ? type_oid::kJson : type_oid::kText}, kVectorSize);
         while (out.size < kVectorSize && parts_.next()) {
             if constexpr (part == JsonPart::kElements)
                 set(out.columns[0], out.size, parts_.value());

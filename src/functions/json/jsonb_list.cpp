@@ -1,11 +1,12 @@
-#include <charconv>
 
 #include <set>
 #include "common/stop_point.h"
 #include "functions/argument_row.h"
+#include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
 #include "functions/json/containment_matcher.h"
+#include "functions/json/path_index.h"
 #include "functions/json/prefetch_document.h"
 #include "functions/json/to_json.h"
 #include "functions/numeric/to_float.h"
@@ -53,34 +54,13 @@ bool jsonb_element_text(Bytes value, std::int32_t index, std::string& out) {
     return write_text(element_at(JsonbView(value), index), out);
 }
 
-std::optional<std::int64_t> index_of(Bytes text) {
-    std::int64_t index = 0;
-    auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), index);
-    if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
-    return index;
-}
-
-/// Returns the elements of a text array, with nullopt for NULL.
-std::vector<std::optional<std::string>> path_steps(Bytes array) {
-    std::vector<std::optional<std::string>> steps;
-    ArrayView view(array);
-    ArrayView::Cursor cursor = view.elements();
-    while (cursor.next()) {
-        if (cursor.is_null())
-            steps.emplace_back(std::nullopt);
-        else
-            steps.emplace_back(std::string(cursor.datum().as<Bytes>()));
-    }
-    return steps;
-}
-
 MaybeView follow(JsonbView value, Bytes path) {
     MaybeView at = value;
-    for (const auto& step : path_steps(path)) {
+    for (const auto& step : byte_elements(path)) {
         if (!step) return std::nullopt;
         if (at->is_object())
-            at = at->find(Bytes(*step));
-        else if (auto index = index_of(*step); at->is_array() && index)
+            at = at->find(*step);
+        else if (auto index = path_index<std::int64_t>(*step); at->is_array() && index)
             at = at->find(*index);
         else
             return std::nullopt;
@@ -129,12 +109,12 @@ bool jsonb_exists(Bytes value, Bytes key) {
     return exists_key(JsonbView(value), key);
 }
 bool jsonb_exists_any(Bytes value, Bytes keys) {
-    for (const auto& key : path_steps(keys))
+    for (const auto& key : byte_elements(keys))
         if (key && exists_key(JsonbView(value), *key)) return true;
     return false;
 }
 bool jsonb_exists_all(Bytes value, Bytes keys) {
-    for (const auto& key : path_steps(keys))
+    for (const auto& key : byte_elements(keys))
         if (key && !exists_key(JsonbView(value), *key)) return false;
     return true;
 }
@@ -223,7 +203,7 @@ Status delete_index(Bytes value, std::int32_t index, std::string& out) {
 
 /// The operation to apply at the end of a path.
 enum class Change { kDelete, kReplace, kSet, kInsertBefore, kInsertAfter };
-using Steps = std::vector<std::optional<std::string>>;
+using Steps = std::vector<NullableBytes>;
 
 Status change_at(JsonTree& tree, const Steps& steps, std::size_t depth, Change change,
                  const JsonTree& value);
@@ -231,7 +211,7 @@ Status change_at(JsonTree& tree, const Steps& steps, std::size_t depth, Change c
 Status change_object(JsonTree& tree, const Steps& steps, std::size_t depth, Change change,
                      const JsonTree& value) {
     bool last = depth + 1 == steps.size();
-    const std::string& key = *steps[depth];
+    const Bytes key = *steps[depth];
     auto found = std::find_if(tree.members.begin(), tree.members.end(),
                               [&](auto& member) { return member.first == key; });
     if (found == tree.members.end()) {
@@ -255,7 +235,7 @@ Status change_array(JsonTree& tree, const Steps& steps, std::size_t depth, Chang
                     const JsonTree& value) {
     const bool needs_element = change == Change::kDelete || change == Change::kReplace;
     if (tree.items.empty() && needs_element) return {};
-    auto index = index_of(*steps[depth]);
+    auto index = path_index<std::int64_t>(*steps[depth]);
     if (!index) {
         return error(SqlState::kInvalidTextRepresentation,
                      "path element at position {} is not an integer: \"{}\"", depth + 1,
@@ -297,7 +277,7 @@ Status change_path(Bytes value, Bytes path, Change change, const JsonTree& repla
     if (ArrayView(path).dimension_count() > 1)
         return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts");
     if (view.is_scalar()) return bad_delete(scalar_message);
-    Steps steps = path_steps(path);
+    Steps steps = byte_elements(path);
     const bool removes_or_replaces = change == Change::kDelete || change == Change::kReplace;
     if (steps.empty() || (removes_or_replaces && view.size() == 0)) {
         out.append(value);

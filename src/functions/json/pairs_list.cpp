@@ -1,3 +1,4 @@
+#include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -9,28 +10,19 @@ namespace aerolith {
 namespace {
 
 using Bytes = std::string_view;
-using OptionalText = std::optional<std::string>;
 
 Error wrong_array(std::string_view message) {
     return Error(SqlState::kArraySubscriptError, std::string(message));
 }
 
-std::vector<OptionalText> texts_of(Bytes array) {
-    std::vector<OptionalText> texts;
-    ArrayView view(array);
-    for (ArrayView::Cursor cursor = view.elements(); cursor.next();)
-        texts.push_back(cursor.is_null() ? OptionalText() : OptionalText(cursor.datum().as<Bytes>()));
-    return texts;
-}
-
-Result<JsonTree> object_of(const std::vector<OptionalText>& keys,
-                           const std::vector<OptionalText>& values) {
+Result<JsonTree> object_of(const std::vector<NullableBytes>& keys,
+                           const std::vector<NullableBytes>& values) {
     JsonTree tree = JsonTree::object();
     for (std::size_t i = 0; i < keys.size(); ++i) {
         if (!keys[i])
             return Error(SqlState::kNullValueNotAllowed, "null value not allowed for object key");
-        tree.members.emplace_back(*keys[i],
-                                  values[i] ? JsonTree::string(*values[i]) : JsonTree::null());
+        tree.members.emplace_back(
+            *keys[i], values[i] ? JsonTree::string(std::string(*values[i])) : JsonTree::null());
     }
     return tree;
 }
@@ -38,14 +30,14 @@ Result<JsonTree> object_of(const std::vector<OptionalText>& keys,
 /// {key, value, key, value ...} or {{key, value}, ...}
 Result<JsonTree> object_of_pairs(Bytes array) {
     ArrayView view(array);
-    std::vector<OptionalText> texts = texts_of(array), keys, values;
+    std::vector<NullableBytes> texts = byte_elements(array), keys, values;
     if (view.dimension_count() > 2) return wrong_array("wrong number of array subscripts");
     if (view.dimension_count() == 2 && view.dimension(1).size != 2)
         return wrong_array("array must have two columns");
     if (texts.size() % 2) return wrong_array("array must have even number of elements");
     for (std::size_t i = 0; i < texts.size(); i += 2) {
-        keys.push_back(std::move(texts[i]));
-        values.push_back(std::move(texts[i + 1]));
+        keys.push_back(texts[i]);
+        values.push_back(texts[i + 1]);
     }
     return object_of(keys, values);
 }
@@ -53,7 +45,7 @@ Result<JsonTree> object_of_pairs(Bytes array) {
 Result<JsonTree> object_of_lists(Bytes keys, Bytes values) {
     if (ArrayView(keys).dimension_count() > 1 || ArrayView(values).dimension_count() > 1)
         return wrong_array("wrong number of array subscripts");
-    std::vector<OptionalText> names = texts_of(keys), texts = texts_of(values);
+    std::vector<NullableBytes> names = byte_elements(keys), texts = byte_elements(values);
     if (names.size() != texts.size()) return wrong_array("mismatched array dimensions");
     return object_of(names, texts);
 }

@@ -45,15 +45,6 @@ class JsonbMembers final : public SetSource {
 
     Status next(EvalContext&, Chunk& out) override {
         JsonbView value(bytes_);
-        out.columns.clear();
-        out.size = 0;
-        auto column = [&](Oid type) { out.columns.emplace_back(Type{type, -1}, kVectorSize); };
-        if constexpr (part == Part::kElements)
-            column(type_oid::kJsonb);
-        else
-            column(type_oid::kText);
-        if constexpr (part == Part::kEach) column(type_oid::kJsonb);
-        if constexpr (part == Part::kEachText) column(type_oid::kText);
         for (; at_ < value.size() && out.size < kVectorSize; ++at_, ++out.size) {
             if constexpr (part == Part::kElements)
                 out.columns[0].set_value(out.size, jsonb_value(value.item(at_)));

@@ -35,7 +35,39 @@ std::uint64_t hash_integer(std::int64_t value) {
     return hash_key_bytes(bytes);
 }
 
-Result<std::uint64_t> hash_value(Oid type, Datum value) {
+Status in_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                         Vector& out) {
+    const Vector &moduli = arguments[1], &remainders = arguments[2];
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row) || moduli.is_null(row) || remainders.is_null(row)) {
+            out.set(row, Datum::of<bool>(false));
+            continue;
+        }
+        const auto modulus = moduli.at(row).as<std::int32_t>();
+        const auto remainder = remainders.at(row).as<std::int32_t>();
+        TRY(check_hash_bound(modulus, remainder));
+        std::uint64_t hash = 0;
+        for (const Vector& key : arguments.subspan(3)) {
+            if (key.is_null(row)) continue;
+            hash = combine_key_hashes(
+                hash, TRY(partition_column_hash(base_type(key.type()).oid, key.at(row))));
+        }
+        out.set(row, Datum::of<bool>(
+                         std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder)));
+    }
+    return {};
+}
+
+constexpr FunctionSpec kHashPartitionFunctions[] = {
+    on_null(
+        internal(kInHashPartition,
+                 "aerolith_in_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
+                 in_hash_partition)),
+};
+
+}  // namespace
+
+Result<std::uint64_t> partition_column_hash(Oid type, Datum value) {
     using namespace type_oid;
     if (type == kInt2) return hash_integer(value.as<std::int16_t>());
     if (type == kInt4 || type == kDate) return hash_integer(value.as<std::int32_t>());
@@ -70,42 +102,6 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
     return hash_key_bytes(key);
 }
 
-Status in_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                         Vector& out) {
-    const Vector &moduli = arguments[1], &remainders = arguments[2];
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row) || moduli.is_null(row) || remainders.is_null(row)) {
-            out.set(row, Datum::of<bool>(false));
-            continue;
-        }
-        const auto modulus = moduli.at(row).as<std::int32_t>();
-        const auto remainder = remainders.at(row).as<std::int32_t>();
-        TRY(check_hash_bound(modulus, remainder));
-        std::uint64_t hash = 0;
-        for (const Vector& key : arguments.subspan(3)) {
-            if (key.is_null(row)) continue;
-            hash =
-                combine_key_hashes(hash, TRY(hash_value(base_type(key.type()).oid, key.at(row))));
-        }
-        out.set(row, Datum::of<bool>(
-                         std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder)));
-    }
-    return {};
-}
-
-constexpr FunctionSpec kHashPartitionFunctions[] = {
-    on_null(
-        internal(kInHashPartition,
-                 "aerolith_in_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
-                 in_hash_partition)),
-};
-
-}  // namespace
-
-Result<std::uint64_t> partition_column_hash(Oid type, Datum value) {
-    return hash_value(type, value);
-}
-
 Status check_hash_bound(std::int32_t modulus, std::int32_t remainder) {
     if (modulus <= 0)
         return Error(SqlState::kInvalidParameterValue,
@@ -118,7 +114,8 @@ Status check_hash_bound(std::int32_t modulus, std::int32_t remainder) {
 
 Result<std::uint64_t> partition_hash(const Value& key) {
     if (key.is_null()) return std::uint64_t{0};
-    return combine_key_hashes(0, TRY(hash_value(base_type(key.type()).oid, key.datum())));
+    return combine_key_hashes(0,
+                              TRY(partition_column_hash(base_type(key.type()).oid, key.datum())));
 }
 
 std::span<const FunctionSpec> hash_partition_functions() {

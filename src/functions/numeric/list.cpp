@@ -10,9 +10,6 @@
 namespace aerolith {
 namespace {
 
-Numeric same(Numeric value) {
-    return value;
-}
 Numeric absolute_numeric(Numeric value) {
     value.negative = false;
     return value;
@@ -167,7 +164,7 @@ constexpr FunctionSpec kNumericFunctions[] = {
     internal(1729, "numeric_mod(numeric, numeric) -> numeric", kNumericBinary<modulo_numerics>),
     internal(1739, "numeric_power(numeric, numeric) -> numeric", kNumericBinary<power_numeric>),
     internal(1771, "numeric_uminus(numeric) -> numeric", kNumericUnary<negate_numeric>),
-    internal(1915, "numeric_uplus(numeric) -> numeric", kNumericUnary<same>),
+    internal(1915, "numeric_uplus(numeric) -> numeric", kNumericUnary<unchanged<Numeric>>),
     internal(1704, "numeric_abs(numeric) -> numeric", kNumericUnary<absolute_numeric>),
     function(1705, "abs(numeric) -> numeric", kNumericUnary<absolute_numeric>, "Absolute value.",
              {"SELECT abs(-1.50)", "1.50"}),

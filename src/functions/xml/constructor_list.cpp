@@ -1,6 +1,7 @@
 // The functions that implement the SQL/XML constructors, XMLPARSE, XMLSERIALIZE and IS DOCUMENT, and xmlagg.
 #include "functions/aggregate/aggregate_state.h"
 #include "functions/aggregate/arena_string_buffer.h"
+#include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -13,32 +14,19 @@
 namespace aerolith {
 namespace {
 
-/// The arguments of one call.
-struct XmlArguments {
-    const FormatSettings& settings;
-    std::span<const Vector> vectors;
-    std::size_t row;
-
-    std::size_t size() const { return vectors.size(); }
-    bool is_null(std::size_t at) const { return vectors[at].is_null(row); }
-    std::string_view text(std::size_t at) const {
-        return vectors[at].at(row).as<std::string_view>();
-    }
-    std::int32_t number(std::size_t at) const { return vectors[at].at(row).as<std::int32_t>(); }
-    Status append(std::size_t at, bool escapes, std::string& out) const {
-        return append_xml_value(vectors[at].type().oid, vectors[at].at(row), settings, escapes,
-                                out);
-    }
-};
+Status append_xml_argument(const ArgumentRow& call, std::size_t at, bool escapes,
+                           std::string& out) {
+    return append_xml_value(call.type(at), call.datum(at), call.context.format(), escapes, out);
+}
 
 /// Kernel for a constructor that appends its result to a string, or returns false if the result is NULL.
-template <Result<bool> (*construct)(const XmlArguments&, std::string&)>
+template <Result<bool> (*construct)(const ArgumentRow&, std::string&)>
 Status xml_constructor(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                        Vector& out) {
     std::string text;
     for (std::size_t row = 0; row < count; ++row) {
         text.clear();
-        if (!TRY(construct({context.format(), arguments, row}, text))) {
+        if (!TRY(construct({context, arguments, row, out.type().oid}, text))) {
             out.set_null(row);
             continue;
         }
@@ -49,11 +37,11 @@ Status xml_constructor(EvalContext& context, std::span<const Vector> arguments, 
     return {};
 }
 
-Result<bool> concatenate_xml(const XmlArguments& values, std::string& out) {
+Result<bool> concatenate_xml(const ArgumentRow& values, std::string& out) {
     XmlConcatenation all;
     std::string content;
     for (std::size_t i = 0; i < values.size(); ++i) {
-        if (!values.is_null(i)) content += all.add(values.text(i));
+        if (!values.is_null(i)) content += all.add(values.bytes(i));
         TRY(check_xml_size(content));
     }
     all.print_declaration(out);
@@ -61,14 +49,15 @@ Result<bool> concatenate_xml(const XmlArguments& values, std::string& out) {
     return !all.is_empty();
 }
 
-Result<bool> make_xml_element(const XmlArguments& arguments, std::string& out) {
-    out.append("<").append(arguments.text(0));
-    const std::size_t content = 2 + 2 * static_cast<std::size_t>(arguments.number(1));
+Result<bool> make_xml_element(const ArgumentRow& arguments, std::string& out) {
+    out.append("<").append(arguments.bytes(0));
+    const std::size_t content =
+        2 + 2 * static_cast<std::size_t>(arguments.datum(1).as<std::int32_t>());
     for (std::size_t i = 2; i < content; i += 2) {
         if (arguments.is_null(i + 1)) continue;
         std::string value;
-        TRY(arguments.append(i + 1, false, value));
-        out.append(" ").append(arguments.text(i)) += "=\"";
+        TRY(append_xml_argument(arguments, i + 1, false, value));
+        out.append(" ").append(arguments.bytes(i)) += "=\"";
         std::string buffer;
         escape_xml_attribute(TRY(unicode_of_text(value, buffer)), out);
         out += '"';
@@ -77,28 +66,28 @@ Result<bool> make_xml_element(const XmlArguments& arguments, std::string& out) {
     for (std::size_t i = content; i < arguments.size(); ++i) {
         if (arguments.is_null(i)) continue;
         if (std::exchange(is_empty, false)) out += '>';
-        TRY(arguments.append(i, true, out));
+        TRY(append_xml_argument(arguments, i, true, out));
     }
     if (is_empty)
         out += "/>";
     else
-        out.append("</").append(arguments.text(0)) += '>';
+        out.append("</").append(arguments.bytes(0)) += '>';
     return true;
 }
 
-Result<bool> make_xml_forest(const XmlArguments& arguments, std::string& out) {
+Result<bool> make_xml_forest(const ArgumentRow& arguments, std::string& out) {
     for (std::size_t i = 0; i < arguments.size(); i += 2) {
         if (arguments.is_null(i + 1)) continue;
-        out.append("<").append(arguments.text(i)) += '>';
-        TRY(arguments.append(i + 1, true, out));
-        out.append("</").append(arguments.text(i)) += '>';
+        out.append("<").append(arguments.bytes(i)) += '>';
+        TRY(append_xml_argument(arguments, i + 1, true, out));
+        out.append("</").append(arguments.bytes(i)) += '>';
     }
     return !out.empty();
 }
 
-Result<bool> make_xml_instruction(const XmlArguments& arguments, std::string& out) {
+Result<bool> make_xml_instruction(const ArgumentRow& arguments, std::string& out) {
     constexpr std::string_view kInvalid = "invalid XML processing instruction";
-    const std::string_view target = arguments.text(0);
+    const std::string_view target = arguments.bytes(0);
     if (equals_ignoring_case(target, "xml"))
         return Error(SqlState::kSyntaxError, std::string(kInvalid))
             .detail(
@@ -106,7 +95,7 @@ Result<bool> make_xml_instruction(const XmlArguments& arguments, std::string& ou
     out.append("<?").append(target);
     if (arguments.size() > 1) {
         if (arguments.is_null(1)) return false;
-        const std::string_view text = arguments.text(1);
+        const std::string_view text = arguments.bytes(1);
         if (text.find("?>") != text.npos)
             return Error(SqlState::kInvalidXmlProcessingInstruction, std::string(kInvalid))
                 .detail("XML processing instruction cannot contain \"?>\".");
@@ -116,17 +105,17 @@ Result<bool> make_xml_instruction(const XmlArguments& arguments, std::string& ou
     return true;
 }
 
-Result<bool> set_xml_root(const XmlArguments& arguments, std::string& out) {
+Result<bool> set_xml_root(const ArgumentRow& arguments, std::string& out) {
     if (arguments.is_null(0)) return false;
-    const std::string_view value = arguments.text(0);
+    const std::string_view value = arguments.bytes(0);
     const Result<XmlDeclaration> read = read_xml_declaration(value);
     XmlDeclaration declaration = read.ok() ? *read : XmlDeclaration();
-    const auto standalone = static_cast<ast::XmlStandalone>(arguments.number(2));
+    const auto standalone = static_cast<ast::XmlStandalone>(arguments.datum(2).as<std::int32_t>());
     if (standalone == ast::XmlStandalone::kNoValue)
         declaration.standalone.reset();
     else if (standalone != ast::XmlStandalone::kOmitted)
         declaration.standalone = standalone == ast::XmlStandalone::kYes;
-    print_xml_declaration(arguments.is_null(1) ? "" : arguments.text(1), declaration.standalone,
+    print_xml_declaration(arguments.is_null(1) ? "" : arguments.bytes(1), declaration.standalone,
                           out);
     out += value.substr(declaration.size);
     return true;

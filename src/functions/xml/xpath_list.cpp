@@ -1,4 +1,5 @@
 // The functions that evaluate XPath: xpath, xpath_exists, XMLEXISTS and XMLTABLE.
+#include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -15,17 +16,14 @@ namespace {
 Result<XPathDocument::Path> prepare_xpath(EvalContext& context, std::string_view path,
                                           std::string_view value, std::string_view namespaces,
                                           XPathDocument& document) {
-    std::vector<std::optional<std::string_view>> names;
+    std::vector<NullableBytes> names;
     if (!namespaces.empty()) {
         const ArrayView array(namespaces);
         if (array.size() > 0 && (array.dimension_count() != 2 || array.dimension(1).size != 2))
             return Error(SqlState::kDataException, "invalid array for XML namespace mapping")
                 .detail(
                     "The array must be two-dimensional with length of the second axis equal to 2.");
-        for (ArrayView::Cursor name = array.elements(); name.next();) {
-            names.emplace_back();
-            if (!name.is_null()) names.back() = name.datum().as<std::string_view>();
-        }
+        names = byte_elements(namespaces);
     }
     if (path.empty()) return Error(SqlState::kDataException, "empty XPath expression");
     TRY(parse_for_xpath(context, value, document));

@@ -1,16 +1,12 @@
 #include "functions/json/documents/field_path.h"
-
-#include <charconv>
+#include "functions/json/path_index.h"
 
 namespace aerolith {
 namespace {
 
 std::optional<std::uint32_t> array_position_of(std::string_view name) {
     if (name.size() > 1 && name[0] == '0') return std::nullopt;
-    std::uint32_t position = 0;
-    const auto [end, failure] = std::from_chars(name.begin(), name.end(), position);
-    if (failure != std::errc() || end != name.end()) return std::nullopt;
-    return position;
+    return path_index<std::uint32_t>(name);
 }
 
 }  // namespace
