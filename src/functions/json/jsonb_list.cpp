@@ -216,7 +216,7 @@ Status change_object(JsonTree& tree, const Steps& steps, std::size_t depth, Chan
                               [&](auto& member) { return member.first == key; });
     if (found == tree.members.end()) {
         if (last && change != Change::kDelete && change != Change::kReplace)
-            tree.members.emplace_back(key, value);
+            tree.members.emplace_back(std::string(key), value);
         return {};
     }
     if (!last) return change_at(found->second, steps, depth + 1, change, value);

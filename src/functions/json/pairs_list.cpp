@@ -22,7 +22,8 @@ Result<JsonTree> object_of(const std::vector<NullableBytes>& keys,
         if (!keys[i])
             return Error(SqlState::kNullValueNotAllowed, "null value not allowed for object key");
         tree.members.emplace_back(
-            *keys[i], values[i] ? JsonTree::string(std::string(*values[i])) : JsonTree::null());
+            std::string(*keys[i]),
+            values[i] ? JsonTree::string(std::string(*values[i])) : JsonTree::null());
     }
     return tree;
 }

@@ -27,7 +27,7 @@ std::uint64_t hash_key_bytes(std::string_view bytes) {
 }
 
 /// Equal values hash equally regardless of the width of their integer type.
-std::uint64_t hash_integer(std::int64_t value) {
+std::uint64_t hash_key_integer(std::int64_t value) {
     const auto high = static_cast<std::uint32_t>(value >> 32);
     const std::uint32_t folded = static_cast<std::uint32_t>(value) ^ (value < 0 ? ~high : high);
     std::string bytes;
@@ -69,10 +69,10 @@ constexpr FunctionSpec kHashPartitionFunctions[] = {
 
 Result<std::uint64_t> partition_column_hash(Oid type, Datum value) {
     using namespace type_oid;
-    if (type == kInt2) return hash_integer(value.as<std::int16_t>());
-    if (type == kInt4 || type == kDate) return hash_integer(value.as<std::int32_t>());
+    if (type == kInt2) return hash_key_integer(value.as<std::int16_t>());
+    if (type == kInt4 || type == kDate) return hash_key_integer(value.as<std::int32_t>());
     if (type == kInt8 || type == kTimestamp || type == kTimestamptz || type == kTime)
-        return hash_integer(value.as<std::int64_t>());
+        return hash_key_integer(value.as<std::int64_t>());
     if (type == kBytea) return hash_key_bytes(value.as<std::string_view>());
     if (type == kText || type == kVarchar || type == kName || type == kBpchar) {
         auto text = value.as<std::string_view>();
