@@ -20,9 +20,9 @@ struct ArgumentRow {
     std::string_view bytes(std::size_t at) const { return datum(at).as<std::string_view>(); }
 };
 
-/// Builds a kernel from `write(const ArgumentRow&, std::string& out)`, which writes the bytes of one result to the empty
-/// string `out`. It returns Status, or Result<bool> where false means NULL. If one of the first `strict` arguments is
-/// NULL, the result is NULL and `write` is not called.
+/// Builds a kernel from `write(const ArgumentRow&, std::string& out)`, which writes the bytes of one result to the
+/// empty string `out`. It returns Status, or Result<bool> where false means NULL. If one of the first `strict`
+/// arguments is NULL, the result is NULL and `write` is not called.
 template <auto write, std::size_t strict = 0>
 Status row_by_row(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                   Vector& out) {

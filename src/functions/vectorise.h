@@ -174,7 +174,8 @@ Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::s
                                    std::integral_constant<decltype(fn), fn>());
 }
 
-/// Calls `fn`, a plain function of two arguments, with its arguments exchanged. This yields the commutator of an operator.
+/// Calls `fn`, a plain function of two arguments, with its arguments exchanged. This yields the commutator of an
+/// operator.
 template <auto fn, class P = detail::Plain<decltype(fn)>>
 typename P::Declared swapped(const typename P::template Argument<1>& second,
                              const typename P::template Argument<0>& first) {

@@ -33,7 +33,8 @@ void quote_literal(std::string_view text, std::string& out);
 /// `text` and checks for cancellation periodically.
 std::size_t find_part(std::string_view text, std::string_view part, std::size_t from = 0);
 
-/// Calls `visit` with each field of `text`, as string_to_array() splits it. Without a delimiter, each character is a field.
+/// Calls `visit` with each field of `text`, as string_to_array() splits it. Without a delimiter, each character is a
+/// field.
 template <class Visit>
 void each_field(std::string_view text, std::optional<std::string_view> delimiter, Visit visit) {
     if (text.empty()) return;
