@@ -45,7 +45,7 @@ class LevelPruner {
         const Value *low = nullptr, *high = nullptr;
         for (const KeyBound& bound : bounds) {
             if (const std::optional<std::vector<Oid>> found = equal_to(bound)) intersect(*found);
-            if (!bound.value || !bound.value->is_constant() || bound.value->is_null_constant() ||
+            if (!bound.value || !bound.value->is_non_null_constant() ||
                 !index_->takes(bound.value->type.oid))
                 continue;
             if (bound.kind == KeyBound::Kind::kLow) low = &bound.value->value();
@@ -113,19 +113,12 @@ class PartitionChooser {
 
   private:
     void visit(const LogicalOp& op, const ConditionList& conditions) {
-        if (op.kind == LogicalKind::kScan)
-            visit_scan(static_cast<const LogicalScan&>(op), conditions);
-        if (op.kind == LogicalKind::kInsert) visit_insert(static_cast<const LogicalInsert&>(op));
-        for_each_expr(op, [&](const Expr& expr) {
-            walk(expr, [&](const Expr& node) {
-                if (node.kind == ExprKind::kSubquery)
-                    visit_query(node.get<SubqueryCall>().plan->clone());
-            });
-        });
-        const ConditionList below =
-            op.kind == LogicalKind::kFilter
-                ? condition_list(static_cast<const LogicalFilter&>(op).conditions)
-                : ConditionList();
+        if (op.kind == LogicalKind::kScan) visit_scan(op.as<LogicalScan>(), conditions);
+        if (op.kind == LogicalKind::kInsert) visit_insert(op.as<LogicalInsert>());
+        for_each_subquery(op, [&](const LogicalOp& plan) { visit_query(plan.clone()); });
+        const ConditionList below = op.kind == LogicalKind::kFilter
+                                        ? condition_list(op.as<LogicalFilter>().conditions)
+                                        : ConditionList();
         for (const LogicalPtr& child : op.children) visit(*child, below);
     }
 
@@ -180,7 +173,7 @@ class PartitionChooser {
         if (value.is_constant()) return std::vector{value.value()};
         if (value.kind != ExprKind::kColumn || insert.child().kind != LogicalKind::kValues)
             return std::nullopt;
-        const auto& list = static_cast<const LogicalValues&>(insert.child());
+        const auto& list = insert.child().as<LogicalValues>();
         const auto column = std::ranges::find(list.columns, value.column(), &OutputColumn::id);
         if (column == list.columns.end() || list.past) return std::nullopt;
         std::vector<Value> keys;

@@ -16,12 +16,10 @@ constexpr double kMaxUnpreparedCost = 5;
 bool has_deciding_parameter(const LogicalOp& op, bool is_in_subquery) {
     const bool decides = is_in_subquery || !(is_modify(op.kind) || op.kind == LogicalKind::kValues);
     bool found = false;
-    for_each_expr(op, [&](const Expr& expr) {
-        walk(expr, [&](const Expr& node) {
-            found = found || (decides && node.kind == ExprKind::kParameter) ||
-                    (node.kind == ExprKind::kSubquery &&
-                     has_deciding_parameter(*node.get<SubqueryCall>().plan, true));
-        });
+    for_each_node(op, [&](const Expr& node) {
+        found = found || (decides && node.kind == ExprKind::kParameter) ||
+                (node.kind == ExprKind::kSubquery &&
+                 has_deciding_parameter(*node.get<SubqueryCall>().plan, true));
     });
     return found || std::ranges::any_of(op.children, [&](const LogicalPtr& child) {
                return has_deciding_parameter(*child, is_in_subquery);
@@ -30,14 +28,12 @@ bool has_deciding_parameter(const LogicalOp& op, bool is_in_subquery) {
 
 /// Returns whether constant folding could raise an error once the parameters have values.
 bool may_fail_folding(const Expr& expr) {
-    bool found = false;
-    walk(expr, [&](const Expr& node) {
-        found = found || (!is_harmless_node(node) && node.kind != ExprKind::kSubquery &&
-                          contains_kind(node, ExprKind::kParameter) &&
-                          !contains_kind(node, ExprKind::kColumn) &&
-                          volatility_of(node) == Volatility::kImmutable);
+    return any_node(expr, [](const Expr& node) {
+        return !is_harmless_node(node) && node.kind != ExprKind::kSubquery &&
+               contains_kind(node, ExprKind::kParameter) &&
+               !contains_kind(node, ExprKind::kColumn) &&
+               volatility_of(node) == Volatility::kImmutable;
     });
-    return found;
 }
 
 /// Returns whether every run of the plan computes all of its expressions.
@@ -46,7 +42,7 @@ bool computes_everything(const LogicalOp& plan) {
         (plan.child().kind != LogicalKind::kEmpty && plan.child().kind != LogicalKind::kValues))
         return false;
     using Action = ConflictClause::Action;
-    const auto& insert = static_cast<const LogicalInsert&>(plan);
+    const auto& insert = plan.as<LogicalInsert>();
     bool has_branch = insert.conflict.action == Action::kUpdate ||
                       (insert.conflict.action == Action::kNothing && insert.returning.present);
     for_each_operator(plan, [&](const LogicalOp& op) {

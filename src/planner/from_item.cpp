@@ -7,6 +7,7 @@
 #include "planner/bind/xml/xml.h"
 #include "planner/deparse/json_syntax.h"
 #include "planner/deparse/xml_syntax.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -49,10 +50,7 @@ Result<LogicalPtr> add_from_item(BindContext& context, const ast::TableRef& ref,
     TRY(add_table(std::move(entry), ref.alias, scope));
     if (QueryRecord* query = context.recorder.current()) query->tables[&ref] = std::move(written);
     context.recorder.record_table(ref, scope);
-    auto project = std::make_unique<LogicalProject>();
-    project->items = std::move(columns);
-    project->children.push_back(std::move(source));
-    return LogicalPtr(std::move(project));
+    return project_above(std::move(source), std::move(columns));
 }
 
 }  // namespace aerolith

@@ -7,10 +7,6 @@
 namespace aerolith {
 namespace {
 
-bool is_polymorphic_array(Oid type) {
-    return type == type_oid::kAnyArray || type == type_oid::kAnyCompatibleArray;
-}
-
 /// An approximate check that suffices for validating a definition. Each call is resolved again with its concrete types.
 Oid result_for_polymorphic(const Signature& function, std::span<const Oid> arguments,
                            const Catalog& catalog) {
@@ -22,8 +18,7 @@ Oid result_for_polymorphic(const Signature& function, std::span<const Oid> argum
             if (!is_binary_coercible(given, declared, catalog)) return kInvalidOid;
             continue;
         }
-        if (is_polymorphic_array(declared) && !is_polymorphic_array(given) &&
-            type_info(given).category != 'A')
+        if (is_any_array(declared) && !is_any_array(given) && type_info(given).category != 'A')
             return kInvalidOid;
         (is_polymorphic(given) ? has_open : has_fixed) = true;
         if (declared == function.result) result = given;

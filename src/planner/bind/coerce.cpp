@@ -6,6 +6,7 @@
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/parent_row.h"
 #include "planner/bind/polymorphic.h"
+#include "planner/logical/make.h"
 #include "types/range/range_type_info.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -112,14 +113,10 @@ bool holds_domains(Oid oid) {
 /// Converts a value of a domain's base type to the domain, checking the domain's constraints.
 ExprPtr as_domain(ExprPtr value, Type domain, bool is_explicit) {
     const int location = value->location;
-    std::vector<ExprPtr> arguments;
-    arguments.push_back(std::move(value));
-    arguments.push_back(make_constant(
-        Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(domain.oid))));
-    ExprPtr checked = make_expr(ExprKind::kFunction, {domain.oid}, std::move(arguments), location);
-    checked->payload = FunctionCall{Registry::instance().scalar(kDomainValueFunction), nullptr,
-                                    true, !is_explicit};
-    return checked;
+    const FunctionCall check{Registry::instance().scalar(kDomainValueFunction), nullptr, true,
+                             !is_explicit};
+    return make_function_call(check, {domain.oid},
+                              expr_list(std::move(value), make_oid_constant(domain.oid)), location);
 }
 
 /// Turns a whole-row reference without a named type, such as that of a subquery, into ROW(a, b, ...), as PostgreSQL does
@@ -169,10 +166,6 @@ bool names_new_table(std::string_view text, const CatalogScope& scope) {
         return schema == table.schema || scope.catalog.find_relation(schema, table.name);
     });
     return first != scope.search_path.end() && *first == table.schema;
-}
-
-bool is_any_array(Oid oid) {
-    return oid == type_oid::kAnyArray || oid == type_oid::kAnyCompatibleArray;
 }
 
 }  // namespace
@@ -372,10 +365,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     }
     if (is_domain(from)) {
         const Type base = base_type(expr->type);
-        std::vector<ExprPtr> child;
-        child.push_back(std::move(expr));
-        expr = make_expr(ExprKind::kRelabel, base, std::move(child), location);
-        expr->payload = false;
+        expr = make_expr(ExprKind::kRelabel, base, expr_list(std::move(expr)), location, false);
         return coerce(std::move(expr), to, context, location);
     }
     if (from == type_oid::kUnknown && expr->is_constant()) {
@@ -420,8 +410,8 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
             converted = make_expr(ExprKind::kRelabel, {to.oid}, std::move(child), location);
             break;
         case Pathway::kInOut:
-            converted = make_expr(ExprKind::kInOut, {to.oid}, std::move(child), location);
-            converted->payload = is_explicit;
+            converted =
+                make_expr(ExprKind::kInOut, {to.oid}, std::move(child), location, is_explicit);
             if (holds_domains(to.oid)) return as_domain(std::move(converted), to, is_explicit);
             break;
         case Pathway::kElements: {
@@ -441,8 +431,8 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
                 child.push_back(make_constant(Value::int4(to.typmod)));
             if (function->signature.arguments.size() >= 3)
                 child.push_back(make_constant(Value::boolean(is_explicit)));
-            converted = make_expr(ExprKind::kFunction, {to.oid}, std::move(child), location);
-            converted->payload = FunctionCall{function, nullptr, true, !is_explicit, false};
+            converted = make_function_call({function, nullptr, true, !is_explicit}, {to.oid},
+                                           std::move(child), location);
             break;
         }
     }
@@ -491,17 +481,12 @@ Result<ExprPtr> Coercer::apply_typmod(ExprPtr expr, Type to, bool is_explicit) c
     if (expr->is_constant() && !keep_form_) {
         std::string bytes;
         auto fitted = info.apply_typmod(expr->value().datum(), to.typmod, is_explicit, bytes);
-        if (!fitted.ok() && !is_explicit) return fitted.take_error();
         if (!fitted.ok()) return fitted.take_error();
         Datum datum =
             info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *fitted;
         return make_constant(Value::from(to, info.physical, datum), location);
     }
-    std::vector<ExprPtr> child;
-    child.push_back(std::move(expr));
-    ExprPtr fitted = make_expr(ExprKind::kTypmod, to, std::move(child), location);
-    fitted->payload = is_explicit;
-    return fitted;
+    return make_expr(ExprKind::kTypmod, to, expr_list(std::move(expr)), location, is_explicit);
 }
 
 Result<ExprPtr> Coercer::coerce_argument(ExprPtr expr, Oid to) const {
@@ -510,27 +495,15 @@ Result<ExprPtr> Coercer::coerce_argument(ExprPtr expr, Oid to) const {
     return coerce(std::move(expr), {to}, CastContext::kImplicit);
 }
 
-Result<ExprPtr> Coercer::coerce_to_boolean(ExprPtr expr, std::string_view construct) const {
-    int location = expr->location;
-    Oid from = expr->type.oid;
-    if (!can_coerce(from, type_oid::kBool, CastContext::kAssignment) || (is_string_type(from))) {
-        return error(SqlState::kDatatypeMismatch,
-                     "argument of {} must be type boolean, not type {}", construct,
-                     format_type({from}))
-            .at(location);
+Result<ExprPtr> Coercer::coerce_clause(ExprPtr expr, Oid to, std::string_view construct) const {
+    const Oid from = expr->type.oid;
+    if (!can_coerce(from, to, CastContext::kAssignment) ||
+        (to == type_oid::kBool && is_string_type(from))) {
+        return error(SqlState::kDatatypeMismatch, "argument of {} must be type {}, not type {}",
+                     construct, format_type({to}), format_type({from}))
+            .at(expr->location);
     }
-    return coerce(std::move(expr), {type_oid::kBool}, CastContext::kAssignment);
-}
-
-Result<ExprPtr> Coercer::coerce_to_bigint(ExprPtr expr, std::string_view construct) const {
-    int location = expr->location;
-    Oid from = expr->type.oid;
-    if (!can_coerce(from, type_oid::kInt8, CastContext::kAssignment)) {
-        return error(SqlState::kDatatypeMismatch, "argument of {} must be type bigint, not type {}",
-                     construct, format_type({from}))
-            .at(location);
-    }
-    return coerce(std::move(expr), {type_oid::kInt8}, CastContext::kAssignment);
+    return coerce(std::move(expr), {to}, CastContext::kAssignment);
 }
 
 Result<Oid> Coercer::common_type(std::span<const Expr* const> exprs,

@@ -87,8 +87,11 @@ class Coercer {
     Result<ExprPtr> coerce_argument(ExprPtr expr, Oid to) const;
     /// Coerces the argument of `construct` (WHERE, HAVING, ...) to boolean. Fails with 42804, for example "argument of
     /// WHERE must be type boolean, not type integer".
-    Result<ExprPtr> coerce_to_boolean(ExprPtr expr, std::string_view construct) const;
-    Result<ExprPtr> coerce_to_bigint(ExprPtr expr, std::string_view construct) const;
+    Result<ExprPtr> coerce_to_boolean(ExprPtr expr, std::string_view construct) const {
+        return coerce_clause(std::move(expr), type_oid::kBool, construct);
+    }
+    /// Like coerce_to_boolean(), for the type `to`.
+    Result<ExprPtr> coerce_clause(ExprPtr expr, Oid to, std::string_view construct) const;
     /// Returns the common type of `exprs` for UNION, CASE, VALUES, ARRAY, COALESCE and similar constructs. Fails with
     /// 42804, naming `context`, if the types cannot be matched.
     /// REQUIRES: `exprs` is not empty.

@@ -16,10 +16,6 @@ namespace {
 
 using Strength = DerivedCollation::Strength;
 
-bool is_call_of(const Expr& expr, Oid function) {
-    return expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function;
-}
-
 const Collation* collation_of_call(const BindContext& context) {
     const Variables* variables = context.environment.variables;
     return variables ? variables->call_collation() : nullptr;

@@ -34,7 +34,6 @@ enum class ExprPlace : std::uint8_t {
     kTriggerWhen,
     kPolicy,
     kCopyWhere,
-    kAggregateArgument,
     kParameterValue,
     kCallArgument,
     kTransform,  ///< the USING expression of ALTER COLUMN TYPE

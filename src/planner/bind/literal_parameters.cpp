@@ -94,9 +94,8 @@ ExprPtr LiteralParameters::bind(const ast::Constant& constant) {
     auto& [index, is_bound] = found->second;
     is_bound = true;
     // A string is unknown at each use, so that two uses as different types are a conflict.
-    ExprPtr parameter = make_expr(ExprKind::kParameter, {types_[index]}, {}, constant.location);
-    parameter->payload = ParameterRef{index};
-    return parameter;
+    return make_expr(ExprKind::kParameter, {types_[index]}, {}, constant.location,
+                     ParameterRef{index});
 }
 
 bool LiteralParameters::is_reusable(const LogicalOp& plan, const std::vector<Oid>& deduced) const {
@@ -111,8 +110,7 @@ bool LiteralParameters::is_reusable(const LogicalOp& plan, const std::vector<Oid
                  op.kind == LogicalKind::kDistinct || op.kind == LogicalKind::kWindow;
         for_each_expr(op, [&](const Expr& expr) {
             if (!contains_kind(expr, ExprKind::kParameter)) return;
-            counts_calls |=
-                op.kind == LogicalKind::kProjectSet || volatility_of(expr) == Volatility::kVolatile;
+            counts_calls |= op.kind == LogicalKind::kProjectSet || is_volatile(expr);
             walk(expr, [&](const Expr& node) {
                 const auto* parameter = std::get_if<ParameterRef>(&node.payload);
                 has_other_type |= parameter && (parameter->index >= deduced.size() ||

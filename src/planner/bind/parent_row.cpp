@@ -47,8 +47,8 @@ Result<ExprPtr> as_row_of_ancestor(ExprPtr row, Oid ancestor_type) {
     }
     call.existence = std::ssize(children);
     children.push_back(std::move(row));
-    ExprPtr converted = make_expr(ExprKind::kRow, {ancestor_type}, std::move(children), location);
-    converted->payload = std::move(call);
+    ExprPtr converted =
+        make_expr(ExprKind::kRow, {ancestor_type}, std::move(children), location, std::move(call));
     return std::move(let).around(std::move(converted));
 }
 

@@ -5,17 +5,12 @@
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
+#include "planner/logical/make.h"
 #include "types/range/range_type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
-
-std::vector<Oid> types_of(std::span<const ExprPtr> arguments) {
-    std::vector<Oid> types;
-    for (const ExprPtr& argument : arguments) types.push_back(base_type(argument->type).oid);
-    return types;
-}
 
 struct FunctionCandidate {
     ResolvedCall call;
@@ -24,23 +19,13 @@ struct FunctionCandidate {
     const Routine* routine = nullptr;
 };
 
-template <class List>
-void add_candidates(const List& functions, CallKind kind, std::string_view schema,
-                    std::vector<FunctionCandidate>& out) {
-    for (const auto* function : functions) {
+template <class Function>
+void add_candidates(const auto& functions, CallKind kind, const Function* ResolvedCall::*field,
+                    std::string_view schema, std::vector<FunctionCandidate>& out) {
+    for (const Function* function : functions) {
         if (function->signature.schema != schema) continue;
-        FunctionCandidate candidate;
-        candidate.call.kind = kind;
-        if constexpr (std::is_same_v<decltype(function), const ScalarFunction*>)
-            candidate.call.scalar = function;
-        if constexpr (std::is_same_v<decltype(function), const AggregateFunction*>)
-            candidate.call.aggregate = function;
-        if constexpr (std::is_same_v<decltype(function), const SetFunction*>)
-            candidate.call.set = function;
-        if constexpr (std::is_same_v<decltype(function), const WindowFunction*>)
-            candidate.call.window = function;
-        candidate.signature = &function->signature;
-        out.push_back(candidate);
+        out.push_back({{kind}, &function->signature});
+        out.back().call.*field = function;
     }
 }
 
@@ -151,11 +136,9 @@ void drop_hidden(std::vector<CandidateSignature>& fitting,
 void keep_domains(std::vector<Oid> declared, const FunctionCandidate& function,
                   const std::vector<Oid>& written, std::vector<Oid>& actual) {
     if (written == actual) return;
-    const ResolvedCall& call = function.call;
-    const bool is_own = (call.scalar && call.scalar->routine) || (call.set && call.set->routine);
+    const bool is_own = function.call.routine() != nullptr;
     std::vector<Oid> kept = actual;
-    const bool builds_array = function.signature->result == type_oid::kAnyArray ||
-                              function.signature->result == type_oid::kAnyCompatibleArray;
+    const bool builds_array = is_any_array(function.signature->result);
     for (std::size_t i = 0; i < kept.size(); ++i) {
         const bool is_element = declared[i] == type_oid::kAnyElement ||
                                 declared[i] == type_oid::kAnyNonArray ||
@@ -228,10 +211,11 @@ std::vector<FunctionCandidate> function_candidates(std::string_view schema, std:
     const Registry& registry = Registry::instance();
     std::vector<FunctionCandidate> all;
     const std::string_view within = schema == "pg_catalog" ? std::string_view() : schema;
-    add_candidates(registry.scalars(name), CallKind::kScalar, within, all);
-    add_candidates(registry.aggregates(name), CallKind::kAggregate, within, all);
-    add_candidates(registry.sets(name), CallKind::kSet, within, all);
-    add_candidates(registry.windows(name), CallKind::kWindow, within, all);
+    add_candidates(registry.scalars(name), CallKind::kScalar, &ResolvedCall::scalar, within, all);
+    add_candidates(registry.aggregates(name), CallKind::kAggregate, &ResolvedCall::aggregate,
+                   within, all);
+    add_candidates(registry.sets(name), CallKind::kSet, &ResolvedCall::set, within, all);
+    add_candidates(registry.windows(name), CallKind::kWindow, &ResolvedCall::window, within, all);
     for (const RoutinePtr& routine : user_defined)
         all.push_back({call_of(*routine), &routine->scalar.signature, routine->descriptor.schema,
                        routine.get()});
@@ -277,8 +261,9 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
                                       const Coercer& coercer, int location,
                                       const RoutineScope* routines,
                                       std::span<const std::string_view> names) {
-    std::vector<Oid> actual = types_of(arguments), written;
-    for (const ExprPtr& argument : arguments) written.push_back(argument->type.oid);
+    const std::vector<Oid> written = type_oids_of(arguments);
+    std::vector<Oid> actual;
+    for (const ExprPtr& argument : arguments) actual.push_back(base_type(argument->type).oid);
     Symbols* const symbols = routines ? coercer.scope().symbols : nullptr;
     std::string key;
     if (symbols && symbols->is_active()) {
@@ -314,7 +299,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         if (symbols) symbols->note(key, candidate.call.oid());
         return candidate.call;
     };
-    for (const std::vector<Oid>* types : {&written, &actual}) {
+    for (const std::vector<Oid>* types : {&written, &std::as_const(actual)}) {
         const auto exact = std::ranges::find(fitting, *types, &CandidateSignature::arguments);
         if (exact == fitting.end()) continue;
         if (all[exact->index].schema != kPgCatalogSchema &&
@@ -343,10 +328,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
 
 Type set_column_type(Oid declared, const Signature& function,
                      const std::vector<ExprPtr>& arguments) {
-    std::vector<Oid> actual;
-    actual.reserve(arguments.size());
-    for (const ExprPtr& argument : arguments) actual.push_back(argument->type.oid);
-    return {resolved_polymorphic_type(declared, function.arguments, actual)};
+    return {resolved_polymorphic_type(declared, function.arguments, type_oids_of(arguments))};
 }
 
 }  // namespace aerolith

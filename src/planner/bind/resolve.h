@@ -34,6 +34,11 @@ struct ResolvedCall {
     std::size_t position_of(std::size_t argument) const {
         return positions.empty() ? argument : positions[argument];
     }
+    /// Returns null unless the call is of a user-defined function or procedure.
+    const Routine* routine() const {
+        return scalar ? scalar->routine : set ? set->routine : nullptr;
+    }
+
     Oid oid() const {
         if (scalar) return scalar->spec->oid;
         if (aggregate) return aggregate->spec->oid;

@@ -136,14 +136,9 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
     };
     left = plain(left);
     right = plain(right);
-    std::vector<Oid> actual;
-    if (!prefix) actual.push_back(left);
-    actual.push_back(right);
+    const std::vector<Oid> actual = prefix ? std::vector{right} : std::vector{left, right};
     auto declared_of = [&](const OperatorSpec& spec) {
-        std::vector<Oid> declared;
-        if (!prefix) declared.push_back(spec.left);
-        declared.push_back(spec.right);
-        return declared;
+        return prefix ? std::vector{spec.right} : std::vector{spec.left, spec.right};
     };
     // If one operand is an untyped literal, first assume that it has the other operand's type.
     std::vector<Oid> guess = actual;
@@ -228,15 +223,11 @@ Result<ExprPtr> make_operator(std::string_view name, ExprPtr left, ExprPtr right
             TRY(coercer.coerce_argument(std::move(left), resolved.argument_types.front())));
     children.push_back(
         TRY(coercer.coerce_argument(std::move(right), resolved.argument_types.back())));
-    if (!resolved.function) {
-        ExprPtr rows =
-            make_expr(ExprKind::kSetFunction, {resolved.result}, std::move(children), location);
-        rows->payload = set_function_of(*resolved.op, coercer.scope().catalog);
-        return rows;
-    }
-    ExprPtr call = make_expr(ExprKind::kFunction, {resolved.result}, std::move(children), location);
-    call->payload = FunctionCall{resolved.function, resolved.op, false, false, false};
-    return call;
+    if (!resolved.function)
+        return make_expr(ExprKind::kSetFunction, {resolved.result}, std::move(children), location,
+                         set_function_of(*resolved.op, coercer.scope().catalog));
+    return make_function_call({resolved.function, resolved.op}, {resolved.result},
+                              std::move(children), location);
 }
 
 }  // namespace aerolith

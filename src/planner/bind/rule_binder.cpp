@@ -3,47 +3,71 @@
 #include "catalog/tree_codec.h"
 #include "common/scoped_value.h"
 #include "parser/ast/notify.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/change/change.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/bind/query/query.h"
-#include "planner/bind/rule_system_columns.h"
+#include "planner/bind/scope.h"
 #include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
+// The system columns of OLD and NEW in rules. `rows` is the scope with these two entries.
+
+void show_in_rule_rows(const SystemColumn& column, const Expr& value, Scope& rows) {
+    for (std::size_t row = 0; row < rows.tables.size(); ++row)
+        rows.visible.push_back({std::string(column.name), value.clone(), false});
+}
+
+/// Adds all system columns to `rows`, to check an action that will not run.
+void declare_rule_system_columns(Scope& rows) {
+    for (const SystemColumn& column : kSystemColumns)
+        show_in_rule_rows(column, *make_constant(Value::null({column.type})), rows);
+}
+
+/// Adds the system columns that `rule` reads to `rows`, to the scan of `target`, and to `values`. As in PostgreSQL, NEW
+/// has the system columns of OLD. For INSERT, `target` is null and the columns are NULL.
+Status add_rule_system_columns(BindContext& context, const RuleDescriptor& rule,
+                               const ScopeTable* target, Scope& rows,
+                               std::vector<ProjectItem>& values) {
+    // The rule reads the columns, so the current role needs no privilege on them.
+    const auto unnoted = context.uses.pause_column_tracking();
+    for (const SystemColumn& column : kSystemColumns) {
+        const auto reads = [&](const StoredTree& tree) {
+            return reads_system_column(tree.get(), column);
+        };
+        if (!reads(rule.condition) && std::ranges::none_of(rule.actions, reads)) continue;
+        ExprPtr value = make_constant(Value::null({column.type}));
+        if (target) {
+            // The entry of an UPDATE refers to the written row by now.
+            ScopeTable scanned = *target;
+            if (scanned.system) scanned.system = &scanned.scan->columns;
+            value = TRY(bind_system_column(context, scanned, column, -1));
+        }
+        values.push_back(
+            {context.new_output(std::string(column.name), {column.type}), std::move(value)});
+        show_in_rule_rows(column, *make_column(values.back().column.id, {column.type}), rows);
+    }
+    return {};
+}
+
 std::string_view command_of(ast::StatementKind kind) {
     return kind == ast::StatementKind::kInsert   ? "INSERT"
            : kind == ast::StatementKind::kUpdate ? "UPDATE"
                                                  : "DELETE";
-}
-
-LogicalPtr filtered(LogicalPtr rows, ExprPtr condition) {
-    auto filter = std::make_unique<LogicalFilter>();
-    split_conjunction(std::move(condition), filter->conditions);
-    filter->children.push_back(std::move(rows));
-    return filter;
-}
-
-/// Replaces references to the columns of `items` with the items' expressions.
-void substitute(LogicalOp& plan, const std::vector<ProjectItem>& items) {
-    for_each_column(plan, [&](ExprPtr& read) {
-        for (const ProjectItem& item : items) {
-            if (item.column.id != read->column()) continue;
-            read = item.expr->clone();
-            return;
-        }
-    });
 }
 
 /// Computes the generated columns of NEW, which is the last row in `items`, from its other columns.
@@ -60,7 +84,7 @@ Status generate_new_columns(BindContext& context, const RelationDescriptor& tabl
         if (!column.generated) continue;
         LogicalFilter holder;
         holder.conditions.push_back(TRY(bind_stored(context, *column.default_value, &table, row)));
-        substitute(holder, items);
+        substitute_items(holder, items);
         values[i].expr = TRY(assign_to_column(context, std::move(holder.conditions[0]), column));
     }
     return {};
@@ -82,7 +106,7 @@ ExprPtr unshared(const Expr& value) {
 
 /// REQUIRES: row-level security has placed a barrier filter above the first scan.
 LogicalFilter& barrier_above_first_scan(LogicalOp& plan) {
-    return plan.child().kind == LogicalKind::kScan ? static_cast<LogicalFilter&>(plan)
+    return plan.child().kind == LogicalKind::kScan ? plan.as<LogicalFilter>()
                                                    : barrier_above_first_scan(plan.child());
 }
 
@@ -92,17 +116,16 @@ LogicalPtr without_target(const LogicalProject& values, const LogicalModify& cha
                           const LogicalScan& target, LogicalOp& action) {
     std::set<ColumnId> read;
     const auto note = [&](ExprPtr& column) { read.insert(column->column()); };
-    for_each_column(action, note);
+    rewrite_nodes(action, ExprKind::kColumn, note);
     std::erase_if(read, [&](ColumnId id) {
         return std::ranges::count(target.columns, id, &ScanColumn::id) > 0;
     });
-    auto rest = std::make_unique<LogicalProject>();
     // NEW counts as a row of the table even if the statement assigns a constant.
     for (const ProjectItem& item : values.items)
         if (read.contains(item.column.id)) return nullptr;
-    rest->children.push_back(change.child().clone());
+    LogicalPtr rest = project_above(change.child().clone(), {});
     first_scan(rest->children[0]) = std::make_unique<LogicalEmpty>();
-    for_each_column(*rest, note);
+    rewrite_nodes(*rest, ExprKind::kColumn, note);
     if (std::ranges::any_of(target.columns,
                             [&](const ScanColumn& column) { return read.contains(column.id); }))
         return nullptr;
@@ -230,9 +253,8 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
     };
     if (event != TriggerDescriptor::kInsert) add("old", {});
     if (event != TriggerDescriptor::kDelete)
-        add("new", change.kind == LogicalKind::kUpdate
-                       ? static_cast<const LogicalUpdate&>(change).assignments
-                       : static_cast<const LogicalInsert&>(change).values);
+        add("new", change.kind == LogicalKind::kUpdate ? change.as<LogicalUpdate>().assignments
+                                                       : change.as<LogicalInsert>().values);
     return scope;
 }
 
@@ -256,8 +278,7 @@ Result<ExprPtr> RuleBinder::bind_condition(const BoundTree& condition, const Sco
     for (const ScopeTable& row : scope.tables)
         for (const ScopeColumn& column : row.columns)
             scope.visible.push_back({column.name, make_column(column.id, column.type)});
-    return context_.coercer.coerce_to_boolean(
-        TRY(bind_expr(context_, *syntax, scope, ExprPlace::kWhere)), "WHERE");
+    return bind_boolean(context_, *syntax, scope, ExprPlace::kWhere, "WHERE");
 }
 
 Result<BoundStatement> RuleBinder::bind_action(const ast::Statement& action, Rows& rows) {
@@ -269,13 +290,11 @@ Result<BoundStatement> RuleBinder::bind_action(const ast::Statement& action, Row
         bound.plan = join_pair(JoinKind::kInner, rows.plan->clone(),
                                TRY(bind_select(context_, *select, rows.scope, true)).plan);
     } else if (const auto* notify = action.try_as<ast::NotifyStatement>()) {
-        std::vector<ExprPtr> arguments;
-        for (std::string_view text : {notify->channel, notify->payload})
-            arguments.push_back(make_constant(Value::text(text)));
-        auto once = std::make_unique<LogicalProject>();
+        auto arguments = expr_list(make_constant(Value::text(notify->channel)),
+                                   make_constant(Value::text(notify->payload)));
+        auto once = make_above<LogicalProject>(std::make_unique<LogicalEmpty>());
         ExprPtr call = TRY(call_builtin(context_, "pg_notify", std::move(arguments), -1));
         once->items.push_back({context_.new_output("pg_notify", call->type), std::move(call)});
-        once->children.push_back(std::make_unique<LogicalEmpty>());
         bound.plan = std::move(once);
     } else {
         return bind_change(context_, action);
@@ -296,9 +315,8 @@ Result<LogicalPtr> RuleBinder::return_from(BoundStatement action, const LogicalM
     for (std::size_t i = 0; i < row.size(); ++i)
         returned.push_back({{row[i].id}, make_column(action.fields[i].id, action.fields[i].type)});
     auto result = std::make_unique<LogicalProject>();
-    for (const ProjectItem& item : change.returning.items)
-        result->items.push_back({item.column, item.expr->clone()});
-    substitute(*result, returned);
+    result->items = clone_all(change.returning.items);
+    substitute_items(*result, returned);
     for (ColumnId id : free_columns(*result))
         if (std::ranges::count(action.fields, id, &ResultField::id) == 0)
             return not_supported("RETURNING columns of another relation through a rule");
@@ -327,12 +345,12 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
     if (condition && rule.instead) {
         LogicalFilter own;
         own.conditions.push_back(condition->clone());
-        substitute(own, values->items);
+        substitute_items(own, values->items);
         instead_conditions_.push_back(std::move(own.conditions[0]));
     }
     const auto rows_of = [&](LogicalPtr plan) {
         return Rows{&named_rows(scope, *change.table),
-                    condition ? filtered(std::move(plan), condition->clone()) : std::move(plan),
+                    condition ? filter_by(std::move(plan), condition->clone()) : std::move(plan),
                     &rule, nullptr, outer_};
     };
     // The owner needs SELECT on the columns of OLD and NEW that an action reads.
@@ -368,8 +386,8 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
     if (table->rules.empty() || TRY(applies_replicated_changes(context_, *table))) return {};
     const bool is_replica =
         TRY(context_.environment.eval.setting("session_replication_role", true)) == "replica";
-    const bool resolves = !target && static_cast<const LogicalInsert&>(change).conflict.action !=
-                                         ConflictClause::Action::kNone;
+    const bool resolves =
+        !target && change.as<LogicalInsert>().conflict.action != ConflictClause::Action::kNone;
     // The relation below an automatically updatable view resolves the conflict.
     const bool is_passed_on = table->kind == RelationKind::kView &&
                               !((table->instead_of() | table->replaced_by_rules()) & event);
@@ -396,10 +414,9 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
                 command_of(statement_.kind)));
     if (is_replaced_) note_written(context_, change);
     for (ExprPtr& condition : std::exchange(instead_conditions_, {})) {
-        ExprPtr is_left = make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, {});
+        ExprPtr is_left = make_predicate(ExprKind::kBooleanTest, std::move(condition));
         is_left->payload = BooleanTestKind::kNotTrue;
-        is_left->children.push_back(std::move(condition));
-        change.children[0] = filtered(std::move(change.children[0]), std::move(is_left));
+        change.children[0] = filter_by(std::move(change.children[0]), std::move(is_left));
     }
     return {};
 }
@@ -441,8 +458,7 @@ Status RuleBinder::check_action(BindContext& context, const RuleDescriptor& rule
     LogicalInsert change;
     change.table = table;
     const auto bind_for = [&](std::uint8_t event) {
-        auto values = std::make_unique<LogicalProject>();
-        values->children.push_back(std::make_unique<LogicalEmpty>());
+        auto values = make_above<LogicalProject>(std::make_unique<LogicalEmpty>());
         Scope& scope = self.describe_rows(change, event, nullptr, values->items);
         if (table->kind != RelationKind::kView) declare_rule_system_columns(scope);
         Rows rows{&self.named_rows(scope, *table), std::move(values), &rule};

@@ -3,6 +3,11 @@
 
 namespace aerolith {
 
+Error ambiguous_column(std::string_view name, int location) {
+    return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous", name)
+        .at(location);
+}
+
 Error not_reachable(std::string_view alias, int location, SqlState state) {
     return error(state, "invalid reference to FROM-clause entry for table \"{}\"", alias)
         .hint(fmt::format("There is an entry for table \"{}\", but it cannot be referenced from "
@@ -15,9 +20,7 @@ namespace {
 
 bool holds(const ScopeTable& table, const Expr& column) {
     return column.kind == ExprKind::kColumn &&
-           std::ranges::any_of(table.columns, [&](const ScopeColumn& candidate) {
-               return candidate.id == column.column();
-           });
+           std::ranges::count(table.columns, column.column(), &ScopeColumn::id) > 0;
 }
 
 }  // namespace
@@ -65,10 +68,7 @@ Result<Scope::Found> Scope::find_column(std::string_view name, int location) con
         const Visible* match = nullptr;
         for (const Visible& column : scope->visible) {
             if (column.name != name) continue;
-            if (match)
-                return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous",
-                             name)
-                    .at(location);
+            if (match) return ambiguous_column(name, location);
             match = &column;
         }
         if (match) {
@@ -90,10 +90,7 @@ Result<Scope::FoundTable> Scope::find_system_columns(std::string_view name, int 
         const ScopeTable* match = nullptr;
         for (const ScopeTable& table : scope->tables) {
             if (!table.visible || table.is_row_version || !table.has_system_columns()) continue;
-            if (match)
-                return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous",
-                             name)
-                    .at(location);
+            if (match) return ambiguous_column(name, location);
             match = &table;
         }
         if (match) return FoundTable{match, levels_up};

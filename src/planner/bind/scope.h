@@ -88,6 +88,8 @@ struct ScopeTable {
     bool owns(ColumnId id) const;
 };
 
+Error ambiguous_column(std::string_view name, int location);
+
 /// Returns the error for a reference to a table that is in the same FROM clause but cannot be referenced from this part
 /// of the query.
 Error not_reachable(std::string_view alias, int location,

@@ -134,7 +134,7 @@ void Estimator::register_cte_scan(const LogicalCteScan& scan) {
 
 void Estimator::register_filtered_rows(const LogicalFilter& filter) {
     const double kept = rows(filter);
-    for (const ScanColumn& column : static_cast<const LogicalScan&>(filter.child()).columns)
+    for (const ScanColumn& column : filter.child().as<LogicalScan>().columns)
         columns_[column.id].kept_rows = kept;
 }
 
@@ -145,9 +145,7 @@ void Estimator::register_window_numbers(const LogicalWindow& window) {
         if (!function) continue;
         const WindowKind kind = function->spec->kind;
         if (kind != WindowKind::kRowNumber && kind != WindowKind::kDenseRank) continue;
-        std::vector<const Expr*> keys;
-        keys.reserve(window.window.partition.size());
-        for (const ExprPtr& key : window.window.partition) keys.push_back(key.get());
+        std::vector<const Expr*> keys = condition_list(window.window.partition);
         const double all = rows(window.child()), partitions = groups(keys, all);
         for (const SortKey& key : window.window.order) keys.push_back(key.expr.get());
         const double numbers = kind == WindowKind::kRowNumber ? all : groups(keys, all);
@@ -156,16 +154,14 @@ void Estimator::register_window_numbers(const LogicalWindow& window) {
 }
 
 void Estimator::learn(const LogicalOp& op, bool is_grouped) {
-    if (op.kind == LogicalKind::kScan) return register_scan(static_cast<const LogicalScan&>(op));
-    if (op.kind == LogicalKind::kCteScan)
-        return register_cte_scan(static_cast<const LogicalCteScan&>(op));
+    if (op.kind == LogicalKind::kScan) return register_scan(op.as<LogicalScan>());
+    if (op.kind == LogicalKind::kCteScan) return register_cte_scan(op.as<LogicalCteScan>());
     if (op.kind == LogicalKind::kCte) {
-        register_cte(static_cast<const LogicalCte&>(op));
+        register_cte(op.as<LogicalCte>());
         return learn(op.child(1), is_grouped);
     }
     is_grouped |= op.kind == LogicalKind::kDistinct ||
-                  (op.kind == LogicalKind::kAggregate &&
-                   !static_cast<const LogicalAggregate&>(op).groups.empty());
+                  (op.kind == LogicalKind::kAggregate && !op.as<LogicalAggregate>().groups.empty());
     for (const LogicalPtr& child : op.children) learn(*child, is_grouped);
     if (is_barrier_filter(op)) {
         // These statistics would confirm guesses about parts of hidden values.
@@ -176,10 +172,10 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
         }
     }
     if (is_grouped && op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan)
-        register_filtered_rows(static_cast<const LogicalFilter&>(op));
+        register_filtered_rows(op.as<LogicalFilter>());
     if (op.kind == LogicalKind::kSetOperation) {
         // Keep a column's statistics if all arms take it from the same table column.
-        const auto& set = static_cast<const LogicalSetOperation&>(op);
+        const auto& set = op.as<LogicalSetOperation>();
         const auto is_alike = [&](std::size_t i, const ColumnEstimates& first) {
             return std::ranges::all_of(set.inputs, [&](const std::vector<ColumnId>& arm) {
                 const auto known = columns_.find(arm[i]);
@@ -192,8 +188,7 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
                 columns_[set.columns[i].id] = first->second;
         }
     }
-    if (op.kind == LogicalKind::kWindow)
-        register_window_numbers(static_cast<const LogicalWindow&>(op));
+    if (op.kind == LogicalKind::kWindow) register_window_numbers(op.as<LogicalWindow>());
     const auto pass_on = [this](const std::vector<ProjectItem>& items) {
         for (const ProjectItem& item : items)
             if (facts(*item.expr))
@@ -201,9 +196,8 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
             else if (item.expr->is_constant())
                 columns_[item.column.id] = {.table_rows = 1, .unique = true};
     };
-    if (op.kind == LogicalKind::kProject) pass_on(static_cast<const LogicalProject&>(op).items);
-    if (op.kind == LogicalKind::kAggregate)
-        pass_on(static_cast<const LogicalAggregate&>(op).groups);
+    if (op.kind == LogicalKind::kProject) pass_on(op.as<LogicalProject>().items);
+    if (op.kind == LogicalKind::kAggregate) pass_on(op.as<LogicalAggregate>().groups);
 }
 
 const Estimator::ColumnEstimates* Estimator::facts(const Expr& expr) const {
@@ -324,36 +318,30 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kEmpty:
             return 1;
         case LogicalKind::kScan:
-            return table_rows(static_cast<const LogicalScan&>(op));
+            return table_rows(op.as<LogicalScan>());
         case LogicalKind::kVirtualScan:
-            return system_table_rows(static_cast<const LogicalVirtualScan&>(op).table->name);
+            return system_table_rows(op.as<LogicalVirtualScan>().table->name);
         case LogicalKind::kValues:
-            return static_cast<const LogicalValues&>(op).estimated_rows();
+            return op.as<LogicalValues>().estimated_rows();
         case LogicalKind::kSetFunction:
-            return estimated_rows(static_cast<const LogicalSetFunction&>(op), *eval_);
+            return estimated_rows(op.as<LogicalSetFunction>(), *eval_);
         case LogicalKind::kProjectSet:
             return rows(op.child()) * 100;
         case LogicalKind::kFilter:
-            return std::max(1.0,
-                            rows(op.child()) * selectivity(static_cast<const LogicalFilter&>(op)));
+            return std::max(1.0, rows(op.child()) * selectivity(op.as<LogicalFilter>()));
         case LogicalKind::kJoin:
-            return join_rows(static_cast<const LogicalJoin&>(op));
+            return join_rows(op.as<LogicalJoin>());
         case LogicalKind::kAggregate: {
-            const auto& aggregate = static_cast<const LogicalAggregate&>(op);
+            const auto& aggregate = op.as<LogicalAggregate>();
             std::vector<const Expr*> keys;
             keys.reserve(aggregate.groups.size());
             for (const ProjectItem& group : aggregate.groups) keys.push_back(group.expr.get());
             return keys.empty() ? 1 : groups(keys, rows(op.child()));
         }
-        case LogicalKind::kDistinct: {
-            const auto& distinct = static_cast<const LogicalDistinct&>(op);
-            std::vector<const Expr*> keys;
-            keys.reserve(distinct.keys.size());
-            for (const ExprPtr& key : distinct.keys) keys.push_back(key.get());
-            return groups(keys, rows(op.child()));
-        }
+        case LogicalKind::kDistinct:
+            return groups(condition_list(op.as<LogicalDistinct>().keys), rows(op.child()));
         case LogicalKind::kLimit: {
-            const auto& limit = static_cast<const LogicalLimit&>(op);
+            const auto& limit = op.as<LogicalLimit>();
             double input = rows(op.child());
             if (limit.limit && limit.limit->is_null_constant()) return input;
             if (limit.limit && limit.limit->is_constant())
@@ -362,7 +350,7 @@ double Estimator::rows(const LogicalOp& op) const {
             return limit.limit ? std::max(1.0, input / 10) : input;
         }
         case LogicalKind::kSetOperation: {
-            if (static_cast<const LogicalSetOperation&>(op).op != LogicalSetOperation::Op::kUnion)
+            if (op.as<LogicalSetOperation>().op != LogicalSetOperation::Op::kUnion)
                 return rows(op.child(0));
             double all = 0;
             for (const LogicalPtr& child : op.children) all += rows(*child);
@@ -373,7 +361,7 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kRecursive:
             return rows(op.child(0)) * 10;
         case LogicalKind::kCteScan: {
-            const auto& scan = static_cast<const LogicalCteScan&>(op);
+            const auto& scan = op.as<LogicalCteScan>();
             auto known = ctes_.find(scan.cte);
             return known == ctes_.end() ? scan.estimated_rows : known->second.rows;
         }

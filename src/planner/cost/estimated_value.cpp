@@ -73,9 +73,7 @@ std::optional<Value> estimated_array(const Expr& array, EvalContext& eval) {
 }  // namespace
 
 bool reads_setting(const Expr& expr) {
-    bool reads = false;
-    walk(expr, [&](const Expr& node) { reads = reads || is_current_setting(node); });
-    return reads;
+    return any_node(expr, is_current_setting);
 }
 
 std::optional<Value> estimated_value(const Expr& expr, EvalContext& eval) {

@@ -36,7 +36,7 @@ double like_selectivity(const ColumnStatistics* column, const Expr& call) {
             return std::max(*through - *before, 1 / std::max(1.0, column->distinct));
     }
     if (column && name.find("~~") != name.npos && type_info(text.type.oid).category == 'S' &&
-        pattern.is_constant() && !pattern.is_null_constant())
+        pattern.is_non_null_constant())
         share = like_fraction(*column, pattern.value().as<std::string_view>(), name.ends_with('*'));
     return name.starts_with('!') ? 1 - share.value_or(kDefaultLike) : share.value_or(kDefaultLike);
 }
@@ -62,13 +62,12 @@ bool is_in_list(const Expr& condition) {
 /// For `count(...) > n` or `count(...) >= n` over the groups of the operator, returns the number of
 /// rows that a group must exceed. Returns nullopt for other conditions.
 std::optional<double> exceeded_count(const LogicalAggregate& op, const Expr& condition) {
-    const OperatorSpec* spec =
-        condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
+    const OperatorSpec* spec = called_operator(condition);
     if (!spec ||
         (spec->kind != OperatorKind::kGreater && spec->kind != OperatorKind::kGreaterEqual))
         return std::nullopt;
     const Expr &count = *condition.children[0], &bound = *condition.children[1];
-    if (count.kind != ExprKind::kColumn || !bound.is_constant() || bound.is_null_constant() ||
+    if (count.kind != ExprKind::kColumn || !bound.is_non_null_constant() ||
         !is_integer_type(bound.type.oid))
         return std::nullopt;
     for (const AggregateItem& item : op.aggregates) {
@@ -84,7 +83,7 @@ std::optional<double> exceeded_count(const LogicalAggregate& op, const Expr& con
 /// Returns the share of groups that meet HAVING. Group sizes are assumed to be distributed
 /// geometrically. The mean is only an estimate, so it never lowers the default share.
 double having_selectivity(const LogicalFilter& filter, const Estimator& estimator) {
-    const auto& groups = static_cast<const LogicalAggregate&>(filter.child());
+    const auto& groups = filter.child().as<LogicalAggregate>();
     double share = estimator.selectivity(filter.conditions);
     for (const ExprPtr& condition : filter.conditions)
         if (const std::optional<double> count = exceeded_count(groups, *condition)) {
@@ -106,9 +105,7 @@ bool Estimator::Comparison::is_above() const {
 }
 
 std::optional<Estimator::Comparison> Estimator::comparison_of(const Expr& condition) const {
-    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
-        condition.children.size() != 2)
-        return std::nullopt;
+    if (!called_operator(condition) || condition.children.size() != 2) return std::nullopt;
     const Expr *left = &strip_relabels(*condition.children[0]),
                *right = &strip_relabels(*condition.children[1]);
     const OperatorKind kind = condition.call().op->kind;
@@ -333,10 +330,7 @@ double Estimator::selectivity(const Expr& condition) const {
 }
 
 double Estimator::selectivity(const std::vector<ExprPtr>& conditions) const {
-    std::vector<const Expr*> all;
-    all.reserve(conditions.size());
-    for (const ExprPtr& condition : conditions) all.push_back(condition.get());
-    return selectivity(all);
+    return selectivity(condition_list(conditions));
 }
 
 double Estimator::selectivity(const std::vector<const Expr*>& conditions) const {
@@ -348,11 +342,8 @@ double Estimator::selectivity(const std::vector<const Expr*>& conditions) const 
 /// IS NULL above an outer join usually selects the unmatched rows, which column statistics do not describe.
 double Estimator::selectivity(const LogicalFilter& filter) const {
     if (filter.child().kind == LogicalKind::kAggregate) return having_selectivity(filter, *this);
-    const auto* join = filter.child().kind == LogicalKind::kJoin
-                           ? &static_cast<const LogicalJoin&>(filter.child())
-                           : nullptr;
-    if (!join || (join->join != JoinKind::kLeft && join->join != JoinKind::kRight &&
-                  join->join != JoinKind::kFull))
+    const auto* join = filter.child().try_as<LogicalJoin>();
+    if (!join || (join->join != JoinKind::kLeft && !keeps_unmatched_right(join->join)))
         return selectivity(filter.conditions);
     double share = 1;
     for (const ExprPtr& condition : filter.conditions)

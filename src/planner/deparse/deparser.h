@@ -54,8 +54,10 @@ class Deparser {
 
     // print_expr.cpp, print_call.cpp, print_arguments.cpp
     void put(const Expr& expr, bool show_implicit);
+    /// Prints `expr` between two texts, without an implicit cast at its root.
+    void put_between(std::string_view before, const Expr& expr, std::string_view after = {});
     void put_paren(const Expr& expr, bool show_implicit, const Expr& parent);
-    void put_list(const std::vector<ExprPtr>& list, std::size_t from = 0);
+    void put_list(const std::vector<ExprPtr>& list);
     void put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query);
     void put_bool(const Expr& expr);
     /// Prints the function's name, qualified if a call with these `arguments` would not find it otherwise.
@@ -83,10 +85,10 @@ class Deparser {
     void put_operator(std::string_view name, const Expr& expr);
     void put_cast(const Expr& expr, bool show_implicit);
     void put_case(const Expr& expr);
-    void put_keys(const std::vector<SortKey>& keys);
+    void put_keys(const std::vector<SortKey>& keys) { put_order_by({}, keys, false); }
     void put_direction(const SortKey& key);
     void put_aggregate(const Expr& expr);
-    void put_filter(const AggregateCall& call);
+    void put_filter(const ExprPtr& filter);
     void put_any_all(const Expr& expr);
     void put_subscript(const Expr& expr);
     void put_subquery(const Expr& expr);
@@ -100,7 +102,6 @@ class Deparser {
     }
 
     // print_json.cpp
-    JsonSyntax json_syntax();
     /// Prints `expr` and returns true if it is an SQL/JSON construct; otherwise returns false.
     bool put_json(const Expr& expr);
 
@@ -124,6 +125,8 @@ class Deparser {
     void put_targets(const QueryRecord& query, Names columns, bool visible_names);
     void put_order_by(const QueryRecord& query, const std::vector<SortKey>& keys, bool ordinals);
     void put_sort_expression(const QueryRecord& query, const Expr& expr, bool ordinals);
+    /// Prints the clause that starts with `word`, unless `expr` is null. For `plus`, see keyword().
+    void put_clause(std::string_view word, const ExprPtr& expr, int plus);
     void put_limit(const QueryRecord& query);
     void put_locking(const QueryRecord& query);
     void keyword(std::string_view text, int before, int after, int plus);
@@ -154,7 +157,6 @@ class Deparser {
 
     // print_change.cpp
     void put_change(const QueryRecord& query);
-    void put_where(const ExprPtr& condition);
     void put_update_or_delete(const QueryRecord& query);
     void put_insert(const QueryRecord& query);
     void put_inserted(const ChangeRecord::Action& action, const QueryRecord* source,

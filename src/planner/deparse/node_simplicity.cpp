@@ -7,13 +7,9 @@
 namespace aerolith {
 namespace {
 
-bool is_operator(const Expr& expr) {
-    return expr.kind == ExprKind::kFunction && expr.call().op;
-}
-
 /// '+' or '*' for the operators whose precedence is known, else 0.
 char precedence_class(const Expr& expr) {
-    if (!is_operator(expr) || expr.children.size() != 2) return 0;
+    if (!called_operator(expr) || expr.children.size() != 2) return 0;
     std::string_view name = expr.call().op->name;
     if (name == "+" || name == "-") return '+';
     if (name == "*" || name == "/" || name == "%") return '*';
@@ -27,8 +23,7 @@ bool is_bool_node(const Expr& expr) {
 /// Returns whether `expr` is IS JSON or IS DOCUMENT.
 bool is_format_test(const Expr& expr) {
     return JsonSyntax::function_of(expr) == "is_json" ||
-           (expr.kind == ExprKind::kFunction &&
-            expr.call().function->spec->oid == xml_function::kIsDocument);
+           is_call_of(expr, xml_function::kIsDocument);
 }
 
 /// Returns whether `parent` already delimits its operands with its own syntax.
@@ -63,6 +58,15 @@ std::string type_text(Type type) {
     return format_type(type);
 }
 
+std::string single_quoted(std::string_view text) {
+    std::string quoted = "'";
+    for (char c : text) {
+        if (c == '\'') quoted += '\'';
+        quoted += c;
+    }
+    return quoted + "'";
+}
+
 bool is_cast(const Expr& expr) {
     if (expr.kind == ExprKind::kFunction) return expr.call().is_cast;
     return expr.kind == ExprKind::kRelabel || expr.kind == ExprKind::kInOut ||
@@ -95,8 +99,8 @@ bool is_simple_node(const Expr& node, const Expr& parent) {
     bool test = node.kind == ExprKind::kIsNull || node.kind == ExprKind::kIsNotNull ||
                 node.kind == ExprKind::kBooleanTest || node.kind == ExprKind::kDistinct ||
                 node.kind == ExprKind::kSubquery || is_format_test(node);
-    if (!is_operator(node)) return !test || is_bool_node(parent) || encloses(parent);
-    if (is_operator(parent)) {
+    if (!called_operator(node)) return !test || is_bool_node(parent) || encloses(parent);
+    if (called_operator(parent)) {
         char inner = precedence_class(node), outer = precedence_class(parent);
         if (!inner || !outer) return false;
         if (inner != outer) return inner == '*';

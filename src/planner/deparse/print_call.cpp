@@ -80,24 +80,18 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
         std::size_t i = 0;
         for (std::string_view word : words) {
             if (i >= arguments.size()) break;
-            out_ += word;
-            put(*arguments[i++], false);
+            put_between(word, *arguments[i++]);
         }
         out_ += ')';
         return true;
     };
-    if (name == "timezone" && arguments.size() == 2) {
-        out_ += '(';
-        put_paren(*arguments[1], false, expr);
-        out_ += " AT TIME ZONE ";
-        put_paren(*arguments[0], false, expr);
-        out_ += ')';
-        return true;
-    }
     if (name == "timezone") {
+        const bool has_zone = arguments.size() == 2;
         out_ += '(';
-        put_paren(*arguments[0], false, expr);
-        out_ += " AT LOCAL)";
+        put_paren(*arguments[has_zone ? 1 : 0], false, expr);
+        out_ += has_zone ? " AT TIME ZONE " : " AT LOCAL";
+        if (has_zone) put_paren(*arguments[0], false, expr);
+        out_ += ')';
         return true;
     }
     if (name == "normalize" || name == "is_normalized") {
@@ -119,9 +113,7 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
             out_ += field;
         else
             quote_identifier(field, out_, true);
-        out_ += " FROM ";
-        put(*arguments[1], false);
-        out_ += ')';
+        put_between(" FROM ", *arguments[1], ")");
         return true;
     }
     if (name == "xmlexists") {
@@ -134,11 +126,8 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
         return clauses("SUBSTRING(", {"", " SIMILAR ", " ESCAPE "});
     if (name == "substring") return clauses("SUBSTRING(", {"", " FROM ", " FOR "});
     if (name == "position" && arguments.size() == 2) {
-        out_ += "POSITION((";
-        put(*arguments[1], false);
-        out_ += ") IN (";
-        put(*arguments[0], false);
-        out_ += "))";
+        put_between("POSITION((", *arguments[1], ")");
+        put_between(" IN (", *arguments[0], "))");
         return true;
     }
     std::string_view side = name == "btrim"   ? "BOTH"
@@ -147,28 +136,14 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
                                               : "";
     if (side.empty()) return false;
     out_ += fmt::format("TRIM({}", side);
-    if (arguments.size() == 2) {
-        out_ += ' ';
-        put(*arguments[1], false);
-    }
-    out_ += " FROM ";
-    put(*arguments[0], false);
-    out_ += ')';
+    if (arguments.size() == 2) put_between(" ", *arguments[1]);
+    put_between(" FROM ", *arguments[0], ")");
     return true;
-}
-
-void Deparser::put_keys(const std::vector<SortKey>& keys) {
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-        const SortKey& key = keys[i];
-        if (i > 0) out_ += ", ";
-        put_sort_expression({}, sorted_value(key), false);
-        put_direction(key);
-    }
 }
 
 void Deparser::put_aggregate(const Expr& expr) {
     const auto& call = expr.get<AggregateCall>();
-    if (put_json(expr)) return put_filter(call);
+    if (put_json(expr)) return put_filter(call.filter);
     if (call.function->spec->ordered_set ||
         (!call.order.empty() && user_ordered_set(*call.function, names_.catalog))) {
         put_name(call.function->signature,
@@ -184,20 +159,17 @@ void Deparser::put_aggregate(const Expr& expr) {
         out_ += ") WITHIN GROUP (ORDER BY ";
         put_keys(call.order);
         out_ += ')';
-        return put_filter(call);
+        return put_filter(call.filter);
     }
     put_aggregate_head(*call.function, expr, call.distinct);
     if (!call.order.empty()) out_ += " ORDER BY ";
     put_keys(call.order);
     out_ += ')';
-    put_filter(call);
+    put_filter(call.filter);
 }
 
-void Deparser::put_filter(const AggregateCall& call) {
-    if (!call.filter) return;
-    out_ += " FILTER (WHERE ";
-    put(*call.filter, false);
-    out_ += ')';
+void Deparser::put_filter(const ExprPtr& filter) {
+    if (filter) put_between(" FILTER (WHERE ", *filter, ")");
 }
 
 void Deparser::put_subquery(const Expr& expr) {

@@ -35,12 +35,6 @@ void Deparser::put_change(const QueryRecord& query) {
     put_targets(query, nullptr, true);
 }
 
-void Deparser::put_where(const ExprPtr& condition) {
-    if (!condition) return;
-    keyword(" WHERE ", -kStep, kStep, 1);
-    put(*condition, false);
-}
-
 void Deparser::put_update_or_delete(const QueryRecord& query) {
     const ChangeRecord& change = *query.change;
     const bool updates = change.syntax->kind == ast::StatementKind::kUpdate;
@@ -51,7 +45,7 @@ void Deparser::put_update_or_delete(const QueryRecord& query) {
         put_assignments(change.actions.front().assignments);
     }
     put_from(query, updates ? " FROM " : " USING ");
-    put_where(query.where);
+    put_clause(" WHERE ", query.where, 1);
 }
 
 void Deparser::put_insert(const QueryRecord& query) {
@@ -158,11 +152,11 @@ void Deparser::put_conflict(const ChangeRecord::Conflict& conflict) {
                 out_ += " COLLATE " + names_.collation(element->value().as<std::string_view>());
         }
         out_ += ')';
-        put_where(conflict.predicate);
+        put_clause(" WHERE ", conflict.predicate, 1);
     }
     out_ += conflict.assignments.empty() ? " DO NOTHING" : " DO UPDATE SET ";
     put_assignments(conflict.assignments);
-    put_where(conflict.where);
+    put_clause(" WHERE ", conflict.where, 1);
 }
 
 void Deparser::put_merge(const QueryRecord& query) {
@@ -171,8 +165,7 @@ void Deparser::put_merge(const QueryRecord& query) {
     out_ += "MERGE INTO ";
     put_from_item(query, change.target);
     put_from(query, " USING ");
-    keyword(" ON ", -kStep, kStep, 2);
-    put(*query.where, false);
+    put_clause(" ON ", query.where, 2);
     const ChangeRecord::Action* action = change.actions.data();
     const ast::List<ast::MergeWhen> clauses = change.syntax->as<ast::MergeStatement>().when;
     const bool names_sides = std::ranges::any_of(clauses, &ast::MergeWhen::by_source);
@@ -180,10 +173,7 @@ void Deparser::put_merge(const QueryRecord& query) {
         const bool has_both = when.matched && !when.by_source;
         keyword(has_both ? " WHEN MATCHED" : " WHEN NOT MATCHED", -kStep, kStep, 2);
         if (names_sides && !has_both) out_ += when.by_source ? " BY SOURCE" : " BY TARGET";
-        if (action->condition) {
-            keyword(" AND ", -kStep, kStep, 3);
-            put(*action->condition, false);
-        }
+        put_clause(" AND ", action->condition, 3);
         keyword(" THEN ", -kStep, kStep, 3);
         if (when.action == Action::kInsert) {
             out_ += "INSERT ";

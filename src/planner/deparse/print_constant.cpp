@@ -7,15 +7,6 @@
 namespace aerolith {
 namespace {
 
-std::string single_quoted(std::string_view text) {
-    std::string quoted = "'";
-    for (char c : text) {
-        if (c == '\'') quoted += '\'';
-        quoted += c;
-    }
-    return quoted + "'";
-}
-
 /// Without a decimal point the literal would be read back as an integer.
 bool is_plain_number(std::string_view text) {
     return !text.empty() && text[0] >= '0' && text[0] <= '9' &&
@@ -69,7 +60,7 @@ bool Deparser::put_negated_number(const Expr& expr) {
     const OperatorSpec& op = *expr.call().op;
     if (op.name != "-" || op.oid >= kFirstUserOid || expr.children.size() != 1) return false;
     const Expr& number = *expr.children.front();
-    if (!number.is_constant() || number.value().is_null()) return false;
+    if (!number.is_non_null_constant()) return false;
     Type type = number.type;
     if (type.oid != type_oid::kInt4 && type.oid != type_oid::kInt8 &&
         type.oid != type_oid::kNumeric)

@@ -57,6 +57,12 @@ std::string Deparser::print(const Expr& expr, bool show_implicit) {
     return std::exchange(out_, {});
 }
 
+void Deparser::put_between(std::string_view before, const Expr& expr, std::string_view after) {
+    out_ += before;
+    put(expr, false);
+    out_ += after;
+}
+
 void Deparser::put_paren(const Expr& expr, bool show_implicit, const Expr& parent) {
     bool needed = pretty_ && !is_simple_node(expr, parent);
     if (needed) out_ += '(';
@@ -64,9 +70,9 @@ void Deparser::put_paren(const Expr& expr, bool show_implicit, const Expr& paren
     if (needed) out_ += ')';
 }
 
-void Deparser::put_list(const std::vector<ExprPtr>& list, std::size_t from) {
-    for (std::size_t i = from; i < list.size(); ++i) {
-        if (i > from) out_ += ", ";
+void Deparser::put_list(const std::vector<ExprPtr>& list) {
+    for (std::size_t i = 0; i < list.size(); ++i) {
+        if (i > 0) out_ += ", ";
         put(*list[i], true);
     }
 }

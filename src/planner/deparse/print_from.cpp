@@ -53,9 +53,10 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
         if (relation.has_system_time()) {
             out_ += table.values.empty() ? " FOR SYSTEM_TIME ALL" : " FOR SYSTEM_TIME";
             for (std::size_t i = 0; i < table.values.size(); ++i) {
-                out_ += table.values.size() == 1 ? " AS OF (" : i == 0 ? " BETWEEN (" : " AND (";
-                put(*table.values[i], false);
-                out_ += ')';
+                const char* word = table.values.size() == 1 ? " AS OF ("
+                                   : i == 0                 ? " BETWEEN ("
+                                                            : " AND (";
+                put_between(word, *table.values[i], ")");
             }
             const std::size_t end = out_.size();
             put_alias(query, ref);
@@ -67,11 +68,8 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
     const auto* relation = ref.try_as<ast::RelationRef>();
     if (!relation || !relation->sample) return;
     out_ += " TABLESAMPLE " + names_.quoted(relation->sample->method.base());
-    for (std::size_t i = 0; i < table.values.size(); ++i) {
-        out_ += i == 0 ? " (" : " REPEATABLE (";
-        put(*table.values[i], false);
-        out_ += ')';
-    }
+    for (std::size_t i = 0; i < table.values.size(); ++i)
+        put_between(i == 0 ? " (" : " REPEATABLE (", *table.values[i], ")");
 }
 
 /// Returns whether the functions of `table` reference other tables of the same FROM clause.
@@ -130,9 +128,7 @@ void Deparser::put_as_call(const Expr& expr) {
             ? !expr.call().is_cast && !expr.call().op
             : std::ranges::count(std::array{kCoalesce, kMinMax, kNullIf, kVerbatim}, expr.kind) > 0;
     if (is_call) return put(expr, true);
-    out_ += "CAST(";
-    put(expr, false);
-    out_ += " AS " + shown_type(expr.type) + ")";
+    put_between("CAST(", expr, " AS " + shown_type(expr.type) + ")");
 }
 
 void Deparser::put_definitions(const SetFunctionItem& function) {
@@ -191,9 +187,7 @@ void Deparser::put_join(const QueryRecord& query, const ast::JoinRef& ref) {
         out_ += ')';
         if (!ref.using_alias.empty()) out_ += " AS " + names_.quoted(ref.using_alias);
     } else if (conditional) {
-        out_ += pretty_ ? " ON " : " ON (";
-        put(*join->on, false);
-        out_ += pretty_ ? "" : ")";
+        put_between(pretty_ ? " ON " : " ON (", *join->on, pretty_ ? "" : ")");
     } else if (ref.join != ast::JoinKind::kInner) {
         out_ += " ON TRUE";
     }

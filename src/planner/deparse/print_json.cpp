@@ -51,24 +51,18 @@ struct JsonPathPrinter {
 
 }  // namespace
 
-JsonSyntax Deparser::json_syntax() {
-    return {[this](const Expr& expr) { return text_of([&] { put(expr, true); }); },
-            [this](Type type) { return shown_type(type); }};
-}
-
 bool Deparser::put_json(const Expr& expr) {
     const std::string_view name = JsonSyntax::function_of(expr);
     if (name.empty()) return false;
-    JsonSyntax syntax = json_syntax();
-    if (name == "is_json") {
-        syntax.value = [&](const Expr& operand) {
-            return text_of([&] { put_paren(operand, true, expr); });
-        };
-        open();
-    }
+    const bool is_test = name == "is_json";
+    const auto operand_text = [&](const Expr& operand) {
+        return text_of([&] { is_test ? put_paren(operand, true, expr) : put(operand, true); });
+    };
+    const JsonSyntax syntax{operand_text, [this](Type type) { return shown_type(type); }};
+    if (is_test) open();
     const auto* aggregate = std::get_if<AggregateCall>(&expr.payload);
     out_ += syntax.call(expr, aggregate ? text_of([&] { put_keys(aggregate->order); }) : "");
-    if (name == "is_json") close();
+    if (is_test) close();
     return true;
 }
 

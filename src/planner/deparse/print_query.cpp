@@ -63,9 +63,9 @@ std::string Deparser::print_in_body(const QueryRecord& query, bool as_value) {
 }
 
 void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_names, int indent) {
-    int outer_indent = std::exchange(indent_, indent);
+    const ScopedValue outer_indent(indent_, indent);
     const ScopedValue in_query(is_in_query_, true);
-    std::set<std::string> outer_names = taken_;
+    const ScopedValue outer_names(taken_);
     const ScopedValue outer_ctes(cte_names_);
     for (const auto& [id, call] : query.outer_aggregates) outer_aggregates_[id] = call.get();
     name_tables(query);
@@ -85,8 +85,6 @@ void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_n
     }
     put_limit(query);
     put_locking(query);
-    taken_ = std::move(outer_names);
-    indent_ = outer_indent;
 }
 
 void Deparser::put_with(const QueryRecord& query) {
@@ -132,10 +130,8 @@ void Deparser::put_search_and_cycle(const ast::CommonTableExpr& syntax, const Qu
     out_ += " CYCLE ";
     put_columns(syntax.cycle->columns, syntax.cycle->mark_column);
     if (query.marked) {
-        out_ += " TO ";
-        put(*query.marked, false);
-        out_ += " DEFAULT ";
-        put(*query.unmarked, false);
+        put_between(" TO ", *query.marked);
+        put_between(" DEFAULT ", *query.unmarked);
     }
     out_ += " USING " + names_.quoted(syntax.cycle->path_column);
 }
@@ -191,10 +187,7 @@ void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_
     if (!query.distinct_on.empty()) out_ += ')';
     put_targets(query, columns, visible_names);
     put_from(query);
-    if (query.where) {
-        keyword(" WHERE ", -kStep, kStep, 1);
-        put(*query.where, false);
-    }
+    put_clause(" WHERE ", query.where, 1);
     if (!query.syntax->group_by.empty())
         keyword(query.syntax->group_distinct ? " GROUP BY DISTINCT " : " GROUP BY ", -kStep, kStep,
                 1);
@@ -206,10 +199,7 @@ void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_
     } else {
         put_group_items(query, query.syntax->group_by, ast::GroupItem::Kind::kEmpty);
     }
-    if (query.having) {
-        keyword(" HAVING ", -kStep, kStep, 0);
-        put(*query.having, false);
-    }
+    put_clause(" HAVING ", query.having, 0);
     put_named_windows(query);
 }
 
@@ -322,16 +312,13 @@ void Deparser::put_sort_expression(const QueryRecord& query, const Expr& expr, b
 }
 
 void Deparser::put_direction(const SortKey& key) {
-    if (is_operator_order(*key.expr)) {
-        const OperatorSpec& op = *key.expr->children[1]->call().op;
-        const std::string name = names_.operator_name(op);
-        out_ += fmt::format(" USING {} NULLS {}", name == op.name ? name : "OPERATOR(" + name + ")",
-                            key.nulls_first ? "FIRST" : "LAST");
-        return;
-    }
-    if (key.ignores_collation)
-        out_ += fmt::format(" USING {} NULLS {}", key.descending ? "~>~" : "~<~",
-                            key.nulls_first ? "FIRST" : "LAST");
+    const auto put_using = [&](std::string_view op) {
+        out_ += fmt::format(" USING {} NULLS {}", op, key.nulls_first ? "FIRST" : "LAST");
+    };
+    if (is_operator_order(*key.expr))
+        put_using(shown_operator(*key.expr->children[1]->call().op));
+    else if (key.ignores_collation)
+        put_using(key.descending ? "~>~" : "~<~");
     else if (key.descending)
         out_ += key.nulls_first ? " DESC" : " DESC NULLS LAST";
     else if (key.nulls_first)
@@ -348,25 +335,25 @@ void Deparser::put_order_by(const QueryRecord& query, const std::vector<SortKey>
     }
 }
 
+void Deparser::put_clause(std::string_view word, const ExprPtr& expr, int plus) {
+    if (!expr) return;
+    keyword(word, -kStep, kStep, plus);
+    put(*expr, false);
+}
+
 void Deparser::put_limit(const QueryRecord& query) {
-    if (query.offset) {
-        keyword(" OFFSET ", -kStep, kStep, 0);
-        put(*query.offset, false);
-    }
+    put_clause(" OFFSET ", query.offset, 0);
     if (!query.limit && query.syntax->limit) keyword(" LIMIT ALL", -kStep, kStep, 0);
-    if (!query.limit) return;
-    bool ties = query.syntax->with_ties;
-    keyword(ties ? " FETCH FIRST " : " LIMIT ", -kStep, kStep, 0);
-    if (ties) out_ += '(';
-    put(*query.limit, false);
-    if (ties) out_ += ") ROWS WITH TIES";
+    const bool ties = query.syntax->with_ties;
+    put_clause(ties ? " FETCH FIRST (" : " LIMIT ", query.limit, 0);
+    if (ties && query.limit) out_ += ") ROWS WITH TIES";
 }
 
 void Deparser::put_locking(const QueryRecord& query) {
     static constexpr std::string_view kStrengths[] = {" FOR KEY SHARE", " FOR SHARE",
                                                       " FOR NO KEY UPDATE", " FOR UPDATE"};
     static constexpr std::string_view kWaits[] = {"", " SKIP LOCKED", " NOWAIT"};
-    auto put_clause = [&](const ast::LockingClause& clause, std::string_view alias) {
+    auto put_lock = [&](const ast::LockingClause& clause, std::string_view alias) {
         keyword(kStrengths[static_cast<int>(clause.strength)], -kStep, kStep, 0);
         if (!alias.empty()) out_ += " OF " + names_.quoted(alias);
         out_ += kWaits[static_cast<int>(clause.wait)];
@@ -374,16 +361,16 @@ void Deparser::put_locking(const QueryRecord& query) {
     for (const ast::LockingClause& clause : query.syntax->locking) {
         for (const ast::RelationName& name : clause.relations)
             for (const auto& [ref, table] : query.tables)
-                if (table.alias == name.name) put_clause(clause, aliases_[&table]);
+                if (table.alias == name.name) put_lock(clause, aliases_[&table]);
         if (!clause.relations.empty()) continue;
         if (!std::ranges::all_of(query.syntax->from, [&](const ast::TableRef* ref) {
                 return ref->is<ast::RelationRef>() && query.tables.at(ref).relation != kInvalidOid;
             })) {
-            put_clause(clause, {});
+            put_lock(clause, {});
             continue;
         }
         for (const ast::TableRef* ref : query.syntax->from)
-            put_clause(clause, aliases_[&query.tables.at(ref)]);
+            put_lock(clause, aliases_[&query.tables.at(ref)]);
     }
 }
 

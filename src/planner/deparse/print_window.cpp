@@ -20,11 +20,7 @@ void Deparser::put_window_call(const Expr& expr) {
         }
         out_ += ')';
     }
-    if (call.filter) {
-        out_ += " FILTER (WHERE ";
-        put(*call.filter, false);
-        out_ += ')';
-    }
+    put_filter(call.filter);
     out_ += " OVER ";
     if (!call.syntax->name.empty())
         out_ += names_.quoted(call.syntax->name);

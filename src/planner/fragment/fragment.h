@@ -38,8 +38,6 @@ struct ShippedSize {
     double rows = 0, bytes = 0;
 };
 ShippedSize shipped_size(const PhysicalNode& root);
-/// Returns the approximate size in bytes of a row with these types.
-double row_bytes(const std::vector<Type>& types);
 /// The maximum size of the join inputs sent to another node with a plan fragment. A plan with more runs locally.
 inline constexpr std::size_t kMaxShippedBytes = 16 << 20;
 

@@ -102,7 +102,7 @@ bool is_valid_join(const PhysicalHashJoin& join) {
         return false;
     std::vector<Type> output = join.child(0).types;
     const std::vector<Type>& right = join.child(1).types;
-    const bool keeps_right = join.join == JoinKind::kRight || join.join == JoinKind::kFull;
+    const bool keeps_right = keeps_unmatched_right(join.join);
     if (join.join == JoinKind::kInner || join.join == JoinKind::kLeft ||
         (keeps_right && (join.is_partitioned() || join.is_colocated)))
         output.insert(output.end(), right.begin(), right.end());
@@ -266,16 +266,6 @@ void PlanReader::read(PhysicalPtr& node) {
     --depth_;
 }
 
-double row_bytes(const std::vector<Type>& types) {
-    constexpr double kLongValue = 32;
-    double bytes = 0;
-    for (const Type& type : types) {
-        const TypeInfo& info = type_info(type.oid);
-        bytes += info.length > 0 ? info.length : kLongValue;
-    }
-    return bytes;
-}
-
 ShippedSize shipped_size(const PhysicalNode& root) {
     const bool joins = root.kind == PlanKind::kHashJoin;
     if (root.children.empty() ||
@@ -318,13 +308,10 @@ Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& rela
 namespace {
 
 bool can_encode_plan(const Expr& expr) {
-    bool all = true;
-    walk(expr, [&](const Expr& node) {
-        all = all && serializable_kind(node.kind);
-        if (auto* aggregate = std::get_if<AggregateCall>(&node.payload))
-            all = all && aggregate->function->spec->encode;
+    return !any_node(expr, [](const Expr& node) {
+        const auto* aggregate = std::get_if<AggregateCall>(&node.payload);
+        return !serializable_kind(node.kind) || (aggregate && !aggregate->function->spec->encode);
     });
-    return all;
 }
 
 bool can_encode_all(const std::vector<ExprPtr>& exprs) {

@@ -18,19 +18,15 @@ class DeltaBuilder {
         : query_(query), changed_rows_(changed_rows), next_column_(query.next_column) {}
 
     Terms of(const LogicalOp& op) {
-        if (op.kind == LogicalKind::kScan) return of_scan(static_cast<const LogicalScan&>(op));
+        if (op.kind == LogicalKind::kScan) return of_scan(op.as<LogicalScan>());
         if (op.kind == LogicalKind::kJoin) return of_join(op);
-        if (op.kind == LogicalKind::kSetOperation)
-            return of_append(static_cast<const LogicalSetOperation&>(op));
+        if (op.kind == LogicalKind::kSetOperation) return of_append(op.as<LogicalSetOperation>());
         Terms terms = of(op.child());
         for (Term& term : terms) {
-            if (op.kind == LogicalKind::kProject) {
-                term = project(std::move(term), static_cast<const LogicalProject&>(op).items);
-            } else {
-                auto filter = make_above<LogicalFilter>(std::move(term.plan));
-                filter->conditions = conditions_of(op);
-                term.plan = std::move(filter);
-            }
+            if (op.kind == LogicalKind::kProject)
+                term = project(std::move(term), op.as<LogicalProject>().items);
+            else
+                term.plan = filter_above(std::move(term.plan), conditions_of(op));
         }
         return terms;
     }
@@ -46,8 +42,7 @@ class DeltaBuilder {
 
     Term project(Term input, const std::vector<ProjectItem>& items) {
         auto plan = make_above<LogicalProject>(std::move(input.plan));
-        for (const ProjectItem& item : items)
-            plan->items.push_back({item.column, item.expr->clone()});
+        plan->items = clone_all(items);
         const OutputColumn sign = new_column();
         plan->items.push_back({sign, std::move(input.is_negative)});
         return {std::move(plan), make_column(sign)};
@@ -105,7 +100,7 @@ class DeltaBuilder {
             Terms arms = of(append.child(child));
             while (terms.size() < arms.size()) terms.push_back(empty_append(append.columns));
             for (std::size_t i = 0; i < arms.size(); ++i) {
-                auto& united = static_cast<LogicalSetOperation&>(*terms[i].plan);
+                auto& united = terms[i].plan->as<LogicalSetOperation>();
                 united.children.push_back(project(std::move(arms[i]), items).plan);
                 united.inputs.push_back(output_columns(*united.children.back()));
             }

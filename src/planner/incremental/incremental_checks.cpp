@@ -12,18 +12,17 @@ std::string_view non_incremental_construct(const LogicalOp& op) {
         case LogicalKind::kProject:
             return {};
         case LogicalKind::kFilter:
-            return static_cast<const LogicalFilter&>(op).is_barrier
+            return op.as<LogicalFilter>().is_barrier
                        ? "a table whose row-level security applies to its owner"
                        : "";
         case LogicalKind::kJoin: {
-            const auto& join = static_cast<const LogicalJoin&>(op);
+            const auto& join = op.as<LogicalJoin>();
             return join.join != JoinKind::kInner ? "an outer join" : join.lateral ? "LATERAL" : "";
         }
         case LogicalKind::kAggregate:
-            return static_cast<const LogicalAggregate&>(op).grouping_sets.empty() ? ""
-                                                                                  : "grouping sets";
+            return op.as<LogicalAggregate>().grouping_sets.empty() ? "" : "grouping sets";
         case LogicalKind::kSetOperation:
-            return static_cast<const LogicalSetOperation&>(op).is_append()
+            return op.as<LogicalSetOperation>().is_append()
                        ? ""
                        : "a set operation other than UNION ALL";
         case LogicalKind::kSetFunction:
@@ -71,9 +70,8 @@ bool is_immutable_node(const Expr& node) {
 
 class IncrementalChecker {
   public:
-    IncrementalChecker(const LogicalOp& plan, IncrementalQuery& query) : query_(query) {
-        for (const ColumnId id : output_columns(plan)) needed_.insert(id);
-    }
+    IncrementalChecker(const LogicalOp& plan, IncrementalQuery& query)
+        : query_(query), needed_(output_column_set(plan)) {}
 
     /// Returns the number of joined tables.
     Result<int> check(const LogicalOp& op, bool may_aggregate) {
@@ -81,10 +79,10 @@ class IncrementalChecker {
             return not_incremental(construct);
         if (op.kind == LogicalKind::kAggregate && !may_aggregate)
             return not_incremental("an aggregate below a join, a union or another aggregate");
-        if (op.kind == LogicalKind::kScan) TRY(add_source(static_cast<const LogicalScan&>(op)));
+        if (op.kind == LogicalKind::kScan) TRY(add_source(op.as<LogicalScan>()));
         for (const Expr* expr : needed_expressions(op)) TRY(check_expression(*expr));
         if (op.kind == LogicalKind::kSetOperation) {
-            const auto& append = static_cast<const LogicalSetOperation&>(op);
+            const auto& append = op.as<LogicalSetOperation>();
             for (const std::vector<ColumnId>& input : append.inputs)
                 for (std::size_t i = 0; i < input.size(); ++i)
                     if (needed_.contains(append.columns[i].id)) needed_.insert(input[i]);
@@ -102,7 +100,7 @@ class IncrementalChecker {
     std::vector<const Expr*> needed_expressions(const LogicalOp& op) const {
         std::vector<const Expr*> exprs;
         if (op.kind == LogicalKind::kProject) {
-            for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items)
+            for (const ProjectItem& item : op.as<LogicalProject>().items)
                 if (needed_.contains(item.column.id)) exprs.push_back(item.expr.get());
         } else if (op.kind != LogicalKind::kScan) {
             for_each_expr(op, [&](const Expr& expr) { exprs.push_back(&expr); });

@@ -34,7 +34,7 @@ std::optional<std::vector<Value>> constant_elements(const Expr& list, bool* has_
     const auto add_null = [&] {
         if (has_null) *has_null = true;
     };
-    if (array.is_constant() && !array.is_null_constant()) {
+    if (array.is_non_null_constant()) {
         const ArrayView elements(array.value().as<std::string_view>());
         const Type type{elements.element_type()};
         for (ArrayView::Cursor element = elements.elements(); element.next();)
@@ -55,7 +55,7 @@ double estimated_length(const Expr& list) {
     constexpr double kUnknownLength = 10;
     const Expr& array = list.kind == ExprKind::kArrayCast ? *list.children[0] : list;
     if (array.kind == ExprKind::kArray) return static_cast<double>(array.children.size());
-    if (!array.is_constant() || array.is_null_constant()) return kUnknownLength;
+    if (!array.is_non_null_constant()) return kUnknownLength;
     return static_cast<double>(ArrayView(array.value().as<std::string_view>()).size());
 }
 
@@ -77,19 +77,16 @@ std::optional<RowComparisonStep> row_comparison_step(const Expr& condition) {
 
 std::optional<std::size_t> subnet_side(const Expr& condition) {
     constexpr Oid kSubnet = 931, kSubnetOrEqual = 932, kSupernetOrEqual = 934;
-    const OperatorSpec* op = condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
+    const OperatorSpec* op = called_operator(condition);
     if (!op || op->oid < kSubnet || op->oid > kSupernetOrEqual) return std::nullopt;
     return op->oid > kSubnetOrEqual;
 }
 
 bool is_movable(const Expr& expr) {
-    bool movable = volatility_of(expr) != Volatility::kVolatile;
-    walk(expr, [&](const Expr& node) {
+    return !is_volatile(expr) && !any_node(expr, [](const Expr& node) {
         const auto* call = std::get_if<SubqueryCall>(&node.payload);
-        movable =
-            movable && (!call || (is_repeatable(*call->plan) && free_columns(*call->plan).empty()));
+        return call && !(is_repeatable(*call->plan) && free_columns(*call->plan).empty());
     });
-    return movable;
 }
 
 bool includes_unique_key(const RelationDescriptor& table, const std::set<std::int16_t>& numbers) {

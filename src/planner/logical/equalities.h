@@ -9,10 +9,7 @@ namespace aerolith {
 /// Returns whether the condition is a built-in `x = y` from which, with `y = z`, `x = z` follows.
 /// That rules out comparisons between date and time types, which depend on the time zone.
 inline bool is_transitive_equality(const Expr& condition) {
-    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
-        condition.call().op->kind != OperatorSpec::Kind::kEqual ||
-        condition.call().function->routine)
-        return false;
+    if (!is_equality_call(condition) || condition.call().function->routine) return false;
     const Type left = condition.children[0]->type, right = condition.children[1]->type;
     return equality_implies_identity(left) &&
            (left.oid == right.oid || compare_as_integers(left.oid, right.oid));

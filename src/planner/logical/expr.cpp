@@ -13,27 +13,25 @@ SortKey SortKey::clone() const {
 namespace {
 
 struct ClonePayload {
-    using Payload = decltype(Expr::payload);
+    using Payload = Expr::Payload;
     template <class T>
     Payload operator()(const T& plain) const {
         return plain;
     }
     Payload operator()(const AggregateCall& call) const {
-        AggregateCall copy{call.function, call.distinct, call.star, {}, nullptr};
-        copy.is_distinct_by_order = call.is_distinct_by_order;
-        for (const SortKey& key : call.order) copy.order.push_back(key.clone());
-        if (call.filter) copy.filter = call.filter->clone();
-        return copy;
+        return AggregateCall{call.function,
+                             call.distinct,
+                             call.star,
+                             clone_all(call.order),
+                             clone_or_null(call.filter),
+                             call.is_distinct_by_order};
     }
     Payload operator()(const SubqueryCall& call) const {
-        SubqueryCall copy{call.kind, std::shared_ptr<LogicalOp>(call.plan->clone()), call.columns,
-                          nullptr, call.record};
-        if (call.comparison) copy.comparison = call.comparison->clone();
-        return copy;
+        return SubqueryCall{call.kind, call.plan->clone(), call.columns,
+                            clone_or_null(call.comparison), call.record};
     }
     Payload operator()(const WindowCall& call) const {
-        WindowCall copy{call.aggregate, call.function,
-                        call.star,      call.filter ? call.filter->clone() : nullptr,
+        WindowCall copy{call.aggregate, call.function, call.star, clone_or_null(call.filter),
                         call.syntax,    nullptr};
         if (call.window) copy.window = std::make_unique<WindowSpecification>(call.window->clone());
         return copy;
@@ -115,42 +113,40 @@ struct SamePayload {
 
 }  // namespace
 
+ExprPtr clone_or_null(const ExprPtr& expr) {
+    return expr ? expr->clone() : nullptr;
+}
+
+std::vector<ExprPtr> clone_all(const std::vector<ExprPtr>& exprs) {
+    std::vector<ExprPtr> copies;
+    copies.reserve(exprs.size());
+    for (const ExprPtr& expr : exprs) copies.push_back(clone_or_null(expr));
+    return copies;
+}
+
 WindowFrameBound WindowFrameBound::clone() const {
-    auto copy = [](const ExprPtr& expr) { return expr ? expr->clone() : nullptr; };
-    return {kind, copy(offset), copy(key), copy(limit)};
+    return {kind, clone_or_null(offset), clone_or_null(key), clone_or_null(limit)};
 }
 
 WindowSpecification WindowSpecification::clone() const {
-    WindowSpecification copy;
-    for (const ExprPtr& expr : partition) copy.partition.push_back(expr->clone());
-    for (const SortKey& key : order) copy.order.push_back(key.clone());
-    copy.units = units;
-    copy.start = start.clone();
-    copy.end = end.clone();
-    copy.exclusion = exclusion;
-    return copy;
+    return {clone_all(partition), clone_all(order), units, start.clone(), end.clone(), exclusion};
 }
 
 bool same_window(const WindowSpecification& left, const WindowSpecification& right) {
-    if (left.partition.size() != right.partition.size() || !same_order(left.order, right.order))
-        return false;
-    if (left.units != right.units || left.exclusion != right.exclusion) return false;
-    for (std::size_t i = 0; i < left.partition.size(); ++i) {
-        if (!same_expr(*left.partition[i], *right.partition[i])) return false;
-    }
     auto same_bound = [](const WindowFrameBound& a, const WindowFrameBound& b) {
         return a.kind == b.kind && same_or_null(a.offset, b.offset);
     };
-    return same_bound(left.start, right.start) && same_bound(left.end, right.end);
+    return left.units == right.units && left.exclusion == right.exclusion &&
+           same_order(left.order, right.order) &&
+           std::ranges::equal(left.partition, right.partition, same_or_null) &&
+           same_bound(left.start, right.start) && same_bound(left.end, right.end);
 }
 
 ExprPtr Expr::clone() const {
     auto copy = std::make_unique<Expr>(kind, type, location);
     copy->is_collated = is_collated;
     copy->collation = collation;
-    copy->children.reserve(children.size());
-    for (const ExprPtr& child : children)
-        copy->children.push_back(child ? child->clone() : nullptr);
+    copy->children = clone_all(children);
     copy->payload = std::visit(ClonePayload{}, payload);
     return copy;
 }
@@ -167,10 +163,17 @@ ExprPtr make_column(ColumnId column, Type type, int location) {
     return expr;
 }
 
-ExprPtr make_expr(ExprKind kind, Type type, std::vector<ExprPtr> children, int location) {
+ExprPtr make_expr(ExprKind kind, Type type, std::vector<ExprPtr> children, int location,
+                  Expr::Payload payload) {
     auto expr = std::make_unique<Expr>(kind, type, location);
     expr->children = std::move(children);
+    expr->payload = std::move(payload);
     return expr;
+}
+
+ExprPtr make_function_call(FunctionCall call, Type type, std::vector<ExprPtr> arguments,
+                           int location) {
+    return make_expr(ExprKind::kFunction, type, std::move(arguments), location, call);
 }
 
 ExprPtr conjunction(std::vector<ExprPtr> conditions) {
@@ -179,6 +182,13 @@ ExprPtr conjunction(std::vector<ExprPtr> conditions) {
     if (flat.empty()) return make_constant(Value::boolean(true));
     if (flat.size() == 1) return std::move(flat.front());
     return make_expr(ExprKind::kAnd, {type_oid::kBool}, std::move(flat));
+}
+
+std::vector<const Expr*> condition_list(const std::vector<ExprPtr>& conditions) {
+    std::vector<const Expr*> list;
+    list.reserve(conditions.size());
+    for (const ExprPtr& condition : conditions) list.push_back(condition.get());
+    return list;
 }
 
 void split_conjunction(ExprPtr condition, std::vector<ExprPtr>& out) {
@@ -201,11 +211,25 @@ void collect_columns(const Expr& expr, std::set<ColumnId>& out) {
         for (const ColumnId own : subquery->columns) out.erase(own);
 }
 
+std::set<ColumnId> columns_read_by(const Expr& expr) {
+    std::set<ColumnId> read;
+    collect_columns(expr, read);
+    return read;
+}
+
 bool reads_no_columns(const Expr& expr) {
     if (!contains_kind(expr, ExprKind::kSubquery)) return !contains_kind(expr, ExprKind::kColumn);
-    std::set<ColumnId> columns;
-    collect_columns(expr, columns);
-    return columns.empty();
+    return columns_read_by(expr).empty();
+}
+
+bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns) {
+    return std::ranges::any_of(columns_read_by(expr),
+                               [&](ColumnId id) { return columns.contains(id); });
+}
+
+bool reads_only(const Expr& expr, const std::set<ColumnId>& columns) {
+    const std::set<ColumnId> read = columns_read_by(expr);
+    return !read.empty() && std::ranges::includes(columns, read);
 }
 
 int leftmost_location(const Expr& expr) {
@@ -216,10 +240,16 @@ int leftmost_location(const Expr& expr) {
     return first;
 }
 
-bool contains_kind(const Expr& expr, ExprKind kind) {
-    bool found = false;
-    walk(expr, [&](const Expr& node) { found = found || node.kind == kind; });
+const Expr* find_kind(const Expr& expr, std::initializer_list<ExprKind> kinds) {
+    const Expr* found = nullptr;
+    walk(expr, [&](const Expr& node) {
+        if (!found && std::ranges::count(kinds, node.kind) > 0) found = &node;
+    });
     return found;
+}
+
+bool contains_kind(const Expr& expr, ExprKind kind) {
+    return any_node(expr, [&](const Expr& node) { return node.kind == kind; });
 }
 
 /// Concatenating text with another type is as volatile as converting that type to text.
@@ -267,21 +297,18 @@ Volatility volatility_of(const Expr& expr) {
     return worst;
 }
 
+bool is_volatile(const Expr& expr) {
+    return volatility_of(expr) == Volatility::kVolatile;
+}
+
 bool same_expr(const Expr& left, const Expr& right) {
     if (left.kind != right.kind || left.type != right.type ||
-        left.children.size() != right.children.size())
+        left.payload.index() != right.payload.index())
         return false;
-    if (left.payload.index() != right.payload.index()) return false;
     // How a cast was written makes no difference.
     bool cast = left.kind == ExprKind::kRelabel || left.kind == ExprKind::kInOut;
-    for (std::size_t i = 0; i < left.children.size(); ++i) {
-        if (!left.children[i] || !right.children[i]) {
-            if (left.children[i] || right.children[i]) return false;
-        } else if (!same_expr(*left.children[i], *right.children[i])) {
-            return false;
-        }
-    }
-    return cast || std::visit(SamePayload{right}, left.payload);
+    return std::ranges::equal(left.children, right.children, same_or_null) &&
+           (cast || std::visit(SamePayload{right}, left.payload));
 }
 
 }  // namespace aerolith

@@ -213,10 +213,11 @@ struct Expr {
     int location = -1;
     const Collation* collation = nullptr;
     std::vector<ExprPtr> children;
-    std::variant<std::monostate, Value, ColumnId, ParameterRef, FunctionCall, AggregateCall,
-                 SubqueryCall, WindowCall, AnyAllCall, RowCall, FieldRef, BooleanTestKind,
-                 const SetFunction*, bool, std::shared_ptr<const PhysicalSubquery>>
-        payload;
+    using Payload =
+        std::variant<std::monostate, Value, ColumnId, ParameterRef, FunctionCall, AggregateCall,
+                     SubqueryCall, WindowCall, AnyAllCall, RowCall, FieldRef, BooleanTestKind,
+                     const SetFunction*, bool, std::shared_ptr<const PhysicalSubquery>>;
+    Payload payload;
 
     Expr() = default;
     Expr(ExprKind kind, Type type, int location = -1)
@@ -235,15 +236,47 @@ struct Expr {
     const FunctionCall& call() const { return std::get<FunctionCall>(payload); }
     bool is_constant() const { return kind == ExprKind::kConstant; }
     bool is_null_constant() const { return is_constant() && value().is_null(); }
+    bool is_non_null_constant() const { return is_constant() && !value().is_null(); }
 
     ExprPtr clone() const;
 };
 
 ExprPtr make_constant(Value value, int location = -1);
 ExprPtr make_column(ColumnId column, Type type, int location = -1);
-ExprPtr make_expr(ExprKind kind, Type type, std::vector<ExprPtr> children, int location = -1);
+ExprPtr make_expr(ExprKind kind, Type type, std::vector<ExprPtr> children, int location = -1,
+                  Expr::Payload payload = {});
+ExprPtr make_function_call(FunctionCall call, Type type, std::vector<ExprPtr> arguments,
+                           int location = -1);
+
+ExprPtr clone_or_null(const ExprPtr& expr);
+/// Returns deep copies. Null expressions stay null.
+std::vector<ExprPtr> clone_all(const std::vector<ExprPtr>& exprs);
+template <class Item>
+std::vector<Item> clone_all(const std::vector<Item>& items) {
+    std::vector<Item> copies;
+    copies.reserve(items.size());
+    for (const Item& item : items) copies.push_back(item.clone());
+    return copies;
+}
+
+/// Returns the operator of a call that was written as one, and null for any other expression.
+inline const OperatorSpec* called_operator(const Expr& expr) {
+    return expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
+}
+
+inline bool is_equality_call(const Expr& expr) {
+    const OperatorSpec* op = called_operator(expr);
+    return op && op->kind == OperatorSpec::Kind::kEqual;
+}
+
+inline bool is_call_of(const Expr& expr, Oid function) {
+    return expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function;
+}
+
 /// Returns the AND of all conditions, flattening nested ANDs. Returns `true` for an empty list.
 ExprPtr conjunction(std::vector<ExprPtr> conditions);
+/// Returns pointers to the expressions, which `conditions` still owns.
+std::vector<const Expr*> condition_list(const std::vector<ExprPtr>& conditions);
 /// Appends the conjuncts of `condition`.
 void split_conjunction(ExprPtr condition, std::vector<ExprPtr>& out);
 
@@ -268,6 +301,17 @@ void walk(const Expr& expr, F&& visit) {
     }
 }
 
+/// Returns whether `test` holds for one of the nodes that walk() visits.
+template <class F>
+bool any_node(const Expr& expr, F&& test) {
+    bool found = false;
+    walk(expr, [&](const Expr& node) { found = found || test(node); });
+    return found;
+}
+
+/// Returns the first node in the order of walk() that is of one of these kinds, or null.
+const Expr* find_kind(const Expr& expr, std::initializer_list<ExprKind> kinds);
+
 /// Calls `visit(ExprPtr&)` for every node in post-order; `visit` may replace the node. Covers the same nodes as walk().
 template <class F>
 void rewrite(ExprPtr& expr, F&& visit) {
@@ -290,13 +334,18 @@ void rewrite(ExprPtr& expr, F&& visit) {
 
 /// Adds the columns that `expr` reads to `out`, including the outer columns that its subqueries reference.
 void collect_columns(const Expr& expr, std::set<ColumnId>& out);
+std::set<ColumnId> columns_read_by(const Expr& expr);
 bool reads_no_columns(const Expr& expr);
+bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns);
+/// Returns whether the expression reads at least one of the columns, and no other.
+bool reads_only(const Expr& expr, const std::set<ColumnId>& columns);
 /// Returns the smallest source location in the expression, or -1 if none is known.
 int leftmost_location(const Expr& expr);
 bool contains_kind(const Expr& expr, ExprKind kind);
 /// Returns the highest volatility of any node in the expression. Subqueries count as stable; their plans are not
 /// inspected.
 Volatility volatility_of(const Expr& expr);
+bool is_volatile(const Expr& expr);
 /// Returns whether two expressions are structurally equal, and so compute the same value from the same input.
 bool same_expr(const Expr& left, const Expr& right);
 bool same_window(const WindowSpecification& left, const WindowSpecification& right);

@@ -58,16 +58,14 @@ FilterConditions filter_conditions(const LogicalOp& op) {
     if (op.kind != LogicalKind::kFilter) return {};
     FilterConditions found =
         is_barrier_filter(op.child()) ? filter_conditions(op.child()) : FilterConditions();
-    for (const ExprPtr& condition : static_cast<const LogicalFilter&>(op).conditions)
+    for (const ExprPtr& condition : op.as<LogicalFilter>().conditions)
         found.all.push_back(condition.get());
     if (is_barrier_filter(op) && !found.barrier_size) found.barrier_size = found.all.size();
     return found;
 }
 
 bool is_plain_comparison(const Expr& condition, const std::set<ColumnId>& columns) {
-    std::set<ColumnId> read;
-    collect_columns(condition, read);
-    if (std::ranges::none_of(read, [&](ColumnId id) { return columns.contains(id); })) return true;
+    if (!reads_any_of(condition, columns)) return true;
     return is_plain_comparison_node(condition) &&
            std::ranges::all_of(condition.children, [&](const ExprPtr& child) {
                return is_plain_comparison(*child, columns);

@@ -8,7 +8,7 @@ namespace aerolith {
 
 /// Returns whether the operator is a filter with LogicalFilter::is_barrier.
 inline bool is_barrier_filter(const LogicalOp& op) {
-    return op.kind == LogicalKind::kFilter && static_cast<const LogicalFilter&>(op).is_barrier;
+    return op.kind == LogicalKind::kFilter && op.as<LogicalFilter>().is_barrier;
 }
 
 /// Returns the operator below a filter and the barriers directly below that, or `op` itself if it is no filter.

@@ -8,8 +8,7 @@ namespace aerolith {
 
 /// Returns whether `expr` is a call of `function` that the binder generated, rather than one written in SQL.
 inline bool is_generated_call(const Expr& expr, Oid function) {
-    return expr.kind == ExprKind::kFunction && expr.call().implicit && !expr.call().is_cast &&
-           expr.call().function->spec->oid == function;
+    return is_call_of(expr, function) && expr.call().implicit && !expr.call().is_cast;
 }
 
 /// Returns whether `key` sorts by calling an operator; see kOrderKeyFunction.

@@ -1,28 +1,6 @@
 #include "planner/logical/operators.h"
 
 namespace aerolith {
-namespace {
-
-ExprPtr clone_or_null(const ExprPtr& expr) {
-    return expr ? expr->clone() : nullptr;
-}
-
-std::vector<ExprPtr> clone_all(const std::vector<ExprPtr>& exprs) {
-    std::vector<ExprPtr> copies;
-    copies.reserve(exprs.size());
-    for (const ExprPtr& expr : exprs) copies.push_back(clone_or_null(expr));
-    return copies;
-}
-
-std::vector<AssignmentTarget> clone_all(const std::vector<AssignmentTarget>& targets) {
-    std::vector<AssignmentTarget> copies;
-    copies.reserve(targets.size());
-    for (const AssignmentTarget& target : targets)
-        copies.push_back({target.number, clone_or_null(target.expr)});
-    return copies;
-}
-
-}  // namespace
 
 bool SetFunctionItem::unpacks_records() const {
     return is_defined && !(function && (function->routine || function->spec->takes_definitions));
@@ -37,7 +15,8 @@ IndexExpressions IndexExpressions::clone() const {
 }
 
 LogicalScan::LogicalScan(const LogicalScan& other)
-    : LogicalOp(other),
+    : LogicalOpOf(other),
+      index_expressions(clone_all(other.index_expressions)),
       table(other.table),
       alias(other.alias),
       columns(other.columns),
@@ -47,21 +26,16 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       partition_condition(other.partition_condition),
       filter_columns(other.filter_columns),
       parts(other.parts),
-      unread(other.unread) {
-    for (const IndexExpressions& index : other.index_expressions)
-        index_expressions.push_back(index.clone());
-}
+      unread(other.unread) {}
 
 LogicalSetFunction::LogicalSetFunction(const LogicalSetFunction& other)
-    : LogicalOp(other), ordinality(other.ordinality), alias(other.alias) {
-    for (const SetFunctionItem& item : other.items) items.push_back(item.clone());
-}
+    : LogicalOp(other),
+      items(clone_all(other.items)),
+      ordinality(other.ordinality),
+      alias(other.alias) {}
 
 LogicalWindow::LogicalWindow(const LogicalWindow& other)
-    : LogicalOp(other), window(other.window.clone()) {
-    for (const AggregateItem& item : other.calls)
-        calls.push_back({item.column, item.call->clone()});
-}
+    : LogicalOpOf(other), window(other.window.clone()), calls(clone_all(other.calls)) {}
 
 LogicalModify::LogicalModify(const LogicalModify& other)
     : LogicalOp(other),
@@ -69,24 +43,19 @@ LogicalModify::LogicalModify(const LogicalModify& other)
       alias(other.alias),
       row(other.row),
       system(other.system),
+      checks(clone_all(other.checks)),
       given(other.given),
       generated(clone_all(other.generated)),
       references(other.references),
       referenced_by(other.referenced_by),
+      returning{clone_all(other.returning.items), other.returning.present,
+                other.returning.has_versions, other.returning.existing, other.returning.action},
       only(other.only),
       route(other.route),
-      root(other.root) {
-    for (const RowCheck& check : other.checks) checks.push_back(check.clone());
-    returning.present = other.returning.present;
-    returning.has_versions = other.returning.has_versions;
-    returning.existing = other.returning.existing;
-    returning.action = other.returning.action;
-    for (const ProjectItem& item : other.returning.items)
-        returning.items.push_back({item.column, item.expr->clone()});
-}
+      root(other.root) {}
 
 LogicalInsert::LogicalInsert(const LogicalInsert& other)
-    : LogicalModify(other), values(clone_all(other.values)) {
+    : LogicalOpOf(other), values(clone_all(other.values)) {
     conflict.action = other.conflict.action;
     conflict.arbiters = other.conflict.arbiters;
     conflict.excluded = other.conflict.excluded;
@@ -95,16 +64,16 @@ LogicalInsert::LogicalInsert(const LogicalInsert& other)
 }
 
 LogicalUpdate::LogicalUpdate(const LogicalUpdate& other)
-    : LogicalModify(other),
+    : LogicalOpOf(other),
       mark(other.mark),
       assignments(clone_all(other.assignments)),
       recheck(clone_all(other.recheck)) {}
 
 LogicalDelete::LogicalDelete(const LogicalDelete& other)
-    : LogicalModify(other), mark(other.mark), recheck(clone_all(other.recheck)) {}
+    : LogicalOpOf(other), mark(other.mark), recheck(clone_all(other.recheck)) {}
 
 LogicalMerge::LogicalMerge(const LogicalMerge& other)
-    : LogicalModify(other),
+    : LogicalOpOf(other),
       mark(other.mark),
       recheck(clone_all(other.recheck)),
       has_source(clone_all(other.has_source)),
@@ -133,51 +102,51 @@ void each_output(const LogicalOp& op, const auto& visit) {
         case LogicalKind::kEmpty:
             return;
         case LogicalKind::kScan:
-            return columns(static_cast<const LogicalScan&>(op).columns);
+            return columns(op.as<LogicalScan>().columns);
         case LogicalKind::kVirtualScan:
-            return columns(static_cast<const LogicalVirtualScan&>(op).columns);
+            return columns(op.as<LogicalVirtualScan>().columns);
         case LogicalKind::kValues:
-            return columns(static_cast<const LogicalValues&>(op).columns);
+            return columns(op.as<LogicalValues>().columns);
         case LogicalKind::kProjectSet:
             each_output(op.child(), visit);
             [[fallthrough]];
         case LogicalKind::kSetFunction: {
-            const auto& rows = static_cast<const LogicalSetFunction&>(op);
+            const auto& rows = op.as<LogicalSetFunction>();
             for (const SetFunctionItem& item : rows.items) columns(item.columns);
             if (rows.ordinality) visit(*rows.ordinality, rows.ordinality->type);
             return;
         }
         case LogicalKind::kProject:
-            return items(static_cast<const LogicalProject&>(op).items);
+            return items(op.as<LogicalProject>().items);
         case LogicalKind::kJoin: {
-            const JoinKind join = static_cast<const LogicalJoin&>(op).join;
+            const JoinKind join = op.as<LogicalJoin>().join;
             each_output(op.child(0), visit);
             if (join != JoinKind::kSemi && join != JoinKind::kAnti) each_output(op.child(1), visit);
             return;
         }
         case LogicalKind::kAggregate:
-            items(static_cast<const LogicalAggregate&>(op).groups);
-            return calls(static_cast<const LogicalAggregate&>(op).aggregates);
+            items(op.as<LogicalAggregate>().groups);
+            return calls(op.as<LogicalAggregate>().aggregates);
         case LogicalKind::kWindow:
             each_output(op.child(), visit);
-            return calls(static_cast<const LogicalWindow&>(op).calls);
+            return calls(op.as<LogicalWindow>().calls);
         case LogicalKind::kSetOperation:
-            return columns(static_cast<const LogicalSetOperation&>(op).columns);
+            return columns(op.as<LogicalSetOperation>().columns);
         case LogicalKind::kCte:
             return each_output(op.child(1), visit);
         case LogicalKind::kCommands:
-            if (const auto returning = static_cast<const LogicalCommands&>(op).returning)
+            if (const auto returning = op.as<LogicalCommands>().returning)
                 each_output(op.child(*returning), visit);
             return;
         case LogicalKind::kCteScan:
-            return columns(static_cast<const LogicalCteScan&>(op).columns);
+            return columns(op.as<LogicalCteScan>().columns);
         case LogicalKind::kRecursive:
-            return columns(static_cast<const LogicalRecursive&>(op).columns);
+            return columns(op.as<LogicalRecursive>().columns);
         case LogicalKind::kInsert:
         case LogicalKind::kUpdate:
         case LogicalKind::kDelete:
         case LogicalKind::kMerge:
-            return items(static_cast<const LogicalModify&>(op).returning.items);
+            return items(op.as<LogicalModify>().returning.items);
         case LogicalKind::kFilter:
         case LogicalKind::kSort:
         case LogicalKind::kLimit:
@@ -193,6 +162,11 @@ std::vector<ColumnId> output_columns(const LogicalOp& op) {
     std::vector<ColumnId> out;
     each_output(op, [&](const auto& column, Type) { out.push_back(column.id); });
     return out;
+}
+
+std::set<ColumnId> output_column_set(const LogicalOp& op) {
+    const std::vector<ColumnId> ids = output_columns(op);
+    return {ids.begin(), ids.end()};
 }
 
 std::vector<OutputColumn> typed_output_columns(const LogicalOp& op) {
@@ -216,17 +190,12 @@ class ExprVisitor {
     void all(std::vector<ExprPtr>& exprs) {
         for (ExprPtr& expr : exprs) one(expr);
     }
-    void all(std::vector<SortKey>& keys) {
-        for (SortKey& key : keys) one(key.expr);
-    }
-    void all(std::vector<ProjectItem>& items) {
-        for (ProjectItem& item : items) one(item.expr);
+    template <class Item>
+    void all(std::vector<Item>& items) {
+        for (Item& item : items) one(item.expr);
     }
     void all(std::vector<AggregateItem>& items) {
         for (AggregateItem& item : items) one(item.call);
-    }
-    void all(std::vector<AssignmentTarget>& targets) {
-        for (AssignmentTarget& target : targets) one(target.expr);
     }
     void modify(LogicalModify& op) {
         for (RowCheck& check : op.checks) one(check.condition);
@@ -244,52 +213,52 @@ void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit) {
     ExprVisitor to(visit);
     switch (op.kind) {
         case LogicalKind::kValues:
-            for (auto& row : static_cast<LogicalValues&>(op).rows) to.all(row);
+            for (auto& row : op.as<LogicalValues>().rows) to.all(row);
             break;
         case LogicalKind::kSetFunction:
         case LogicalKind::kProjectSet:
-            for (SetFunctionItem& item : static_cast<LogicalSetFunction&>(op).items) {
+            for (SetFunctionItem& item : op.as<LogicalSetFunction>().items) {
                 to.all(item.arguments);
                 to.one(item.scalar);
             }
             break;
         case LogicalKind::kProject:
-            to.all(static_cast<LogicalProject&>(op).items);
+            to.all(op.as<LogicalProject>().items);
             break;
         case LogicalKind::kFilter:
-            to.all(static_cast<LogicalFilter&>(op).conditions);
+            to.all(op.as<LogicalFilter>().conditions);
             break;
         case LogicalKind::kJoin:
-            to.all(static_cast<LogicalJoin&>(op).conditions);
+            to.all(op.as<LogicalJoin>().conditions);
             break;
         case LogicalKind::kAggregate:
-            to.all(static_cast<LogicalAggregate&>(op).groups);
-            to.all(static_cast<LogicalAggregate&>(op).aggregates);
+            to.all(op.as<LogicalAggregate>().groups);
+            to.all(op.as<LogicalAggregate>().aggregates);
             break;
         case LogicalKind::kWindow: {
-            auto& window = static_cast<LogicalWindow&>(op);
+            auto& window = op.as<LogicalWindow>();
             WindowSpecification::each(window.window, [&](ExprPtr& expr) { to.one(expr); });
             to.all(window.calls);
             break;
         }
         case LogicalKind::kSort:
-            to.all(static_cast<LogicalSort&>(op).keys);
+            to.all(op.as<LogicalSort>().keys);
             break;
         case LogicalKind::kLimit: {
-            auto& limit = static_cast<LogicalLimit&>(op);
+            auto& limit = op.as<LogicalLimit>();
             to.one(limit.limit);
             to.one(limit.offset);
             to.all(limit.ties);
             break;
         }
         case LogicalKind::kDistinct:
-            to.all(static_cast<LogicalDistinct&>(op).keys);
+            to.all(op.as<LogicalDistinct>().keys);
             break;
         case LogicalKind::kLockRows:
-            to.all(static_cast<LogicalLockRows&>(op).recheck);
+            to.all(op.as<LogicalLockRows>().recheck);
             break;
         case LogicalKind::kInsert: {
-            auto& insert = static_cast<LogicalInsert&>(op);
+            auto& insert = op.as<LogicalInsert>();
             to.all(insert.values);
             to.all(insert.conflict.assignments);
             to.one(insert.conflict.where);
@@ -297,16 +266,16 @@ void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit) {
             break;
         }
         case LogicalKind::kUpdate:
-            to.all(static_cast<LogicalUpdate&>(op).assignments);
-            to.all(static_cast<LogicalUpdate&>(op).recheck);
-            to.modify(static_cast<LogicalModify&>(op));
+            to.all(op.as<LogicalUpdate>().assignments);
+            to.all(op.as<LogicalUpdate>().recheck);
+            to.modify(op.as<LogicalModify>());
             break;
         case LogicalKind::kDelete:
-            to.all(static_cast<LogicalDelete&>(op).recheck);
-            to.modify(static_cast<LogicalModify&>(op));
+            to.all(op.as<LogicalDelete>().recheck);
+            to.modify(op.as<LogicalModify>());
             break;
         case LogicalKind::kMerge: {
-            auto& merge = static_cast<LogicalMerge&>(op);
+            auto& merge = op.as<LogicalMerge>();
             for (MergeAction& action : merge.actions) {
                 to.one(action.condition);
                 to.all(action.values);
@@ -331,13 +300,12 @@ namespace {
 
 void add_modify_columns(const LogicalOp& op, std::vector<ColumnId>& made) {
     if (!is_modify(op.kind)) return;
-    for (const ScanColumn& column : static_cast<const LogicalModify&>(op).row)
-        made.push_back(column.id);
-    const ReturningClause& returning = static_cast<const LogicalModify&>(op).returning;
+    for (const ScanColumn& column : op.as<LogicalModify>().row) made.push_back(column.id);
+    const ReturningClause& returning = op.as<LogicalModify>().returning;
     for (const ScanColumn& column : returning.existing) made.push_back(column.id);
     if (returning.action) made.push_back(returning.action);
     if (op.kind != LogicalKind::kInsert) return;
-    for (const ScanColumn& column : static_cast<const LogicalInsert&>(op).conflict.excluded)
+    for (const ScanColumn& column : op.as<LogicalInsert>().conflict.excluded)
         made.push_back(column.id);
 }
 
@@ -354,17 +322,47 @@ void collect_made_and_read(const LogicalOp& op, std::vector<ColumnId>& made,
 
 }  // namespace
 
-void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit) {
+void for_each_node(const LogicalOp& op, const std::function<void(const Expr&)>& visit) {
+    for_each_expr(op, [&](const Expr& expr) { walk(expr, visit); });
+}
+
+void for_each_subquery(const LogicalOp& op, const std::function<void(const LogicalOp&)>& visit) {
+    for_each_node(op, [&](const Expr& node) {
+        if (node.kind == ExprKind::kSubquery) visit(*node.get<SubqueryCall>().plan);
+    });
+}
+
+void rewrite_nodes(LogicalOp& plan, ExprKind kind, const std::function<void(ExprPtr&)>& visit) {
     for_each_expr(plan, [&](ExprPtr& expr) {
         rewrite(expr, [&](ExprPtr& node) {
-            if (node->kind == ExprKind::kColumn) return visit(node);
+            if (node->kind == kind) return visit(node);
             if (node->kind != ExprKind::kSubquery) return;
             std::shared_ptr<LogicalOp>& inner = node->get<SubqueryCall>().plan;
             inner = inner->clone();
-            for_each_column(*inner, visit);
+            rewrite_nodes(*inner, kind, visit);
         });
     });
-    for (LogicalPtr& child : plan.children) for_each_column(*child, visit);
+    for (LogicalPtr& child : plan.children) rewrite_nodes(*child, kind, visit);
+}
+
+void substitute_items(ExprPtr& expr, const std::vector<ProjectItem>& items) {
+    rewrite(expr, [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kColumn) return;
+        const auto item =
+            std::ranges::find(items, node->column(), [](const auto& one) { return one.column.id; });
+        if (item != items.end()) node = item->expr->clone();
+    });
+}
+
+void substitute_items(LogicalOp& plan, const std::vector<ProjectItem>& items) {
+    rewrite_nodes(plan, ExprKind::kColumn, [&](ExprPtr& node) { substitute_items(node, items); });
+}
+
+bool contains_operator(const LogicalOp& op, std::initializer_list<LogicalKind> kinds) {
+    return std::ranges::count(kinds, op.kind) > 0 ||
+           std::ranges::any_of(op.children, [&](const LogicalPtr& child) {
+               return contains_operator(*child, kinds);
+           });
 }
 
 std::set<ColumnId> free_columns(const LogicalOp& op) {
@@ -376,46 +374,35 @@ std::set<ColumnId> free_columns(const LogicalOp& op) {
 }
 
 bool reads_cte(const LogicalOp& op, const std::set<std::uint32_t>& ctes) {
-    if (op.kind == LogicalKind::kCteScan)
-        return ctes.contains(static_cast<const LogicalCteScan&>(op).cte);
+    if (op.kind == LogicalKind::kCteScan) return ctes.contains(op.as<LogicalCteScan>().cte);
     bool found = std::ranges::any_of(
         op.children, [&](const LogicalPtr& child) { return reads_cte(*child, ctes); });
     if (found) return true;
-    for_each_expr(op, [&](const Expr& expr) {
-        walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery)
-                found = found || reads_cte(*node.get<SubqueryCall>().plan, ctes);
-        });
-    });
+    for_each_subquery(op, [&](const LogicalOp& plan) { found = found || reads_cte(plan, ctes); });
     return found;
 }
 
 std::size_t count_cte_references(const LogicalOp& op, std::uint32_t cte) {
-    std::size_t count =
-        op.kind == LogicalKind::kCteScan && static_cast<const LogicalCteScan&>(op).cte == cte;
+    std::size_t count = op.kind == LogicalKind::kCteScan && op.as<LogicalCteScan>().cte == cte;
     for (std::size_t i = 0; i < op.children.size(); ++i) {
         const std::size_t below = count_cte_references(op.child(i), cte);
         count += op.kind == LogicalKind::kRecursive && i == 1 ? 2 * below : below;
     }
-    for_each_expr(op, [&](const Expr& expr) {
-        walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery)
-                count += 2 * count_cte_references(*node.get<SubqueryCall>().plan, cte);
-        });
-    });
+    for_each_subquery(op,
+                      [&](const LogicalOp& plan) { count += 2 * count_cte_references(plan, cte); });
     return count;
+}
+
+bool is_repeatable(const Expr& expr) {
+    return !is_volatile(expr) && !any_node(expr, [](const Expr& node) {
+        return node.kind == ExprKind::kSubquery && !is_repeatable(*node.get<SubqueryCall>().plan);
+    });
 }
 
 bool is_repeatable(const LogicalOp& op) {
     if (is_modify(op.kind) || op.kind == LogicalKind::kLockRows) return false;
     bool repeatable = true;
-    for_each_expr(op, [&](const Expr& expr) {
-        repeatable = repeatable && volatility_of(expr) != Volatility::kVolatile;
-        walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery)
-                repeatable = repeatable && is_repeatable(*node.get<SubqueryCall>().plan);
-        });
-    });
+    for_each_expr(op, [&](const Expr& expr) { repeatable = repeatable && is_repeatable(expr); });
     for (const LogicalPtr& child : op.children) repeatable = repeatable && is_repeatable(*child);
     return repeatable;
 }

@@ -50,6 +50,11 @@ enum class LogicalKind : std::uint8_t {
 };
 
 enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull, kSemi, kAnti };
+/// Returns whether the join also returns the right rows that have no match.
+inline bool keeps_unmatched_right(JoinKind kind) {
+    return kind == JoinKind::kRight || kind == JoinKind::kFull;
+}
+
 enum class RowLockStrength : std::uint8_t { kKeyShare, kShare, kNoKeyUpdate, kUpdate };
 enum class LockWait : std::uint8_t { kBlock, kSkip, kError };
 
@@ -66,16 +71,38 @@ struct LogicalOp {
     LogicalOp& child(std::size_t i = 0) { return *children[i]; }
     const LogicalOp& child(std::size_t i = 0) const { return *children[i]; }
 
+    /// REQUIRES: the operator is an `Op`.
+    template <class Op>
+    Op& as() {
+        return static_cast<Op&>(*this);
+    }
+    template <class Op>
+    const Op& as() const {
+        return static_cast<const Op&>(*this);
+    }
+    /// Returns null if the operator is of another kind.
+    template <class Op>
+    const Op* try_as() const {
+        return kind == Op::kKind ? &as<Op>() : nullptr;
+    }
+
   protected:
     LogicalOp(const LogicalOp& other) : kind(other.kind) {
         for (const LogicalPtr& child : other.children) children.push_back(child->clone());
     }
 };
 
-struct LogicalEmpty : LogicalOp {
-    LogicalEmpty() : LogicalOp(LogicalKind::kEmpty) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalEmpty>(*this); }
+/// The base class of the operator `Op`. Sets its kind, and implements clone() with its copy constructor.
+template <class Op, LogicalKind kOwnKind, class Base = LogicalOp>
+struct LogicalOpOf : Base {
+    static constexpr LogicalKind kKind = kOwnKind;
+    LogicalOpOf() : Base(kKind) {}
+    LogicalPtr clone() const override {
+        return std::make_unique<Op>(static_cast<const Op&>(*this));
+    }
 };
+
+struct LogicalEmpty : LogicalOpOf<LogicalEmpty, LogicalKind::kEmpty> {};
 
 struct ScanColumn {
     /// The attnum, which is negative for system columns. 0 (kRowKeyColumn) is the row's storage key, by which the
@@ -100,10 +127,9 @@ bool has_expressions(const IndexDescriptor& index);
 /// an expression index.
 bool is_key_column(const RelationDescriptor& table, std::int16_t number);
 
-struct LogicalScan : LogicalOp {
-    LogicalScan() : LogicalOp(LogicalKind::kScan) {}
+struct LogicalScan : LogicalOpOf<LogicalScan, LogicalKind::kScan> {
+    LogicalScan() = default;
     LogicalScan(const LogicalScan& other);
-    LogicalPtr clone() const override { return std::make_unique<LogicalScan>(*this); }
     std::vector<IndexExpressions> index_expressions;  // for expression and partial indexes
     RelationPtr table;
     std::string alias;
@@ -122,9 +148,7 @@ struct LogicalScan : LogicalOp {
     std::set<ColumnId> unread;
 };
 
-struct LogicalVirtualScan : LogicalOp {
-    LogicalVirtualScan() : LogicalOp(LogicalKind::kVirtualScan) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalVirtualScan>(*this); }
+struct LogicalVirtualScan : LogicalOpOf<LogicalVirtualScan, LogicalKind::kVirtualScan> {
     const VirtualTable* table = nullptr;
     std::string alias;
     // ScanColumn::number is the 1-based position in the system table
@@ -146,16 +170,12 @@ struct HistoricalQuery {
     LogicalPtr bound;
 };
 
-struct LogicalValues : LogicalOp {
-    LogicalValues() : LogicalOp(LogicalKind::kValues) {}
+struct LogicalValues : LogicalOpOf<LogicalValues, LogicalKind::kValues> {
+    LogicalValues() = default;
     LogicalValues(const LogicalValues& other)
-        : LogicalOp(other), columns(other.columns), past(other.past) {
-        for (const auto& row : other.rows) {
-            rows.emplace_back();
-            for (const ExprPtr& expr : row) rows.back().push_back(expr->clone());
-        }
+        : LogicalOpOf(other), columns(other.columns), past(other.past) {
+        for (const auto& row : other.rows) rows.push_back(clone_all(row));
     }
-    LogicalPtr clone() const override { return std::make_unique<LogicalValues>(*this); }
     double estimated_rows() const {
         return past ? 1000 : std::max(1.0, static_cast<double>(rows.size()));
     }
@@ -192,37 +212,34 @@ struct LogicalSetFunction : LogicalOp {
 struct ProjectItem {
     OutputColumn column;
     ExprPtr expr;
+    ProjectItem clone() const { return {column, expr->clone()}; }
 };
 
-struct LogicalProject : LogicalOp {
-    LogicalProject() : LogicalOp(LogicalKind::kProject) {}
-    LogicalProject(const LogicalProject& other) : LogicalOp(other) {
-        for (const ProjectItem& item : other.items)
-            items.push_back({item.column, item.expr->clone()});
-    }
-    LogicalPtr clone() const override { return std::make_unique<LogicalProject>(*this); }
+struct LogicalProject : LogicalOpOf<LogicalProject, LogicalKind::kProject> {
+    LogicalProject() = default;
+    LogicalProject(const LogicalProject& other)
+        : LogicalOpOf(other), items(clone_all(other.items)) {}
     std::vector<ProjectItem> items;
 };
 
-struct LogicalFilter : LogicalOp {
-    LogicalFilter() : LogicalOp(LogicalKind::kFilter) {}
-    LogicalFilter(const LogicalFilter& other) : LogicalOp(other), is_barrier(other.is_barrier) {
-        for (const ExprPtr& condition : other.conditions) conditions.push_back(condition->clone());
-    }
-    LogicalPtr clone() const override { return std::make_unique<LogicalFilter>(*this); }
+struct LogicalFilter : LogicalOpOf<LogicalFilter, LogicalKind::kFilter> {
+    LogicalFilter() = default;
+    LogicalFilter(const LogicalFilter& other)
+        : LogicalOpOf(other),
+          conditions(clone_all(other.conditions)),
+          is_barrier(other.is_barrier) {}
     std::vector<ExprPtr> conditions;  // a row passes if all of these are true
     /// A security barrier for row-level security: expressions from above must not see the rows that this filter
     /// removes.
     bool is_barrier = false;
 };
 
-struct LogicalJoin : LogicalOp {
-    LogicalJoin() : LogicalOp(LogicalKind::kJoin) {}
+struct LogicalJoin : LogicalOpOf<LogicalJoin, LogicalKind::kJoin> {
+    LogicalJoin() = default;
     LogicalJoin(const LogicalJoin& other)
-        : LogicalOp(other), join(other.join), lateral(other.lateral), needed(other.needed) {
-        for (const ExprPtr& condition : other.conditions) conditions.push_back(condition->clone());
+        : LogicalOpOf(other), join(other.join), lateral(other.lateral), needed(other.needed) {
+        conditions = clone_all(other.conditions);
     }
-    LogicalPtr clone() const override { return std::make_unique<LogicalJoin>(*this); }
     JoinKind join = JoinKind::kInner;
     bool lateral = false;  // the right side reads columns of the left
     /// The input columns that this join or any operator above it reads. nullopt means that any may be read.
@@ -233,68 +250,56 @@ struct LogicalJoin : LogicalOp {
 struct AggregateItem {
     OutputColumn column;
     ExprPtr call;  // an expression of kind kAggregate, or kWindow in a LogicalWindow
+    AggregateItem clone() const { return {column, call->clone()}; }
 };
 
-struct LogicalAggregate : LogicalOp {
-    LogicalAggregate() : LogicalOp(LogicalKind::kAggregate) {}
+struct LogicalAggregate : LogicalOpOf<LogicalAggregate, LogicalKind::kAggregate> {
+    LogicalAggregate() = default;
     LogicalAggregate(const LogicalAggregate& other)
-        : LogicalOp(other), grouping_sets(other.grouping_sets) {
-        for (const ProjectItem& item : other.groups)
-            groups.push_back({item.column, item.expr->clone()});
-        for (const AggregateItem& item : other.aggregates)
-            aggregates.push_back({item.column, item.call->clone()});
-    }
-    LogicalPtr clone() const override { return std::make_unique<LogicalAggregate>(*this); }
+        : LogicalOpOf(other),
+          groups(clone_all(other.groups)),
+          aggregates(clone_all(other.aggregates)),
+          grouping_sets(other.grouping_sets) {}
     std::vector<ProjectItem> groups;
     std::vector<AggregateItem> aggregates;
     /// Each grouping set, as positions in `groups`. If empty, there is one set of all `groups`.
     std::vector<std::vector<std::size_t>> grouping_sets;
 };
 
-struct LogicalWindow : LogicalOp {
-    LogicalWindow() : LogicalOp(LogicalKind::kWindow) {}
+struct LogicalWindow : LogicalOpOf<LogicalWindow, LogicalKind::kWindow> {
+    LogicalWindow() = default;
     LogicalWindow(const LogicalWindow& other);
-    LogicalPtr clone() const override { return std::make_unique<LogicalWindow>(*this); }
     WindowSpecification window;
     std::vector<AggregateItem> calls;  // the window function calls, of kind kWindow
 };
 
-struct LogicalSort : LogicalOp {
-    LogicalSort() : LogicalOp(LogicalKind::kSort) {}
-    LogicalSort(const LogicalSort& other) : LogicalOp(other) {
-        for (const SortKey& key : other.keys) keys.push_back(key.clone());
-    }
-    LogicalPtr clone() const override { return std::make_unique<LogicalSort>(*this); }
+struct LogicalSort : LogicalOpOf<LogicalSort, LogicalKind::kSort> {
+    LogicalSort() = default;
+    LogicalSort(const LogicalSort& other) : LogicalOpOf(other), keys(clone_all(other.keys)) {}
     std::vector<SortKey> keys;
 };
 
-struct LogicalLimit : LogicalOp {
-    LogicalLimit() : LogicalOp(LogicalKind::kLimit) {}
-    LogicalLimit(const LogicalLimit& other) : LogicalOp(other), with_ties(other.with_ties) {
+struct LogicalLimit : LogicalOpOf<LogicalLimit, LogicalKind::kLimit> {
+    LogicalLimit() = default;
+    LogicalLimit(const LogicalLimit& other) : LogicalOpOf(other), with_ties(other.with_ties) {
         if (other.limit) limit = other.limit->clone();
         if (other.offset) offset = other.offset->clone();
         for (const SortKey& key : other.ties) ties.push_back(key.clone());
     }
-    LogicalPtr clone() const override { return std::make_unique<LogicalLimit>(*this); }
     ExprPtr limit, offset;  // null if the clause is absent
     bool with_ties = false;
     std::vector<SortKey> ties;
 };
 
-struct LogicalDistinct : LogicalOp {
-    LogicalDistinct() : LogicalOp(LogicalKind::kDistinct) {}
+struct LogicalDistinct : LogicalOpOf<LogicalDistinct, LogicalKind::kDistinct> {
+    LogicalDistinct() = default;
     LogicalDistinct(const LogicalDistinct& other)
-        : LogicalOp(other), first_of_sorted(other.first_of_sorted) {
-        for (const ExprPtr& key : other.keys) keys.push_back(key->clone());
-    }
-    LogicalPtr clone() const override { return std::make_unique<LogicalDistinct>(*this); }
+        : LogicalOpOf(other), keys(clone_all(other.keys)), first_of_sorted(other.first_of_sorted) {}
     std::vector<ExprPtr> keys;
     bool first_of_sorted = false;  // DISTINCT ON: the first row of each group in the child's order
 };
 
-struct LogicalSetOperation : LogicalOp {
-    LogicalSetOperation() : LogicalOp(LogicalKind::kSetOperation) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalSetOperation>(*this); }
+struct LogicalSetOperation : LogicalOpOf<LogicalSetOperation, LogicalKind::kSetOperation> {
     enum class Op : std::uint8_t { kUnion, kIntersect, kExcept } op = Op::kUnion;
     bool all = false;
     std::vector<OutputColumn> columns;
@@ -304,27 +309,21 @@ struct LogicalSetOperation : LogicalOp {
     bool is_append() const { return op == Op::kUnion && all; }
 };
 
-struct LogicalCte : LogicalOp {
-    LogicalCte() : LogicalOp(LogicalKind::kCte) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalCte>(*this); }
+struct LogicalCte : LogicalOpOf<LogicalCte, LogicalKind::kCte> {
     std::uint32_t cte = 0;
     std::string name;
     std::vector<ColumnId> columns;  // the output columns of the WITH query's definition
     bool materialized = false;      // declared MATERIALIZED, so never inlined
 };
 
-struct LogicalCteScan : LogicalOp {
-    LogicalCteScan() : LogicalOp(LogicalKind::kCteScan) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalCteScan>(*this); }
+struct LogicalCteScan : LogicalOpOf<LogicalCteScan, LogicalKind::kCteScan> {
     std::uint32_t cte = 0;
     std::string alias;
     std::vector<OutputColumn> columns;  // correspond by position to the WITH query's output columns
     double estimated_rows = 100;
 };
 
-struct LogicalRecursive : LogicalOp {
-    LogicalRecursive() : LogicalOp(LogicalKind::kRecursive) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalRecursive>(*this); }
+struct LogicalRecursive : LogicalOpOf<LogicalRecursive, LogicalKind::kRecursive> {
     std::uint32_t cte = 0;  // the id of the working table, which the recursive term scans
     std::string name;
     bool all = true;
@@ -346,12 +345,10 @@ struct RowMark {
     std::set<ColumnId> unread = {};
 };
 
-struct LogicalLockRows : LogicalOp {
-    LogicalLockRows() : LogicalOp(LogicalKind::kLockRows) {}
-    LogicalLockRows(const LogicalLockRows& other) : LogicalOp(other), marks(other.marks) {
-        for (const ExprPtr& condition : other.recheck) recheck.push_back(condition->clone());
-    }
-    LogicalPtr clone() const override { return std::make_unique<LogicalLockRows>(*this); }
+struct LogicalLockRows : LogicalOpOf<LogicalLockRows, LogicalKind::kLockRows> {
+    LogicalLockRows() = default;
+    LogicalLockRows(const LogicalLockRows& other)
+        : LogicalOpOf(other), marks(other.marks), recheck(clone_all(other.recheck)) {}
     std::vector<RowMark> marks;
     /// The conditions that the row satisfied, re-evaluated on a newer version of it (PostgreSQL's EvalPlanQual).
     std::vector<ExprPtr> recheck;
@@ -386,6 +383,7 @@ struct RowCheck {
 struct AssignmentTarget {
     std::int16_t number = 0;
     ExprPtr expr;
+    AssignmentTarget clone() const { return {number, clone_or_null(expr)}; }
 };
 
 /// A foreign key that a data-modifying statement must enforce. Also represents a deferrable unique key, as a key from
@@ -464,29 +462,26 @@ struct ConflictClause {
     std::shared_ptr<LogicalFilter> target = nullptr;
 };
 
-struct LogicalInsert : LogicalModify {
-    LogicalInsert() : LogicalModify(LogicalKind::kInsert) {}
+struct LogicalInsert : LogicalOpOf<LogicalInsert, LogicalKind::kInsert, LogicalModify> {
+    LogicalInsert() = default;
     LogicalInsert(const LogicalInsert& other);
-    LogicalPtr clone() const override { return std::make_unique<LogicalInsert>(*this); }
     /// The value of each non-dropped column of the table, as an expression over the child's columns.
     std::vector<AssignmentTarget> values;
     ConflictClause conflict;
 };
 
-struct LogicalUpdate : LogicalModify {
-    LogicalUpdate() : LogicalModify(LogicalKind::kUpdate) {}
+struct LogicalUpdate : LogicalOpOf<LogicalUpdate, LogicalKind::kUpdate, LogicalModify> {
+    LogicalUpdate() = default;
     LogicalUpdate(const LogicalUpdate& other);
-    LogicalPtr clone() const override { return std::make_unique<LogicalUpdate>(*this); }
     /// The key and columns of the target's old row, as produced by the child.
     RowMark mark;
     std::vector<AssignmentTarget> assignments;
     std::vector<ExprPtr> recheck;
 };
 
-struct LogicalDelete : LogicalModify {
-    LogicalDelete() : LogicalModify(LogicalKind::kDelete) {}
+struct LogicalDelete : LogicalOpOf<LogicalDelete, LogicalKind::kDelete, LogicalModify> {
+    LogicalDelete() = default;
     LogicalDelete(const LogicalDelete& other);
-    LogicalPtr clone() const override { return std::make_unique<LogicalDelete>(*this); }
     RowMark mark;
     std::vector<ExprPtr> recheck;
 };
@@ -503,10 +498,9 @@ struct MergeAction {
 };
 
 /// MERGE. The child joins the source to the target. For source rows without a match, the columns of `mark` are NULL.
-struct LogicalMerge : LogicalModify {
-    LogicalMerge() : LogicalModify(LogicalKind::kMerge) {}
+struct LogicalMerge : LogicalOpOf<LogicalMerge, LogicalKind::kMerge, LogicalModify> {
+    LogicalMerge() = default;
     LogicalMerge(const LogicalMerge& other);
-    LogicalPtr clone() const override { return std::make_unique<LogicalMerge>(*this); }
     RowMark mark;
     std::vector<MergeAction> actions;
     // The ON condition, re-evaluated if the target row was concurrently updated
@@ -520,9 +514,7 @@ struct LogicalMerge : LogicalModify {
 
 /// The statements that rewrite rules (CREATE RULE) produced from one statement. Each child runs to completion and sees
 /// the effects of the earlier ones.
-struct LogicalCommands : LogicalOp {
-    LogicalCommands() : LogicalOp(LogicalKind::kCommands) {}
-    LogicalPtr clone() const override { return std::make_unique<LogicalCommands>(*this); }
+struct LogicalCommands : LogicalOpOf<LogicalCommands, LogicalKind::kCommands> {
     std::optional<std::size_t> counted;    // the child whose row count the command tag reports
     std::optional<std::size_t> returning;  // the child whose rows are the result
 };
@@ -535,13 +527,28 @@ inline bool is_modify(LogicalKind kind) {
 
 /// Returns the IDs of the operator's output columns, in order.
 std::vector<ColumnId> output_columns(const LogicalOp& op);
+std::set<ColumnId> output_column_set(const LogicalOp& op);
 /// Returns the operator's output columns with their names and types, in order.
 std::vector<OutputColumn> typed_output_columns(const LogicalOp& op);
 /// Calls `visit(ExprPtr&)` for each expression directly in this operator.
 void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit);
 void for_each_expr(const LogicalOp& op, const std::function<void(const Expr&)>& visit);
-/// Calls `visit` for each column reference in the tree, including subqueries. `visit` may replace the reference.
-void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit);
+/// Calls `visit` for each node of the expressions directly in this operator, as walk() does.
+void for_each_node(const LogicalOp& op, const std::function<void(const Expr&)>& visit);
+/// Calls `visit` for the plan of each subquery in the expressions directly in this operator.
+void for_each_subquery(const LogicalOp& op, const std::function<void(const LogicalOp&)>& visit);
+
+/// Calls `visit` for each node of the given kind in the tree, including subqueries. `visit` may replace the node. The
+/// plans of subqueries are copied first, because other plans may share them.
+void rewrite_nodes(LogicalOp& plan, ExprKind kind, const std::function<void(ExprPtr&)>& visit);
+
+/// Replaces the references to the columns of `items` by copies of the items' expressions.
+void substitute_items(ExprPtr& expr, const std::vector<ProjectItem>& items);
+/// Does the same in the whole tree, including subqueries.
+void substitute_items(LogicalOp& plan, const std::vector<ProjectItem>& items);
+
+/// Returns whether the tree has an operator of one of these kinds. Does not inspect subqueries.
+bool contains_operator(const LogicalOp& op, std::initializer_list<LogicalKind> kinds);
 /// Returns the columns that the tree reads but does not produce, that is, its outer references.
 std::set<ColumnId> free_columns(const LogicalOp& op);
 
@@ -555,6 +562,8 @@ std::size_t count_cte_references(const LogicalOp& op, std::uint32_t cte);
 /// Returns whether the tree can safely run any number of times: it writes nothing, locks nothing and calls no volatile
 /// function.
 bool is_repeatable(const LogicalOp& op);
+/// Returns whether evaluating the expression twice in a statement produces the same value and has no side effects.
+bool is_repeatable(const Expr& expr);
 
 /// Returns whether the tree inserts, updates or deletes rows. Does not inspect expressions or their subqueries.
 bool changes_data(const LogicalOp& op);

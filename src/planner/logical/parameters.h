@@ -7,9 +7,9 @@
 
 namespace aerolith {
 
-/// Calls `replace` for each kParameter node of the plan and of its subqueries. The plans of
-/// subqueries are copied first, because other plans may share them.
-void replace_parameters(LogicalOp& op, const std::function<void(ExprPtr&)>& replace);
+inline void replace_parameters(LogicalOp& op, const std::function<void(ExprPtr&)>& replace) {
+    rewrite_nodes(op, ExprKind::kParameter, replace);
+}
 
 /// Replaces parameter i by the constant values[i], if that has the parameter's type or is NULL.
 void substitute_parameters(LogicalOp& op, std::span<const Value> values);

@@ -54,7 +54,7 @@ std::string pattern_prefix(const Expr& condition) {
                   kStartsWith = 3696;
     if (condition.kind != ExprKind::kFunction || condition.children.size() != 2) return {};
     const Expr& pattern = *condition.children[1];
-    if (!pattern.is_constant() || pattern.is_null_constant()) return {};
+    if (!pattern.is_non_null_constant()) return {};
     switch (condition.call().function->spec->oid) {
         case kTextLike:
         case kNameLike:

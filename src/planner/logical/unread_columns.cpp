@@ -25,17 +25,17 @@ RequiredValues::RequiredValues(const LogicalModify& change) : change_(change) {
         for (const ExprPtr& expr : exprs) collect_columns(*expr, read_from_old_);
     };
     if (change.kind == LogicalKind::kUpdate) {
-        add_assignments(static_cast<const LogicalUpdate&>(change).assignments);
-        read_old(static_cast<const LogicalUpdate&>(change).recheck);
+        add_assignments(change.as<LogicalUpdate>().assignments);
+        read_old(change.as<LogicalUpdate>().recheck);
     } else if (change.kind == LogicalKind::kDelete) {
         events_ = TriggerDescriptor::kDelete;
-        read_old(static_cast<const LogicalDelete&>(change).recheck);
+        read_old(change.as<LogicalDelete>().recheck);
     } else if (change.kind == LogicalKind::kInsert) {
-        const ConflictClause& conflict = static_cast<const LogicalInsert&>(change).conflict;
+        const ConflictClause& conflict = change.as<LogicalInsert>().conflict;
         add_assignments(conflict.assignments);
         if (conflict.where) collect_columns(*conflict.where, read_from_old_);
     } else {
-        const auto& merge = static_cast<const LogicalMerge&>(change);
+        const auto& merge = change.as<LogicalMerge>();
         read_old(merge.recheck);
         read_old(merge.rejoin);
         // For a deleted row, RETURNING reads the old values.

@@ -67,12 +67,10 @@ void add_division(ExplainedNode& out, const Parallelism& division) {
 }
 
 ExplainedNode estimated(const PhysicalNode& plan, double startup_cost) {
-    ExplainedNode out{.startup_cost = startup_cost, .cost = plan.cost, .rows = plan.rows};
-    for (const Type& type : plan.types) {
-        const TypeInfo& info = type_info(type.oid);
-        out.width += info.length > 0 ? info.length : 32;
-    }
-    return out;
+    return {.startup_cost = startup_cost,
+            .cost = plan.cost,
+            .rows = plan.rows,
+            .width = row_bytes(plan.types)};
 }
 
 SlotNames names_for(const PhysicalNode& plan, SlotNames names) {

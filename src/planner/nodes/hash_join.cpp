@@ -9,10 +9,6 @@ namespace {
 
 constexpr double kProbeRowCost = 0.08, kStoppedRowCost = 0.01;
 
-bool keeps_right(JoinKind join) {
-    return join == JoinKind::kRight || join == JoinKind::kFull;
-}
-
 bool is_parallel_safe(const PhysicalHashJoin& join) {
     return all_parallel_safe(join.left_keys) && all_parallel_safe(join.conditions);
 }
@@ -52,11 +48,11 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
 const PhysicalNode* PhysicalHashJoin::pipeline_source() const {
     if (left_first || !is_parallel_safe(*this)) return nullptr;
     if (is_partitioned()) return this;
-    return keeps_right(join) && !is_colocated ? nullptr : child().pipeline_source();
+    return keeps_unmatched_right(join) && !is_colocated ? nullptr : child().pipeline_source();
 }
 
 std::optional<ScanSlot> PhysicalHashJoin::filterable_source(std::uint32_t slot) const {
-    if (keeps_right(join) || !is_parallel_safe(*this)) return std::nullopt;
+    if (keeps_unmatched_right(join) || !is_parallel_safe(*this)) return std::nullopt;
     const auto left_slots = static_cast<std::uint32_t>(child(0).types.size());
     if (slot < left_slots) return child(0).filterable_source(slot);
     return join == JoinKind::kInner ? child(1).filterable_source(slot - left_slots) : std::nullopt;

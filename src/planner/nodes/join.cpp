@@ -8,21 +8,8 @@ namespace aerolith {
 namespace {
 
 std::string_view join_name(JoinKind kind) {
-    switch (kind) {
-        case JoinKind::kInner:
-            break;
-        case JoinKind::kLeft:
-            return "Left";
-        case JoinKind::kRight:
-            return "Right";
-        case JoinKind::kFull:
-            return "Full";
-        case JoinKind::kSemi:
-            return "Semi";
-        case JoinKind::kAnti:
-            return "Anti";
-    }
-    return "Inner";
+    constexpr std::string_view kNames[] = {"Inner", "Left", "Right", "Full", "Semi", "Anti"};
+    return kNames[static_cast<std::size_t>(kind)];
 }
 
 /// Returns the table scan whose column reaches the output `slot` of `node` unchanged, or null.

@@ -119,6 +119,17 @@ struct PhysicalNode {
                                            std::uint32_t slot) const;
 };
 
+inline constexpr std::uint32_t kNoSlot = UINT32_MAX;
+
+/// Returns the position of the column, or kNoSlot.
+std::uint32_t slot_of(const std::vector<ColumnId>& slots, ColumnId id);
+/// Like slot_of(). REQUIRES: `slots` has the column.
+std::uint32_t find_slot(const std::vector<ColumnId>& slots, ColumnId id);
+ExprPtr make_slot(std::uint32_t slot, Type type);
+
+/// Returns the approximate size in bytes of a row with these types.
+double row_bytes(const std::vector<Type>& types);
+
 /// Appends `children` to the node, calls derive() and returns the node.
 template <class Node, class... Children>
 std::unique_ptr<Node> finish(std::unique_ptr<Node> node, Children... children) {

@@ -30,11 +30,8 @@ PhysicalPtr project_columns(PhysicalPtr input, const std::vector<ColumnId>& colu
     if (input->columns == columns) return input;
     auto project = std::make_unique<PhysicalProject>();
     for (ColumnId id : columns) {
-        const auto at = std::ranges::find(input->columns, id);
-        ASSERT(at != input->columns.end());
-        const auto slot = static_cast<std::uint32_t>(at - input->columns.begin());
-        project->exprs.push_back(make_column(slot, input->types[slot]));
-        project->exprs.back()->kind = ExprKind::kSlot;
+        const std::uint32_t slot = find_slot(input->columns, id);
+        project->exprs.push_back(make_slot(slot, input->types[slot]));
     }
     project->columns = columns;
     return finish(std::move(project), std::move(input));

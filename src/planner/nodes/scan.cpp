@@ -1,6 +1,7 @@
 #include "planner/nodes/scan.h"
 
 #include "catalog/system_columns.h"
+#include "planner/logical/make.h"
 #include "planner/nodes/explainer.h"
 #include "planner/physical/parallel_safety.h"
 #include "planner/physical/row_search.h"
@@ -9,15 +10,11 @@ namespace aerolith {
 namespace {
 
 bool is_uncorrelated(const ExprPtr& expr) {
-    bool uncorrelated = true;
-    if (expr)
-        walk(*expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery) uncorrelated = false;
-            if (node.kind == ExprKind::kParameter &&
-                node.get<ParameterRef>().index >= kFirstCorrelation)
-                uncorrelated = false;
-        });
-    return uncorrelated;
+    return !expr || !any_node(*expr, [](const Expr& node) {
+        return node.kind == ExprKind::kSubquery ||
+               (node.kind == ExprKind::kParameter &&
+                node.get<ParameterRef>().index >= kFirstCorrelation);
+    });
 }
 
 std::string name_of(const IndexDescriptor* index, const RelationDescriptor& table) {
@@ -75,8 +72,7 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
                              : "Index Cond",
                    explainer.printed(index_conditions, names));
     if (distance || (search && search->ranked)) {
-        std::vector<ExprPtr> rank;
-        rank.push_back((distance ? distance : search->ranked->rank)->clone());
+        const auto rank = expr_list((distance ? distance : search->ranked->rank)->clone());
         add_conditions(out, distance ? "Order By" : "Highest First",
                        explainer.printed(rank, names));
     }

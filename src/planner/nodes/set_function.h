@@ -12,9 +12,8 @@ struct PhysicalSetFunction : PhysicalNode {
     bool is_batched() const {
         return !children.empty() && items.size() == 1 && items[0].function &&
                items[0].function->spec->open_batch && !ordinality && !items[0].unpacks_records() &&
-               std::ranges::none_of(items[0].arguments, [](const ExprPtr& argument) {
-                   return volatility_of(*argument) == Volatility::kVolatile;
-               });
+               std::ranges::none_of(items[0].arguments,
+                                    [](const ExprPtr& argument) { return is_volatile(*argument); });
     }
     std::vector<SetFunctionItem> items;
     bool ordinality = false;

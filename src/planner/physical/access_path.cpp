@@ -35,8 +35,7 @@ class RangeMatcher {
         if (std::popcount(path.range.arrays) > 1) path.rechecked = path.consumed;
         ConditionList consumed;
         for (std::size_t i : path.consumed) consumed.push_back(conditions_[i]);
-        path.selectivity = estimator_.selectivity(consumed);
-        path.selectivity = std::min(path.selectivity, max_selectivity(path.range));
+        path.selectivity = std::min(estimator_.selectivity(consumed), max_selectivity(path.range));
         path.order = std::move(key);
         return path;
     }
@@ -138,10 +137,9 @@ class RangeMatcher {
 };
 
 const IndexExpressions* expressions_of(const LogicalScan& scan, const IndexDescriptor& index) {
-    for (const IndexExpressions& known : scan.index_expressions) {
-        if (known.index == index.oid) return &known;
-    }
-    return nullptr;
+    const auto found =
+        std::ranges::find(scan.index_expressions, index.oid, &IndexExpressions::index);
+    return found == scan.index_expressions.end() ? nullptr : &*found;
 }
 
 bool has_all_matching_rows(const ConditionList& conditions, const IndexDescriptor& index,

@@ -30,12 +30,6 @@ std::size_t position_in(const LogicalModify& table, const LogicalModify& op, std
     return position_of(table.row, table.table->find_column(op.table->column(number).name)->number);
 }
 
-std::uint32_t find_slot(const std::vector<ColumnId>& slots, ColumnId id) {
-    auto found = std::ranges::find(slots, id);
-    ASSERT(found != slots.end());
-    return static_cast<std::uint32_t>(found - slots.begin());
-}
-
 /// Returns the attnums of the columns of `mark` whose large values are left as references. `named` is the mark of the
 /// table that the statement names.
 std::vector<std::int16_t> unread_in_mark(const RowMark& mark, const RowMark& named) {
@@ -48,13 +42,10 @@ std::vector<std::int16_t> unread_in_mark(const RowMark& mark, const RowMark& nam
 }  // namespace
 
 PhysicalRowMark PhysicalBuilder::resolve_mark(const RowMark& mark, const Slots& slots) {
-    PhysicalRowMark resolved;
-    resolved.table = mark.table;
-    resolved.row_key_slot = find_slot(slots, mark.row_key);
+    PhysicalRowMark resolved{
+        mark.table, find_slot(slots, mark.row_key), {}, mark.strength, mark.wait};
     for (const ScanColumn& column : mark.columns)
         resolved.slots.push_back({find_slot(slots, column.id), column.number});
-    resolved.strength = mark.strength;
-    resolved.wait = mark.wait;
     return resolved;
 }
 
@@ -101,7 +92,7 @@ PhysicalRoute PhysicalBuilder::build_route(const Route& route, const LogicalModi
     insert->root = op.root;
     for (const ScanColumn& column : op.system) insert->system.push_back(column.number);
     if (op.kind == LogicalKind::kInsert)
-        fill_conflict(static_cast<const LogicalInsert&>(op), *route.insert, *insert);
+        fill_conflict(op.as<LogicalInsert>(), *route.insert, *insert);
     built.insert = std::move(insert);
     return built;
 }
@@ -188,10 +179,7 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
     merge->unread = merge->mark.unread = unread_in_mark(table.mark, op.mark);
     for (const MergeAction& action : op.actions) {
         if (is_member && !action.matched) continue;
-        PhysicalMergeAction& resolved = merge->actions.emplace_back();
-        resolved.kind = action.kind;
-        resolved.matched = action.matched;
-        resolved.by_source = action.by_source;
+        auto& resolved = merge->actions.emplace_back(action.kind, action.matched, action.by_source);
         if (action.condition) resolved.condition.push_back(resolve(*action.condition, slots));
         for (const AssignmentTarget& value : action.values)
             resolved.values.push_back(

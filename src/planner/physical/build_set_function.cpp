@@ -22,14 +22,13 @@ PhysicalPtr PhysicalBuilder::set_functions(const LogicalSetFunction& op, Physica
 }
 
 bool PhysicalBuilder::takes_batches(const LogicalOp& op) {
-    bool is_volatile = false;
-    for_each_expr(
-        op, [&](const Expr& expr) { is_volatile |= volatility_of(expr) == Volatility::kVolatile; });
-    if (is_volatile) return false;
+    bool has_volatile = false;
+    for_each_expr(op, [&](const Expr& expr) { has_volatile |= is_volatile(expr); });
+    if (has_volatile) return false;
     if (op.kind == LogicalKind::kProject || op.kind == LogicalKind::kFilter)
         return takes_batches(op.child());
     if (op.kind != LogicalKind::kSetFunction) return false;
-    const auto& items = static_cast<const LogicalSetFunction&>(op).items;
+    const auto& items = op.as<LogicalSetFunction>().items;
     return items.size() == 1 && items[0].function && items[0].function->spec->open_batch;
 }
 
@@ -37,18 +36,18 @@ PhysicalPtr PhysicalBuilder::stack_on(PhysicalPtr left, const LogicalOp& op) {
     constexpr double kRowsPerCall = 10;
     const double rows = left->rows * kRowsPerCall;
     if (op.kind == LogicalKind::kSetFunction)
-        return set_functions(static_cast<const LogicalSetFunction&>(op), std::move(left), rows);
+        return set_functions(op.as<LogicalSetFunction>(), std::move(left), rows);
     const std::size_t kept = left->columns.size();
     PhysicalPtr input = stack_on(std::move(left), op.child());
     if (op.kind == LogicalKind::kFilter)
-        return filtered(std::move(input), static_cast<const LogicalFilter&>(op).conditions);
+        return filtered(std::move(input), op.as<LogicalFilter>().conditions);
     auto node = std::make_unique<PhysicalProject>();
     for (std::size_t i = 0; i < kept; ++i) {
         node->exprs.push_back(
             resolve(*make_column(input->columns[i], input->types[i]), input->columns));
         node->columns.push_back(input->columns[i]);
     }
-    for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items) {
+    for (const ProjectItem& item : op.as<LogicalProject>().items) {
         node->exprs.push_back(resolve(*item.expr, input->columns));
         node->columns.push_back(item.column.id);
     }

@@ -1,12 +1,47 @@
 #include "planner/physical/builder.h"
 
 #include "common/scoped_value.h"
+#include "planner/physical/join_shape.h"
 #include "planner/physical/parallel.h"
-#include "planner/physical/subquery_keys.h"
+#include "planner/physical/plan.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
+
+/// Returns nullopt unless `equality` compares the outer row, which has `outer_width` slots, with the subquery's row.
+std::optional<SubqueryKey> subquery_key(const Expr& equality, std::uint32_t outer_width) {
+    if (!is_equality_call(equality)) return std::nullopt;
+    SubqueryKey key{equality.children[0]->clone(), equality.children[1]->clone()};
+    key.type = common_key_type(key.outer->type.oid, key.inner->type.oid);
+    bool is_usable = key.type != kInvalidOid && !contains_kind(*key.inner, ExprKind::kParameter) &&
+                     !is_volatile(*key.inner);
+    walk(*key.outer, [&](const Expr& node) {
+        is_usable &= node.kind != ExprKind::kSlot || node.column() < outer_width;
+    });
+    rewrite(key.inner, [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kSlot) return;
+        is_usable &= node->column() >= outer_width;
+        node->payload.emplace<ColumnId>(node->column() - outer_width);
+    });
+    return is_usable ? std::optional(std::move(key)) : std::nullopt;
+}
+
+/// Returns the keys by which `subquery` can be hashed. The result is empty unless the subquery is uncorrelated and its
+/// comparison is `a = ANY` or `(a, b, ...) = ANY` over hashable types.
+/// REQUIRES: the comparison has been resolved to slots.
+std::vector<SubqueryKey> subquery_keys(const PhysicalSubquery& subquery) {
+    if (subquery.kind != SubqueryKind::kAny || !subquery.constant) return {};
+    std::vector<ExprPtr> equalities;
+    split_conjunction(subquery.comparison->clone(), equalities);
+    std::vector<SubqueryKey> keys;
+    for (const ExprPtr& equality : equalities) {
+        std::optional<SubqueryKey> key = subquery_key(*equality, subquery.outer_width);
+        if (!key) return {};
+        keys.push_back(*std::move(key));
+    }
+    return keys;
+}
 
 /// Returns the scan of WITH query `cte` if it runs only once per run of `node`, and null otherwise.
 PhysicalCteScan* scan_run_once(PhysicalNode& node, std::uint32_t cte) {
@@ -39,26 +74,26 @@ PhysicalPtr PhysicalBuilder::build_operator(const LogicalOp& op) {
         case LogicalKind::kEmpty:
             return std::make_unique<PhysicalEmpty>();
         case LogicalKind::kValues:
-            return build_values(static_cast<const LogicalValues&>(op));
+            return build_values(op.as<LogicalValues>());
         case LogicalKind::kSetFunction:
         case LogicalKind::kProjectSet:
-            return set_functions(static_cast<const LogicalSetFunction&>(op),
+            return set_functions(op.as<LogicalSetFunction>(),
                                  op.children.empty() ? nullptr : build(op.child()),
                                  search_.rows(op));
         case LogicalKind::kCteScan:
-            return build_cte_scan(static_cast<const LogicalCteScan&>(op));
+            return build_cte_scan(op.as<LogicalCteScan>());
         case LogicalKind::kRecursive:
-            return build_recursive(static_cast<const LogicalRecursive&>(op));
+            return build_recursive(op.as<LogicalRecursive>());
         case LogicalKind::kInsert:
-            return build_insert(static_cast<const LogicalInsert&>(op));
+            return build_insert(op.as<LogicalInsert>());
         case LogicalKind::kUpdate:
-            return build_update(static_cast<const LogicalUpdate&>(op));
+            return build_update(op.as<LogicalUpdate>());
         case LogicalKind::kDelete:
-            return build_delete(static_cast<const LogicalDelete&>(op));
+            return build_delete(op.as<LogicalDelete>());
         case LogicalKind::kMerge:
-            return build_merge(static_cast<const LogicalMerge&>(op));
+            return build_merge(op.as<LogicalMerge>());
         case LogicalKind::kCommands:
-            return build_commands(static_cast<const LogicalCommands&>(op));
+            return build_commands(op.as<LogicalCommands>());
         default:
             UNREACHABLE();  // see operator_paths.h
     }
@@ -94,12 +129,8 @@ std::vector<Correlation> PhysicalBuilder::correlate(const std::set<ColumnId>& id
     for (ColumnId id : ids) {
         std::uint32_t slot = slot_of(outer, id);
         if (slot == kNoSlot) continue;  // from an outer level: already a parameter
-        Correlation correlation;
-        correlation.parameter = new_parameter();
-        correlation.outer = make_column(slot, {});
-        correlation.outer->kind = ExprKind::kSlot;
-        inner_parameters[id] = correlation.parameter;
-        correlations.push_back(std::move(correlation));
+        inner_parameters[id] = new_parameter();
+        correlations.push_back({inner_parameters[id], make_slot(slot, {})});
     }
     std::swap(outer_parameters_, inner_parameters);
     build_inner();
@@ -128,9 +159,8 @@ ExprPtr PhysicalBuilder::resolve_subquery(const Expr& expr, const Slots& slots) 
         if (is_init_plan) physical->result_parameter = new_parameter();
         physical->is_repeatable = is_init_plan && is_repeatable(*call.plan);
     }
-    auto resolved = std::make_unique<Expr>(ExprKind::kSubquery, expr.type, expr.location);
-    resolved->payload = std::shared_ptr<const PhysicalSubquery>(physical);
-    return resolved;
+    return make_expr(ExprKind::kSubquery, expr.type, {}, expr.location,
+                     std::shared_ptr<const PhysicalSubquery>(physical));
 }
 
 std::shared_ptr<PhysicalSubquery> PhysicalBuilder::build_subquery(const SubqueryCall& call,
@@ -166,8 +196,7 @@ std::shared_ptr<PhysicalSubquery> PhysicalBuilder::build_subquery(const Subquery
         physical->outer_width = shift;
         rewrite(comparison, [&](ExprPtr& node) {
             if (node->kind != ExprKind::kColumn) return;
-            std::uint32_t slot = slot_of(physical->plan->columns, node->column());
-            ASSERT(slot != kNoSlot);
+            const std::uint32_t slot = find_slot(physical->plan->columns, node->column());
             node->kind = ExprKind::kSlot;
             node->payload.emplace<ColumnId>(shift + slot);
         });
@@ -222,6 +251,22 @@ PhysicalPtr PhysicalBuilder::with_cte(const LogicalCte& op,
     if (!node->changes_data && count_cte_references(op.child(1), op.cte) == 1)
         if (PhysicalCteScan* scan = scan_run_once(*body, op.cte)) scan->is_only_reader = true;
     return finish(std::move(node), std::move(definition), std::move(body));
+}
+
+PhysicalPtr PhysicalBuilder::build_recursive(const LogicalRecursive& op) {
+    auto node = std::make_unique<PhysicalRecursive>();
+    node->cte = op.cte;
+    node->all = op.all;
+    varying_ctes_.insert(op.cte);
+    add_columns(op.columns, *node);
+    node->rows = estimator_.rows(op);
+    for (std::size_t i = 0; i < op.children.size(); ++i) {
+        PhysicalPtr child = build(op.child(i));
+        std::vector<std::uint32_t>& slots = node->inputs.emplace_back();
+        for (ColumnId id : op.inputs[i]) slots.push_back(find_slot(child->columns, id));
+        node->children.push_back(std::move(child));
+    }
+    return finish(std::move(node));
 }
 
 PhysicalPtr PhysicalBuilder::build_cte_scan(const LogicalCteScan& op) {

@@ -105,14 +105,6 @@ class PhysicalBuilder {
     bool has_risky_estimate_ = false;
 };
 
-inline constexpr std::uint32_t kNoSlot = UINT32_MAX;
-
-/// Returns the position of the column, or kNoSlot.
-inline std::uint32_t slot_of(const std::vector<ColumnId>& slots, ColumnId id) {
-    const auto found = std::ranges::find(slots, id);
-    return found == slots.end() ? kNoSlot : static_cast<std::uint32_t>(found - slots.begin());
-}
-
 template <class Columns>
 void add_columns(const Columns& columns, PhysicalNode& node) {
     for (const auto& column : columns) {

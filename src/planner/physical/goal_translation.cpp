@@ -31,15 +31,11 @@ const Expr* ColumnSources::substitute(const Expr& expr, bool (*is_allowed)(const
 }
 
 bool ColumnSources::has_only_fixed_subqueries(const Expr& expr) const {
-    bool are_fixed = true;
-    walk(expr, [&](const Expr& node) {
-        if (node.kind != ExprKind::kSubquery) return;
-        std::set<ColumnId> read;
-        collect_columns(node, read);
-        are_fixed = are_fixed && is_repeatable(node) &&
-                    std::ranges::none_of(read, [&](ColumnId id) { return values_.contains(id); });
+    const auto is_output = [&](ColumnId id) { return values_.contains(id); };
+    return !any_node(expr, [&](const Expr& node) {
+        return node.kind == ExprKind::kSubquery &&
+               (!is_repeatable(node) || std::ranges::any_of(columns_read_by(node), is_output));
     });
-    return are_fixed;
 }
 
 SortOrder ColumnSources::translate(const SortOrder& order) const {
@@ -49,8 +45,7 @@ SortOrder ColumnSources::translate(const SortOrder& order) const {
         const bool is_exact = key.precision == OrderKey::Precision::kExact;
         if (!has_only_fixed_subqueries(*key.expr)) break;
         const Expr* expr = substitute(*key.expr, is_repeatable);
-        if (!expr || volatility_of(*expr) == Volatility::kVolatile ||
-            (is_exact && contains_kind(*expr, ExprKind::kSubquery)))
+        if (!expr || is_volatile(*expr) || (is_exact && contains_kind(*expr, ExprKind::kSubquery)))
             break;
         below.push_back({expr, key.descending, key.nulls_first, key.precision});
     }
@@ -67,21 +62,6 @@ ConditionList ColumnSources::translate(const ConditionList& conditions, Conditio
         translated ? below.push_back(translated) : kept.push_back(condition);
     }
     return below;
-}
-
-bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns) {
-    std::set<ColumnId> read;
-    collect_columns(expr, read);
-    return std::ranges::any_of(read, [&](ColumnId id) { return columns.contains(id); });
-}
-
-bool is_repeatable(const Expr& expr) {
-    bool repeatable = volatility_of(expr) != Volatility::kVolatile;
-    walk(expr, [&](const Expr& node) {
-        if (node.kind == ExprKind::kSubquery)
-            repeatable = repeatable && is_repeatable(*node.get<SubqueryCall>().plan);
-    });
-    return repeatable;
 }
 
 bool is_leakproof(const Expr& condition, const std::set<ColumnId>& columns) {

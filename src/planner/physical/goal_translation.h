@@ -37,12 +37,6 @@ class ColumnSources {
     std::map<ColumnId, const Expr*> values_;
 };
 
-/// Returns whether the expression reads one of the columns.
-bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns);
-
-/// Returns whether evaluating the expression twice in a statement produces the same value and has no side effects.
-bool is_repeatable(const Expr& expr);
-
 /// Returns whether the condition reveals nothing but its result about the values of `columns`: no
 /// part that depends on them can fail or calls a user-defined function.
 bool is_leakproof(const Expr& condition, const std::set<ColumnId>& columns);

@@ -45,10 +45,8 @@ std::optional<OrderKey> order_of_extreme(const Expr& aggregate) {
 
 /// Returns whether the operator can be part of a plan more than once.
 bool can_be_repeated(const LogicalOp& op) {
-    return op.kind != LogicalKind::kCteScan && op.kind != LogicalKind::kCte &&
-           op.kind != LogicalKind::kRecursive &&
-           std::ranges::all_of(op.children,
-                               [](const LogicalPtr& child) { return can_be_repeated(*child); });
+    using enum LogicalKind;
+    return !contains_operator(op, {kCteScan, kCte, kRecursive});
 }
 
 const LogicalLimit& limit_of_one() {
@@ -87,8 +85,7 @@ void offer_min_max_path(const LogicalAggregate& op, PathSet& set, PathSearch& se
     PathProperties path;
     std::vector<const PlanPath*> firsts;
     for (const OrderKey& key : orders) {
-        const Expr* not_null = search.keep(
-            make_expr(ExprKind::kIsNotNull, {type_oid::kBool}, expr_list(key.expr->clone())));
+        const Expr* not_null = search.keep(make_predicate(ExprKind::kIsNotNull, key.expr->clone()));
         firsts.push_back(
             &first_rows_path(op.child(), {{key}, {not_null}, true, &limit_of_one()}, search));
         path.total_cost += firsts.back()->total_cost;
@@ -127,7 +124,7 @@ SortOrder grouping_order(const SortOrder& wanted, const std::vector<const Expr*>
     }
     for (const Expr* key : keys) {
         const auto is_same = [&](const OrderKey& known) { return same_expr(*known.expr, *key); };
-        if (volatility_of(*key) == Volatility::kVolatile) break;
+        if (is_volatile(*key)) break;
         if (std::ranges::none_of(order, is_same)) order.push_back({key});
     }
     return order;
@@ -222,8 +219,8 @@ PathSet distinct_paths(const LogicalDistinct& op, const PathGoal& goal, PathSear
     }
     below.order = grouping_order(goal.order, condition_list(op.keys));
     const std::size_t wanted_keys = common_prefix(goal.order, below.order);
-    const bool has_all_keys = std::ranges::all_of(
-        op.keys, [](const ExprPtr& key) { return volatility_of(*key) != Volatility::kVolatile; });
+    const bool has_all_keys =
+        std::ranges::none_of(op.keys, [](const ExprPtr& key) { return is_volatile(*key); });
     bool is_partly_sorted = false;
     for (const PlanPath* input : search.paths(op.child(), below)) {
         const bool is_sorted = has_all_keys && input->sorted_keys == below.order.size();

@@ -29,9 +29,8 @@ std::optional<ConstantTest> constant_test(const Expr& expr) {
         if (!values || values->empty() || has_null) return {};
         return ConstantTest{&left, op->kind, *std::move(values), expr.get<AnyAllCall>().all};
     }
-    if (right.is_constant() && !right.is_null_constant())
-        return ConstantTest{&left, op->kind, {right.value()}};
-    if (left.is_constant() && !left.is_null_constant())
+    if (right.is_non_null_constant()) return ConstantTest{&left, op->kind, {right.value()}};
+    if (left.is_non_null_constant())
         return ConstantTest{&right, mirrored(op->kind), {left.value()}};
     return {};
 }
@@ -89,17 +88,16 @@ bool test_implies(const ConstantTest& given, const ConstantTest& wanted) {
         const std::optional<int> order = compare_values(a, b, given.operand->type);
         return order && relation_implies(given.kind, wanted.kind, *order);
     };
-    if (given.for_all) {
-        const auto is_implied = [&](const Value& b) {
+    const auto is_wanted = [&](const auto& is_implied) {
+        return wanted.for_all ? std::ranges::all_of(wanted.values, is_implied)
+                              : std::ranges::any_of(wanted.values, is_implied);
+    };
+    if (given.for_all)
+        return is_wanted([&](const Value& b) {
             return std::ranges::any_of(given.values, [&](auto& a) { return pair_implies(a, b); });
-        };
-        return wanted.for_all ? std::ranges::all_of(wanted.values, is_implied)
-                              : std::ranges::any_of(wanted.values, is_implied);
-    }
+        });
     return std::ranges::all_of(given.values, [&](const Value& a) {
-        const auto is_implied = [&](const Value& b) { return pair_implies(a, b); };
-        return wanted.for_all ? std::ranges::all_of(wanted.values, is_implied)
-                              : std::ranges::any_of(wanted.values, is_implied);
+        return is_wanted([&](const Value& b) { return pair_implies(a, b); });
     });
 }
 

@@ -43,17 +43,16 @@ const Expr& same_values(const Expr& expr) {
 /// operand if its trigrams, which ignore collations, include those of the pattern. That does not hold for a final
 /// sigma, a dot above, or the letter I in some languages. Otherwise returns null.
 const Expr* text_of_collated_ilike(const Expr& call) {
-    const OperatorSpec* op = call.kind == ExprKind::kFunction ? call.call().op : nullptr;
+    const OperatorSpec* op = called_operator(call);
     if (!op || op->name != "~~") return nullptr;
     const Expr &lower = *call.children[0], &pattern = *call.children[1];
-    if (lower.kind != ExprKind::kFunction ||
-        lower.call().function->spec->oid != collation_function::kLower ||
-        !lower.children[1]->is_constant() || lower.children[1]->is_null_constant())
+    if (!is_call_of(lower, collation_function::kLower) ||
+        !lower.children[1]->is_non_null_constant())
         return nullptr;
     const Collation* collation = find_collation(lower.children[1]->value().as<std::string_view>());
     if (!collation || has_special_letter_i(*collation)) return nullptr;
     if (collation->case_mapping == CaseMapping::kAscii) return lower.children[0].get();
-    if (!pattern.is_constant() || pattern.is_null_constant()) return nullptr;
+    if (!pattern.is_non_null_constant()) return nullptr;
     const auto text = pattern.value().as<std::string_view>();
     return text.find("\u03c2") == text.npos && text.find("\u0307") == text.npos
                ? lower.children[0].get()
@@ -134,8 +133,7 @@ bool narrows(const TermCondition& condition) {
                              : std::ranges::any_of(condition.parts, narrows);
     const Expr& operand = *condition.operand;
     if (condition.any || !condition.op->query ||
-        condition.op->comparison != OperatorSpec::Kind::kOther || !operand.is_constant() ||
-        operand.value().is_null())
+        condition.op->comparison != OperatorSpec::Kind::kOther || !operand.is_non_null_constant())
         return true;
     const Result<TermQuery> query = condition.op->query(operand.value().as<std::string_view>());
     return query.ok() && !query->is_all_rows();

@@ -16,12 +16,12 @@ bool can_filter_side(const LogicalJoin& op, std::size_t side) {
 OrderKey with_fixed_values(const OrderKey& key, const LogicalOp& input, PathSearch& search) {
     if (input.kind != LogicalKind::kProject) return key;
     ColumnSources sources(input, search);
-    for (const ProjectItem& item : static_cast<const LogicalProject&>(input).items)
+    for (const ProjectItem& item : input.as<LogicalProject>().items)
         sources.add(item.column.id, *item.expr);
     const SortOrder translated = sources.translate(SortOrder{key});
     if (translated.empty()) return key;
     const OrderKey below = with_fixed_values(translated[0], input.child(), search);
-    return reads_any_of(*below.expr, id_set(output_columns(input.child()))) ? key : below;
+    return reads_any_of(*below.expr, output_column_set(input.child())) ? key : below;
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ JoinInputs::JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& 
     : op(op),
       goal(goal),
       search(search),
-      columns{id_set(output_columns(op.child(0))), id_set(output_columns(op.child(1)))} {
+      columns{output_column_set(op.child(0)), output_column_set(op.child(1))} {
     ConditionList applied;
     for (const Expr* condition : goal.conditions) {
         const std::size_t side = reads_any_of(*condition, columns[1]);

@@ -5,15 +5,6 @@
 #include "types/type_info.h"
 
 namespace aerolith {
-namespace {
-
-bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
-    std::set<ColumnId> read;
-    collect_columns(expr, read);
-    return !read.empty() && std::ranges::includes(ids, read);
-}
-
-}  // namespace
 
 Oid common_key_type(Oid a, Oid b) {
     if (a == b) return type_info(a).hash && !contains_user_order(a) ? a : kInvalidOid;
@@ -26,16 +17,13 @@ Oid common_key_type(Oid a, Oid b) {
 
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
                              const std::set<ColumnId>& right) {
-    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
-        condition.call().op->kind != OperatorSpec::Kind::kEqual)
-        return {};
+    if (!is_equality_call(condition) || is_volatile(condition)) return {};
     const Expr& a = *condition.children[0];
     const Expr& b = *condition.children[1];
-    if (volatility_of(condition) == Volatility::kVolatile) return {};
     Oid type = common_key_type(a.type.oid, b.type.oid);
     if (type == kInvalidOid) return {};
-    if (contains_all(left, a) && contains_all(right, b)) return {&a, &b, type, &condition};
-    if (contains_all(left, b) && contains_all(right, a)) return {&b, &a, type, &condition};
+    if (reads_only(a, left) && reads_only(b, right)) return {&a, &b, type, &condition};
+    if (reads_only(b, left) && reads_only(a, right)) return {&b, &a, type, &condition};
     return {};
 }
 

@@ -4,10 +4,6 @@
 
 namespace aerolith {
 
-inline std::set<ColumnId> id_set(const std::vector<ColumnId>& ids) {
-    return {ids.begin(), ids.end()};
-}
-
 /// Returns a hashable type to which both can be converted without changing equality, or kInvalidOid if there is none.
 Oid common_key_type(Oid a, Oid b);
 

@@ -40,17 +40,15 @@ const Expr& strip_neutral_casts(const Expr& expr) {
 /// Returns the expression below a cast to a wider integer, such as a UNION adds to one of its inputs.
 const Expr& strip_integer_widening(const Expr& expr) {
     constexpr Oid kInt2ToInt4 = 313, kInt4ToInt8 = 481, kInt2ToInt8 = 754;
-    const Oid function =
-        expr.kind == ExprKind::kFunction ? expr.call().function->spec->oid : kInvalidOid;
-    return function == kInt2ToInt4 || function == kInt4ToInt8 || function == kInt2ToInt8
+    return is_call_of(expr, kInt2ToInt4) || is_call_of(expr, kInt4ToInt8) ||
+                   is_call_of(expr, kInt2ToInt8)
                ? strip_neutral_casts(*expr.children[0])
                : expr;
 }
 
 /// Returns kOther unless the expression is a binary operator that an ordered index can serve.
 Comparator comparator_of(const Expr& expr) {
-    if (expr.kind != ExprKind::kFunction || !expr.call().op || expr.children.size() != 2)
-        return Comparator::kOther;
+    if (!called_operator(expr) || expr.children.size() != 2) return Comparator::kOther;
     // The operators of text_pattern_ops compare bytes, as our text keys do.
     switch (expr.call().op->oid) {
         case 2314:
@@ -79,8 +77,7 @@ bool is_high_bound(Comparator kind) {
 const Expr* collated_text(const Expr& expr, std::string_view collation,
                           Oid function = collation_function::kKey) {
     const bool is_sort_key =
-        expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function &&
-        expr.children[1]->is_constant() && !expr.children[1]->is_null_constant() &&
+        is_call_of(expr, function) && expr.children[1]->is_non_null_constant() &&
         (collation.empty() || expr.children[1]->value().as<std::string_view>() == collation);
     return is_sort_key ? expr.children[0].get() : nullptr;
 }
@@ -88,10 +85,8 @@ const Expr* collated_text(const Expr& expr, std::string_view collation,
 /// Returns an expression for the string that `sort_key` is the sort key of. Constant folding may have turned the sort
 /// key into a constant, from which the executor recovers the string.
 ExprPtr text_of_sort_key(const Expr& sort_key) {
-    ExprPtr text = make_expr(ExprKind::kFunction, sort_key.type, {});
-    text->payload = FunctionCall{Registry::instance().scalar(collation_function::kOfKey)};
-    text->children.push_back(sort_key.clone());
-    return text;
+    return make_function_call({Registry::instance().scalar(collation_function::kOfKey)},
+                              sort_key.type, expr_list(sort_key.clone()));
 }
 
 /// Returns the value that the executor encodes as the key bound, for a comparison of this kind.
@@ -218,10 +213,9 @@ class BoundCollector {
         const Expr& outer = *condition.children[1 - *side];
         if (!usable_bound(columns_, outer)) return;
         const auto call = [&](Oid function, auto... arguments) {
-            ExprPtr result = make_expr(ExprKind::kFunction, condition.children[*side]->type,
-                                       expr_list(std::move(arguments)...));
-            result->payload = FunctionCall{Registry::instance().scalar(function)};
-            return result;
+            return make_function_call({Registry::instance().scalar(function)},
+                                      condition.children[*side]->type,
+                                      expr_list(std::move(arguments)...));
         };
         push(BoundKind::kLow, call(kNetwork, outer.clone()), true, false);
         push(BoundKind::kHigh,
@@ -258,19 +252,15 @@ bool is_order_of(std::span<const ScanColumn> columns, const Expr& expr, const Ke
 
 bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr) {
     if (expr.is_constant() || expr.kind == ExprKind::kParameter) return true;
-    std::set<ColumnId> read;
-    collect_columns(expr, read);
-    bool is_usable =
-        volatility_of(expr) != Volatility::kVolatile &&
-        std::ranges::none_of(columns, [&](const ScanColumn& own) { return read.contains(own.id); });
-    walk(expr, [&](const Expr& node) {
-        if (node.kind != ExprKind::kSubquery) return;
+    const std::set<ColumnId> read = columns_read_by(expr);
+    const auto is_read = [&](const ScanColumn& own) { return read.contains(own.id); };
+    if (is_volatile(expr) || std::ranges::any_of(columns, is_read)) return false;
+    return !any_node(expr, [](const Expr& node) {
+        if (node.kind != ExprKind::kSubquery) return false;
         // An init plan runs once per statement even if it locks rows or is volatile.
         const auto& call = node.get<SubqueryCall>();
-        is_usable = is_usable && (is_repeatable(*call.plan) ||
-                                  (!call.comparison && free_columns(*call.plan).empty()));
+        return !is_repeatable(*call.plan) && (call.comparison || !free_columns(*call.plan).empty());
     });
-    return is_usable;
 }
 
 std::vector<KeyBound> key_bounds(std::span<const ScanColumn> columns,
@@ -299,15 +289,18 @@ std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const E
     return rest;
 }
 
+bool is_fixed_key(std::span<const ScanColumn> columns, const ConditionList& conditions,
+                  const KeyColumn& key) {
+    return std::ranges::any_of(key_bounds(columns, conditions, key), [](const KeyBound& bound) {
+        return bound.kind == BoundKind::kEqual || bound.kind == BoundKind::kIsNull;
+    });
+}
+
 bool is_fixed_by(std::span<const ScanColumn> columns, const ConditionList& conditions,
                  const Expr& expr) {
     if (usable_bound(columns, expr)) return true;
     if (const Expr* text = collated_text(expr, {})) return is_fixed_by(columns, conditions, *text);
-    return std::ranges::any_of(key_bounds(columns, conditions, {.type = expr.type, .expr = &expr}),
-                               [](const KeyBound& bound) {
-                                   return bound.kind == BoundKind::kEqual ||
-                                          bound.kind == BoundKind::kIsNull;
-                               });
+    return is_fixed_key(columns, conditions, {.type = expr.type, .expr = &expr});
 }
 
 }  // namespace aerolith

@@ -52,6 +52,10 @@ bool is_order_of(std::span<const ScanColumn> columns, const Expr& expr, const Ke
 /// Returns whether the expression can be computed once, before the scan reads its first row.
 bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr);
 
+/// Returns whether a condition requires the key column to equal one value or to be NULL.
+bool is_fixed_key(std::span<const ScanColumn> columns, const ConditionList& conditions,
+                  const KeyColumn& key);
+
 /// Returns whether `expr` has a single value throughout the scan, for example because of a condition `expr = value`.
 bool is_fixed_by(std::span<const ScanColumn> columns, const ConditionList& conditions,
                  const Expr& expr);

@@ -12,9 +12,7 @@ constexpr double kSpilledRowCost = 0.15;
 constexpr double kMergeStartupCost = 20;
 
 ExprPtr bound_parameter(std::uint32_t parameter, Type type) {
-    auto bound = std::make_unique<Expr>(ExprKind::kParameter, type);
-    bound->payload = ParameterRef{parameter};
-    return bound;
+    return make_expr(ExprKind::kParameter, type, {}, -1, ParameterRef{parameter});
 }
 
 /// Returns whether the operator is a scan that can run once for each chunk of the left side.

@@ -33,17 +33,9 @@ bool is_table_scan(const LogicalOp& op) {
     return kind == LogicalKind::kScan || kind == LogicalKind::kVirtualScan;
 }
 
-bool has_aggregate(const LogicalOp& op) {
-    return op.kind == LogicalKind::kAggregate ||
-           std::ranges::any_of(op.children,
-                               [](const LogicalPtr& child) { return has_aggregate(*child); });
-}
-
 /// Users rely on a nested loop to keep the ORDER BY of a subquery, although SQL does not promise it.
 bool has_sort(const LogicalOp& op) {
-    return op.kind == LogicalKind::kSort ||
-           std::ranges::any_of(op.children,
-                               [](const LogicalPtr& child) { return has_sort(*child); });
+    return contains_operator(op, {LogicalKind::kSort});
 }
 
 bool ends_at_first_match(JoinKind kind) {
@@ -52,8 +44,7 @@ bool ends_at_first_match(JoinKind kind) {
 
 double pair_cost(const LogicalJoin& op) {
     const bool is_simple = std::ranges::all_of(op.conditions, [](const ExprPtr& condition) {
-        const OperatorSpec* spec =
-            condition->kind == ExprKind::kFunction ? condition->call().op : nullptr;
+        const OperatorSpec* spec = called_operator(*condition);
         return spec && spec->kind >= OperatorSpec::Kind::kEqual &&
                spec->kind <= OperatorSpec::Kind::kGreaterEqual;
     });
@@ -231,7 +222,8 @@ class LoopFinder {
             inner.pushed.size() == join_.op.conditions.size() &&
             !has_sort(join_.op.child(1 - inner_side_)))
             inner.whole = &join_.cheapest(inner_side_);
-        const double factor = has_aggregate(*inner.op) ? kAggregateRerunFactor : 1;
+        const double factor =
+            contains_operator(*inner.op, {LogicalKind::kAggregate}) ? kAggregateRerunFactor : 1;
         for (const PlanPath* outer : outers_)
             offer(outer, inner, 0, rerun_cost(*outer, inner) * factor);
         return true;

@@ -42,7 +42,7 @@ bool converts_anywhere(const Expr& expr) {
 bool may_be_own_text_search(const ExprPtr& argument) {
     if (argument->type.oid != fts::kRegconfig && argument->type.oid != fts::kRegdictionary)
         return false;
-    return !argument->is_constant() || argument->value().is_null() ||
+    return !argument->is_non_null_constant() ||
            static_cast<Oid>(argument->value().as<std::int32_t>()) >= kFirstUserOid;
 }
 
@@ -80,9 +80,7 @@ bool parses_without_session(Oid type) {
 }
 
 bool is_parallel_safe(const Expr& expr) {
-    bool all = true;
-    walk(expr, [&](const Expr& node) { all = all && node_runs_anywhere(node); });
-    return all;
+    return !any_node(expr, std::not_fn(node_runs_anywhere));
 }
 
 bool can_filter_in_parallel(std::span<const ExprPtr> conditions) {

@@ -12,14 +12,14 @@ namespace {
 constexpr double kRowOverhead = 40;
 
 bool needs_partitions(const PhysicalHashJoin& join, EvalContext& eval) {
-    return join.join == JoinKind::kRight || join.join == JoinKind::kFull ||
+    return keeps_unmatched_right(join.join) ||
            !fits_hash(join.child(1).rows, join.child(1).types, eval);
 }
 
 PhysicalPtr exchange(PhysicalPtr child, const std::vector<ExprPtr>& keys,
                      const std::vector<Oid>& key_types) {
     auto exchange = std::make_unique<PhysicalExchange>();
-    for (const ExprPtr& key : keys) exchange->keys.push_back(key->clone());
+    exchange->keys = clone_all(keys);
     exchange->key_types = key_types;
     return finish(std::move(exchange), std::move(child));
 }

@@ -26,13 +26,6 @@ const PlanPath* PathSet::cheapest(double fraction, std::size_t sorted_keys) cons
     return best;
 }
 
-ConditionList condition_list(const std::vector<ExprPtr>& conditions) {
-    ConditionList list;
-    list.reserve(conditions.size());
-    for (const ExprPtr& condition : conditions) list.push_back(condition.get());
-    return list;
-}
-
 SortOrder sort_order(const std::vector<SortKey>& keys) {
     SortOrder order;
     order.reserve(keys.size());

@@ -114,7 +114,6 @@ class PathSet {
     std::vector<const PlanPath*> paths_;
 };
 
-ConditionList condition_list(const std::vector<ExprPtr>& conditions);
 SortOrder sort_order(const std::vector<SortKey>& keys);
 /// Returns the number of leading keys that are the same in both orders.
 std::size_t common_prefix(const SortOrder& one, const SortOrder& other);

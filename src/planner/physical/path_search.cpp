@@ -6,11 +6,6 @@
 namespace aerolith {
 namespace {
 
-template <class Op>
-const Op& operator_as(const LogicalOp& op) {
-    return static_cast<const Op&>(op);
-}
-
 bool is_same_goal(const PathGoal& one, const PathGoal& other) {
     return one.stops_early == other.stops_early && one.limit == other.limit &&
            one.limit_follows_order == other.limit_follows_order &&
@@ -71,33 +66,32 @@ PathSet find_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& search
     if (source.kind == LogicalKind::kScan || source.kind == LogicalKind::kVirtualScan) {
         const FilterConditions own = filter_conditions(op);
         return source.kind == LogicalKind::kScan
-                   ? scan_paths(operator_as<LogicalScan>(source), own, goal, search)
-                   : system_table_paths(operator_as<LogicalVirtualScan>(source), own.all, goal,
-                                        search);
+                   ? scan_paths(source.as<LogicalScan>(), own, goal, search)
+                   : system_table_paths(source.as<LogicalVirtualScan>(), own.all, goal, search);
     }
     switch (op.kind) {
         case LogicalKind::kFilter:
-            return filter_paths(operator_as<LogicalFilter>(op), goal, search);
+            return filter_paths(op.as<LogicalFilter>(), goal, search);
         case LogicalKind::kProject:
-            return project_paths(operator_as<LogicalProject>(op), goal, search);
+            return project_paths(op.as<LogicalProject>(), goal, search);
         case LogicalKind::kLimit:
-            return limit_paths(operator_as<LogicalLimit>(op), goal, search);
+            return limit_paths(op.as<LogicalLimit>(), goal, search);
         case LogicalKind::kLockRows:
-            return lock_paths(operator_as<LogicalLockRows>(op), goal, search);
+            return lock_paths(op.as<LogicalLockRows>(), goal, search);
         case LogicalKind::kCte:
-            return cte_paths(operator_as<LogicalCte>(op), goal, search);
+            return cte_paths(op.as<LogicalCte>(), goal, search);
         case LogicalKind::kJoin:
-            return join_paths(operator_as<LogicalJoin>(op), goal, search);
+            return join_paths(op.as<LogicalJoin>(), goal, search);
         case LogicalKind::kSort:
-            return sort_paths(operator_as<LogicalSort>(op), goal, search);
+            return sort_paths(op.as<LogicalSort>(), goal, search);
         case LogicalKind::kWindow:
-            return window_paths(operator_as<LogicalWindow>(op), goal, search);
+            return window_paths(op.as<LogicalWindow>(), goal, search);
         case LogicalKind::kAggregate:
-            return aggregate_paths(operator_as<LogicalAggregate>(op), goal, search);
+            return aggregate_paths(op.as<LogicalAggregate>(), goal, search);
         case LogicalKind::kDistinct:
-            return distinct_paths(operator_as<LogicalDistinct>(op), goal, search);
+            return distinct_paths(op.as<LogicalDistinct>(), goal, search);
         case LogicalKind::kSetOperation:
-            return set_operation_paths(operator_as<LogicalSetOperation>(op), goal, search);
+            return set_operation_paths(op.as<LogicalSetOperation>(), goal, search);
         default:
             return only_path(op, goal, search);
     }

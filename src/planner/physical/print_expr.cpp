@@ -1,4 +1,5 @@
 #include "planner/deparse/json_syntax.h"
+#include "planner/deparse/node_simplicity.h"
 #include "planner/deparse/xml_syntax.h"
 #include "planner/physical/explain.h"
 #include "types/type_info.h"
@@ -14,13 +15,8 @@ std::string print_constant(const Value& value) {
     bool bare = info.oid == type_oid::kInt4 || info.oid == type_oid::kNumeric;
     if (info.oid == type_oid::kBool) return text == "t" ? "true" : "false";
     if (bare) return text.starts_with('-') ? fmt::format("'{}'::{}", text, info.sql_name) : text;
-    std::string quoted = "'";
-    for (char c : text) {
-        if (c == '\'') quoted += '\'';
-        quoted += c;
-    }
-    if (info.oid == type_oid::kUnknown) return quoted + "'";
-    return quoted + "'::" + format_type({value.type().oid});
+    if (info.oid == type_oid::kUnknown) return single_quoted(text);
+    return single_quoted(text) + "::" + format_type({value.type().oid});
 }
 
 class ExprPrinter {

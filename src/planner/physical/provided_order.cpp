@@ -4,14 +4,6 @@
 namespace aerolith {
 namespace {
 
-bool is_fixed_column(const LogicalScan& scan, const ConditionList& conditions,
-                     const KeyColumn& column) {
-    return std::ranges::any_of(
-        key_bounds(scan.columns, conditions, column), [](const KeyBound& bound) {
-            return bound.kind == KeyBound::Kind::kEqual || bound.kind == KeyBound::Kind::kIsNull;
-        });
-}
-
 /// Every bound but IS NULL excludes NULL.
 bool may_be_null(const LogicalScan& scan, const ConditionList& conditions,
                  const KeyColumn& column) {
@@ -29,7 +21,8 @@ ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& condi
     std::size_t next = 0;
     for (const OrderKey& key : wanted) {
         if (!is_fixed_by(scan.columns, conditions, *key.expr)) {
-            while (next < path.order.size() && is_fixed_column(scan, conditions, path.order[next]))
+            while (next < path.order.size() &&
+                   is_fixed_key(scan.columns, conditions, path.order[next]))
                 ++next;
             if (next == path.order.size()) {
                 if (path.order_is_unique) provided.sorted_keys = wanted.size();

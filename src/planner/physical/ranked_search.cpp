@@ -16,8 +16,7 @@ ExprPtr over_columns(const Expr& expr, const PhysicalNode& input) {
 }
 
 bool is_steady(const ExprPtr& expr) {
-    return !expr || (volatility_of(*expr) != Volatility::kVolatile &&
-                     !contains_kind(*expr, ExprKind::kSubquery));
+    return !expr || (!is_volatile(*expr) && !contains_kind(*expr, ExprKind::kSubquery));
 }
 
 /// Returns the expression that computes a sort key, and the node over whose rows it is evaluated.
@@ -107,8 +106,7 @@ void push_down_ranking(PhysicalSort& sort) {
     if (!sort.limit || sort.keys.empty() || !sort.keys[0].descending) return;
     if (!is_steady(sort.limit) || !is_steady(sort.offset)) return;
     const auto [key, input] = source_of(sort.keys[0], sort);
-    if ((*key)->kind == ExprKind::kFunction && is_steady(*key) &&
-        (*key)->call().function->spec->oid == fts::kPlainRankFunction)
+    if (is_call_of(**key, fts::kPlainRankFunction) && is_steady(*key))
         RankFollower(sort, **key, *input).follow(*input);
 }
 

@@ -59,6 +59,19 @@ std::unique_ptr<PhysicalLimit> limit_node(const LogicalLimit& op, PhysicalPtr in
     return finish(std::move(node), std::move(input));
 }
 
+PathSet with_filter(const PathSet& paths, const ConditionList& conditions, double selectivity,
+                    const PathGoal& goal, PathSearch& search) {
+    PathSet set(goal);
+    for (const PlanPath* input : paths) {
+        PathProperties path = input->plus(input->rows * PhysicalFilter::kRowCost);
+        path.rows = std::max(1.0, input->rows * selectivity);
+        search.offer(set, path, [=](PhysicalBuilder& builder, double fraction) {
+            return builder.filtered(input->build(builder, fraction), conditions, path.rows);
+        });
+    }
+    return set;
+}
+
 /// The cheapest input of a LIMIT, and the fraction of it that is read.
 struct LimitedInput {
     const PlanPath* path;
@@ -89,16 +102,7 @@ double rows_read_by(const LogicalLimit& limit, double input_rows) {
 PathSet filtered_paths(PathSet paths, const ConditionList& conditions, const PathGoal& goal,
                        PathSearch& search) {
     if (conditions.empty()) return paths;
-    const double selectivity = search.estimator.selectivity(conditions);
-    PathSet set(goal);
-    for (const PlanPath* input : paths) {
-        PathProperties path = input->plus(input->rows * PhysicalFilter::kRowCost);
-        path.rows = std::max(1.0, input->rows * selectivity);
-        search.offer(set, path, [=](PhysicalBuilder& builder, double fraction) {
-            return builder.filtered(input->build(builder, fraction), conditions, path.rows);
-        });
-    }
-    return set;
+    return with_filter(paths, conditions, search.estimator.selectivity(conditions), goal, search);
 }
 
 PathSet filter_paths(const LogicalFilter& op, const PathGoal& goal, PathSearch& search) {
@@ -106,21 +110,14 @@ PathSet filter_paths(const LogicalFilter& op, const PathGoal& goal, PathSearch& 
     PathGoal below = without_limit(goal);
     ConditionList kept;
     if (op.is_barrier) {
-        const std::vector<ColumnId> ids = output_columns(op);
-        const std::set<ColumnId> columns(ids.begin(), ids.end());
+        const std::set<ColumnId> columns = output_column_set(op);
         below.conditions.clear();
         for (const Expr* condition : goal.conditions)
             (is_plain_comparison(*condition, columns) ? below.conditions : kept)
                 .push_back(condition);
     }
-    PathSet set(goal);
-    for (const PlanPath* input : search.paths(op.child(), below)) {
-        PathProperties path = input->plus(input->rows * PhysicalFilter::kRowCost);
-        path.rows = std::max(1.0, input->rows * selectivity);
-        search.offer(set, path, [&op, input, rows = path.rows](PhysicalBuilder& builder, double f) {
-            return builder.filtered(input->build(builder, f), condition_list(op.conditions), rows);
-        });
-    }
+    PathSet set = with_filter(search.paths(op.child(), below), condition_list(op.conditions),
+                              selectivity, goal, search);
     return filtered_paths(std::move(set), kept, goal, search);
 }
 
@@ -130,9 +127,8 @@ PathSet project_paths(const LogicalProject& op, const PathGoal& goal, PathSearch
     if (!goal.order.empty() || !goal.conditions.empty()) {
         ColumnSources sources(op, search);
         // A volatile value is computed for the same rows, in the same order, whatever the parent needs.
-        if (std::ranges::none_of(op.items, [](const ProjectItem& item) {
-                return volatility_of(*item.expr) == Volatility::kVolatile;
-            }))
+        if (std::ranges::none_of(op.items,
+                                 [](const ProjectItem& item) { return is_volatile(*item.expr); }))
             for (const ProjectItem& item : op.items) sources.add(item.column.id, *item.expr);
         below.order = sources.translate(goal.order);
         below.conditions = sources.translate(goal.conditions, kept);

@@ -30,8 +30,8 @@ bool has_one_value(const Expr& expr) {
 }
 
 bool is_runtime_constant(const Expr& expr) {
-    return has_one_value(expr) && !is_parallel_safe(expr) &&
-           volatility_of(expr) != Volatility::kVolatile && !contains_user_order(expr.type.oid);
+    return has_one_value(expr) && !is_parallel_safe(expr) && !is_volatile(expr) &&
+           !contains_user_order(expr.type.oid);
 }
 
 /// Passes the outermost runtime constants to `constant`, and the nodes outside them to `other`.

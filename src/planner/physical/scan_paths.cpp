@@ -1,12 +1,15 @@
 #include <cmath>
 
 #include "catalog/index_cover.h"
+#include "planner/cost/estimated_value.h"
+#include "planner/cost/joint_selectivity.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/equalities.h"
 #include "planner/physical/access_path.h"
 #include "planner/physical/builder.h"
-#include "planner/physical/contradictions.h"
-#include "planner/physical/first_match.h"
+#include "planner/physical/key_bounds.h"
 #include "planner/physical/operator_paths.h"
+#include "planner/physical/path.h"
 #include "planner/physical/remote_rows.h"
 #include "planner/physical/scan_costs.h"
 #include "planner/rules/condition_order.h"
@@ -15,12 +18,103 @@
 namespace aerolith {
 namespace {
 
+struct ColumnEquality {
+    const Expr* column;
+    const Expr* value;
+};
+
+/// Returns nullopt unless the condition is `column = value` for a column of the scan.
+std::optional<ColumnEquality> column_equality(const LogicalScan& scan, const Expr& condition) {
+    if (!is_transitive_equality(condition)) return std::nullopt;
+    for (std::size_t side = 0; side < 2; ++side) {
+        const Expr &column = *condition.children[side], &value = *condition.children[1 - side];
+        if (strip_relabels(column).kind == ExprKind::kColumn &&
+            !usable_bound(scan.columns, column) && usable_bound(scan.columns, value) &&
+            is_harmless(value))
+            return ColumnEquality{&column, &value};
+    }
+    return std::nullopt;
+}
+
+/// Returns `x = y` for each pair of conditions `column = x AND column = y` of a scan. No row meets the conditions
+/// unless all of these equalities hold. The equalities read no column of the scan and cannot fail.
+std::vector<ExprPtr> required_equalities(const LogicalScan& scan, const ConditionList& conditions) {
+    std::vector<ExprPtr> required;
+    if (conditions.size() < 2) return required;
+    std::vector<ColumnEquality> firsts;
+    for (const Expr* condition : conditions) {
+        const std::optional<ColumnEquality> found = column_equality(scan, *condition);
+        if (!found) continue;
+        const auto first = std::ranges::find_if(firsts, [&](const ColumnEquality& known) {
+            return same_expr(*known.column, *found->column);
+        });
+        if (first == firsts.end())
+            firsts.push_back(*found);
+        else if (ExprPtr test = make_equality_test(*first->value, *found->value))
+            required.push_back(std::move(test));
+    }
+    return required;
+}
+
+/// Returns whether the conditions require a column to equal two different constants.
+bool is_contradictory(const LogicalScan& scan, const ConditionList& conditions, EvalContext& eval) {
+    return std::ranges::any_of(required_equalities(scan, conditions), [&](const ExprPtr& equality) {
+        if (!std::ranges::all_of(equality->children, &Expr::is_constant)) return false;
+        const std::optional<Value> holds = estimated_value(*equality, eval);
+        return holds && !holds->as<bool>();
+    });
+}
+
+/// Returns null unless ANALYZE has kept a sample of the column.
+const ColumnStatistics* sampled_column(const LogicalScan& scan, std::int16_t number) {
+    if (!scan.statistics) return nullptr;
+    const auto found = scan.statistics->columns.find(number);
+    return found == scan.statistics->columns.end() || found->second.sample.empty() ? nullptr
+                                                                                   : &found->second;
+}
+
+/// Ignores a bound whose value is not known at planning time.
+void add_known_bound(const KeyBound& bound, const ColumnStatistics& column, JointSelectivity& rows,
+                     EvalContext& eval) {
+    using Comparison = OperatorSpec::Kind;
+    if (!bound.value || reads_setting(*bound.value)) return;
+    if (bound.kind == KeyBound::Kind::kAnyOf) {
+        if (const auto values = constant_elements(*bound.value))
+            rows.add(column, Comparison::kEqual, *values);
+    } else if (const std::optional<Value> value = estimated_value(*bound.value, eval)) {
+        rows.add(column,
+                 bound.kind == KeyBound::Kind::kLow    ? Comparison::kGreaterEqual
+                 : bound.kind == KeyBound::Kind::kHigh ? Comparison::kLessEqual
+                                                       : Comparison::kEqual,
+                 {&*value, 1});
+    }
+}
+
+/// Returns the fraction of the path's range that an ordered scan reads before the first matching row, if the conditions
+/// are correlated with the order. For example, a scan by `id` finds the last hour's rows only at its end. Returns 0 if
+/// the statistics show no such correlation.
+double fraction_before_first_match(const LogicalScan& scan, const ConditionList& conditions,
+                                   const AccessPath& path, bool reverse, EvalContext& eval) {
+    // The sample has too few rows of one value to show their order.
+    if (path.order.empty() || path.search || path.distance || !path.range.equal.empty()) return 0;
+    const KeyColumn& key = path.order.front();
+    const ColumnStatistics* ordered = sampled_column(scan, key.number);
+    if (!ordered || !key.collation.empty() || !key.comparison_rule.empty()) return 0;
+    JointSelectivity range, filter;
+    for (const ScanColumn& column : scan.columns)
+        if (const ColumnStatistics* statistics = sampled_column(scan, column.number))
+            for (const KeyBound& bound :
+                 key_bounds(scan.columns, conditions, {column.number, column.type}))
+                add_known_bound(bound, *statistics, statistics == ordered ? range : filter, eval);
+    return filter.fraction_before_first(range, *ordered, key.descending != reverse,
+                                        key.nulls_first != reverse);
+}
+
 /// The selectivity of a join condition assumes that most outer values find no row if the outer column has more distinct
 /// values. But a query typically selects the outer rows that do have matches, such as the dates on which there were
 /// sales. Returns the factor that corrects for this.
 double match_factor(const LogicalScan& scan, const Expr& condition, const Estimator& estimator) {
-    const OperatorSpec* op = condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
-    if (!op || op->kind != OperatorSpec::Kind::kEqual) return 1;
+    if (!is_equality_call(condition)) return 1;
     const Expr *own = condition.children[0].get(), *outer = condition.children[1].get();
     if (!estimator.has_statistics(*own) || !estimator.has_statistics(*outer)) return 1;
     if (usable_bound(scan.columns, *own)) std::swap(own, outer);
@@ -46,8 +140,7 @@ struct ScanCandidates {
 
     /// Hides from the indexes the conditions that must not select among hidden rows. TRUE takes their positions.
     void mask_after_barrier(std::size_t barrier_size) {
-        std::set<ColumnId> columns;
-        for (const ScanColumn& column : op.columns) columns.insert(column.id);
+        const std::set<ColumnId> columns = output_column_set(op);
         masked = conditions;
         for (const Expr*& condition : std::span(masked).subspan(barrier_size))
             if (!is_plain_comparison(*condition, columns))
@@ -101,7 +194,7 @@ ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, bool
         if (usable_bound(scan.columns, *condition) && is_movable(*condition))
             gates.push_back(condition->clone());
     std::erase_if(gates, [](const ExprPtr& gate) {
-        return gate->is_constant() && !gate->is_null_constant() && gate->value().as<bool>();
+        return gate->is_non_null_constant() && gate->value().as<bool>();
     });
     return gates.empty() ? nullptr : conjunction(std::move(gates));
 }
@@ -122,8 +215,7 @@ double fetched_fraction(const LogicalScan& scan, const ConditionList& conditions
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         if (std::ranges::count(path.consumed, i) + std::ranges::count(path.implied, i) > 0)
             continue;
-        std::set<ColumnId> read;
-        collect_columns(*conditions[i], read);
+        std::set<ColumnId> read = columns_read_by(*conditions[i]);
         std::vector<std::int16_t> numbers;
         for (const ScanColumn& column : scan.columns)
             if (read.contains(column.id)) numbers.push_back(column.number);

@@ -35,7 +35,7 @@ bool meets(const SpatialQuery& query, const Extent& extent) {
 double spatial_selectivity(const LogicalScan& scan, const KeyColumn& key, SpatialTest test,
                            const Expr& operand) {
     const double assumed = test >= SpatialTest::kLeft ? kHalfSpaceSelectivity : kWindowSelectivity;
-    if (!scan.statistics || !operand.is_constant() || operand.is_null_constant()) return assumed;
+    if (!scan.statistics || !operand.is_non_null_constant()) return assumed;
     const auto column = scan.statistics->columns.find(key.number);
     if (column == scan.statistics->columns.end()) return assumed;
     const std::vector<Value>& sample = column->second.histogram;

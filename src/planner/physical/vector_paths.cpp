@@ -11,7 +11,7 @@ namespace aerolith {
 bool reads_nearest_index(const LogicalOp& op) {
     if (op.kind == LogicalKind::kScan)
         return std::ranges::any_of(
-            static_cast<const LogicalScan&>(op).table->indexes,
+            op.as<LogicalScan>().table->indexes,
             [](const IndexDescriptor& index) { return kind_of(index).nearest_path != nullptr; });
     return std::ranges::any_of(op.children,
                                [](const LogicalPtr& child) { return reads_nearest_index(*child); });

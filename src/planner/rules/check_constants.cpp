@@ -65,7 +65,7 @@ class ConstantCheck {
     Status check_coalesce(const Expr& expr) {
         for (const ExprPtr& child : expr.children) {
             TRY(check(*child));
-            if (child->is_constant() && !child->value().is_null()) break;
+            if (child->is_non_null_constant()) break;
         }
         return {};
     }

@@ -2,6 +2,7 @@
 
 #include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/make.h"
 #include "planner/logical/operator_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -141,9 +142,7 @@ bool never_raises(const Expr& node) {
 
 /// An element or a shared value may come from a column.
 bool reads_columns(const Expr& expr) {
-    std::set<ColumnId> columns;
-    collect_columns(expr, columns);
-    return !columns.empty() || contains_kind(expr, ExprKind::kElement) ||
+    return !reads_no_columns(expr) || contains_kind(expr, ExprKind::kElement) ||
            contains_kind(expr, ExprKind::kLetValue);
 }
 
@@ -158,26 +157,11 @@ double cost_of(const Expr& condition) {
     constexpr double kSubqueryCost = 1000;
     double cost = 0;
     walk(condition, [&](const Expr& node) {
-        switch (node.kind) {
-            case ExprKind::kFunction:
-            case ExprKind::kMinMax:
-                cost += 1;
-                break;
-            case ExprKind::kInOut:
-                cost += 2;
-                break;
-            case ExprKind::kAnyAll:
-                cost += estimated_length(*node.children[1]) / 2;
-                break;
-            case ExprKind::kArrayCast:
-                cost += 5;
-                break;
-            case ExprKind::kSubquery:
-                cost += kSubqueryCost;
-                break;
-            default:
-                break;
-        }
+        if (node.kind == ExprKind::kFunction || node.kind == ExprKind::kMinMax) cost += 1;
+        if (node.kind == ExprKind::kInOut) cost += 2;
+        if (node.kind == ExprKind::kAnyAll) cost += estimated_length(*node.children[1]) / 2;
+        if (node.kind == ExprKind::kArrayCast) cost += 5;
+        if (node.kind == ExprKind::kSubquery) cost += kSubqueryCost;
     });
     return cost;
 }
@@ -185,24 +169,16 @@ double cost_of(const Expr& condition) {
 }  // namespace
 
 bool may_fail(const Expr& condition) {
-    std::set<ColumnId> columns;
-    collect_columns(condition, columns);
-    if (columns.empty()) return false;
-    bool fails = false;
-    walk(condition, [&](const Expr& node) {
-        bool is_total = node_is_total(node);
+    return !reads_no_columns(condition) && any_node(condition, [](const Expr& node) {
         // An error in a constant branch still reveals that the row chose this branch.
-        if (is_conditional(node) && !fails)
-            walk(node, [&](const Expr& inner) { is_total = is_total && node_is_total(inner); });
-        fails = fails || (!is_total && reads_columns(node));
+        const bool fails = is_conditional(node) ? any_node(node, std::not_fn(node_is_total))
+                                                : !node_is_total(node);
+        return fails && reads_columns(node);
     });
-    return fails;
 }
 
 bool may_raise(const Expr& condition) {
-    bool raises = false;
-    walk(condition, [&](const Expr& node) { raises = raises || !never_raises(node); });
-    return raises;
+    return any_node(condition, std::not_fn(never_raises));
 }
 
 bool is_harmless_node(const Expr& node) {
@@ -212,9 +188,7 @@ bool is_harmless_node(const Expr& node) {
 }
 
 bool is_harmless(const Expr& condition) {
-    bool is_total = true;
-    walk(condition, [&](const Expr& node) { is_total = is_total && is_harmless_node(node); });
-    return is_total && volatility_of(condition) != Volatility::kVolatile;
+    return !any_node(condition, std::not_fn(is_harmless_node)) && !is_volatile(condition);
 }
 
 std::vector<std::vector<ExprPtr>> split_disjunction(const Expr& condition) {
@@ -231,12 +205,10 @@ ExprPtr disjunction(std::vector<std::vector<ExprPtr>> arms) {
         ExprPtr part = conjunction(std::move(arm));
         auto is_it = [&](const ExprPtr& other) { return same_expr(*part, *other); };
         constexpr std::size_t kMaxCompared = 32;
-        if (parts.size() > kMaxCompared || volatility_of(*part) == Volatility::kVolatile ||
-            std::ranges::none_of(parts, is_it))
+        if (parts.size() > kMaxCompared || is_volatile(*part) || std::ranges::none_of(parts, is_it))
             parts.push_back(std::move(part));
     }
-    if (parts.size() == 1) return std::move(parts[0]);
-    return make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(parts));
+    return make_connective(ExprKind::kOr, std::move(parts));
 }
 
 std::vector<ExprPtr> in_order(std::vector<PushedCondition> conditions) {

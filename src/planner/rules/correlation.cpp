@@ -12,17 +12,15 @@ bool pull_correlated(LogicalPtr& plan, std::vector<ExprPtr>& out) {
     if ((*at)->kind != LogicalKind::kFilter) return false;
     auto& filter = static_cast<LogicalFilter&>(**at);
     if (!free_columns(filter.child()).empty()) return false;
-    std::set<ColumnId> own;
-    for (ColumnId id : output_columns(filter.child())) own.insert(id);
+    const std::set<ColumnId> own = output_column_set(filter.child());
     std::vector<ExprPtr> kept;
     std::set<ColumnId> needed;
     for (ExprPtr& condition : filter.conditions) {
-        std::set<ColumnId> read;
-        collect_columns(*condition, read);
+        std::set<ColumnId> read = columns_read_by(*condition);
         bool correlated = !std::ranges::includes(own, read);
         if (correlated) {
             const bool has_subquery = contains_kind(*condition, ExprKind::kSubquery);
-            if (has_subquery && volatility_of(*condition) == Volatility::kVolatile) return false;
+            if (has_subquery && is_volatile(*condition)) return false;
             for (ColumnId id : read) {
                 if (!own.contains(id)) continue;
                 if (has_subquery) return false;
@@ -35,8 +33,7 @@ bool pull_correlated(LogicalPtr& plan, std::vector<ExprPtr>& out) {
     // Projections above must let the columns of the pulled conditions through.
     for (LogicalPtr* above = &copy; above != at; above = &(*above)->children.front()) {
         auto& project = static_cast<LogicalProject&>(**above);
-        std::set<ColumnId> made;
-        for (const ProjectItem& item : project.items) made.insert(item.column.id);
+        const std::set<ColumnId> made = output_column_set(project);
         for (ColumnId id : needed) {
             if (made.contains(id)) continue;
             Type type;

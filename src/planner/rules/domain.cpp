@@ -33,8 +33,8 @@ std::unique_ptr<LogicalWindow> window_above(LogicalPtr input, std::string_view f
         call.function = registry.windows(function).front();
     }
     auto window = make_above<LogicalWindow>(std::move(input));
-    window->calls.push_back({column, make_expr(ExprKind::kWindow, kKeyType, {})});
-    window->calls[0].call->payload = std::move(call);
+    window->calls.push_back(
+        {column, make_expr(ExprKind::kWindow, kKeyType, {}, -1, std::move(call))});
     return window;
 }
 
@@ -45,7 +45,7 @@ std::vector<ExprPtr> same_key(const OutputColumn& left, const OutputColumn& righ
 /// Returns nullopt unless the count is a constant from 0 to INT32_MAX, so that adding two cannot overflow.
 std::optional<std::int64_t> row_count(const ExprPtr& count) {
     if (!count) return 0;
-    if (!count->is_constant() || count->value().is_null()) return std::nullopt;
+    if (!count->is_non_null_constant()) return std::nullopt;
     const auto number = count->value().as<std::int64_t>();
     return number >= 0 && number <= INT32_MAX ? std::optional(number) : std::nullopt;
 }
@@ -53,10 +53,9 @@ std::optional<std::int64_t> row_count(const ExprPtr& count) {
 /// Adds the filter `column <comparison> number`.
 void keep_numbered(LogicalPtr& plan, const OutputColumn& column, std::string_view comparison,
                    std::int64_t number) {
-    auto filter = make_above<LogicalFilter>(std::move(plan));
-    filter->conditions.push_back(
-        make_comparison(comparison, make_column(column), make_constant(Value::int8(number))));
-    plan = std::move(filter);
+    ExprPtr test =
+        make_comparison(comparison, make_column(column), make_constant(Value::int8(number)));
+    plan = filter_above(std::move(plan), expr_list(std::move(test)));
 }
 
 LogicalPtr take_child(LogicalOp& op, std::size_t i = 0) {
@@ -152,25 +151,23 @@ bool Domain::can_enter(const LogicalOp& plan, const LogicalOp& outer) const {
         case LogicalKind::kSetOperation:
             return enters_children(plan);
         case LogicalKind::kAggregate:
-            return static_cast<const LogicalAggregate&>(plan).grouping_sets.empty() &&
-                   enters_children(plan);
+            return plan.as<LogicalAggregate>().grouping_sets.empty() && enters_children(plan);
         case LogicalKind::kJoin: {
-            const auto& join = static_cast<const LogicalJoin&>(plan);
+            const auto& join = plan.as<LogicalJoin>();
             return !join.lateral && join.join != JoinKind::kRight && join.join != JoinKind::kFull &&
                    enters_children(plan);
         }
         case LogicalKind::kWindow: {
-            const WindowSpecification& window = static_cast<const LogicalWindow&>(plan).window;
+            const WindowSpecification& window = plan.as<LogicalWindow>().window;
             return !window.order.empty() && !window.start.offset && !window.end.offset &&
                    enters_children(plan);
         }
         case LogicalKind::kDistinct:
-            if (!static_cast<const LogicalDistinct&>(plan).first_of_sorted)
-                return enters_children(plan);
+            if (!plan.as<LogicalDistinct>().first_of_sorted) return enters_children(plan);
             return plan.child().kind == LogicalKind::kSort && has_total_expressions(plan.child()) &&
                    enters_children(plan.child());
         case LogicalKind::kLimit:
-            return can_enter_limit(static_cast<const LogicalLimit&>(plan), outer);
+            return can_enter_limit(plan.as<LogicalLimit>(), outer);
         default:
             return false;
     }
@@ -198,7 +195,7 @@ Domain::Keyed Domain::push_into(LogicalPtr plan) {
         case LogicalKind::kAggregate:
             return push_into_aggregate(std::move(plan));
         case LogicalKind::kLimit:
-            return push_into_limit(static_cast<const LogicalLimit&>(*plan), take_child(*plan));
+            return push_into_limit(plan->as<LogicalLimit>(), take_child(*plan));
         case LogicalKind::kDistinct:
             return push_into_distinct(std::move(plan));
         case LogicalKind::kSetOperation:
@@ -231,16 +228,16 @@ void Domain::read_values(Keyed& rows, LogicalOp& op) {
 Domain::Keyed Domain::put_above(LogicalPtr op, Keyed rows) {
     read_values(rows, *op);
     if (op->kind == LogicalKind::kProject) {
-        auto& items = static_cast<LogicalProject&>(*op).items;
+        auto& items = op->as<LogicalProject>().items;
         items.push_back(pass_through(rows.key));
         for (const auto& [outer, value] : rows.values) items.push_back(pass_through(value));
     } else if (op->kind == LogicalKind::kAggregate) {
-        static_cast<LogicalAggregate&>(*op).groups.push_back(pass_through(rows.key));
+        op->as<LogicalAggregate>().groups.push_back(pass_through(rows.key));
         rows.values.clear();
     } else if (op->kind == LogicalKind::kWindow) {
-        static_cast<LogicalWindow&>(*op).window.partition.push_back(make_column(rows.key));
+        op->as<LogicalWindow>().window.partition.push_back(make_column(rows.key));
     } else if (op->kind == LogicalKind::kDistinct) {
-        static_cast<LogicalDistinct&>(*op).keys.push_back(make_column(rows.key));
+        op->as<LogicalDistinct>().keys.push_back(make_column(rows.key));
     }
     op->children[0] = std::move(rows.plan);
     rows.plan = std::move(op);
@@ -248,7 +245,7 @@ Domain::Keyed Domain::put_above(LogicalPtr op, Keyed rows) {
 }
 
 Domain::Keyed Domain::push_into_join(LogicalPtr op) {
-    auto& join = static_cast<LogicalJoin&>(*op);
+    auto& join = op->as<LogicalJoin>();
     const bool right_depends = depends(join.child(1));
     const bool right_alone =
         right_depends && join.join == JoinKind::kInner && !depends(join.child(0));
@@ -266,7 +263,7 @@ Domain::Keyed Domain::push_into_join(LogicalPtr op) {
 
 /// An aggregate without GROUP BY must return a row for every key, even for keys without input rows.
 Domain::Keyed Domain::push_into_aggregate(LogicalPtr op) {
-    auto& aggregate = static_cast<LogicalAggregate&>(*op);
+    auto& aggregate = op->as<LogicalAggregate>();
     Keyed input = push_into(take_child(aggregate));
     if (!aggregate.groups.empty()) return put_above(std::move(op), std::move(input));
     auto project = std::make_unique<LogicalProject>();
@@ -299,8 +296,8 @@ OutputColumn Domain::add_window(Keyed& rows, std::string_view function, std::vec
 Domain::Keyed Domain::numbered_in_order(LogicalPtr sort, std::string_view function,
                                         std::vector<ExprPtr> partition, OutputColumn& number) {
     Keyed rows = push_into(take_child(*sort));
-    number = add_window(rows, function, std::move(static_cast<LogicalSort&>(*sort).keys),
-                        std::move(partition));
+    number =
+        add_window(rows, function, std::move(sort->as<LogicalSort>().keys), std::move(partition));
     return rows;
 }
 
@@ -320,7 +317,7 @@ Domain::Keyed Domain::push_into_limit(const LogicalLimit& limit, LogicalPtr inpu
 }
 
 Domain::Keyed Domain::push_into_distinct(LogicalPtr op) {
-    auto& distinct = static_cast<LogicalDistinct&>(*op);
+    auto& distinct = op->as<LogicalDistinct>();
     if (!distinct.first_of_sorted) {
         Keyed rows = push_into(take_child(distinct));
         return put_above(std::move(op), std::move(rows));
@@ -333,7 +330,7 @@ Domain::Keyed Domain::push_into_distinct(LogicalPtr op) {
 }
 
 Domain::Keyed Domain::push_into_arms(LogicalPtr op) {
-    auto& set = static_cast<LogicalSetOperation&>(*op);
+    auto& set = op->as<LogicalSetOperation>();
     for (std::size_t i = 0; i < set.children.size(); ++i) {
         Keyed arm = push_into(take_child(set, i));
         set.inputs[i].push_back(arm.key.id);

@@ -61,11 +61,11 @@ std::optional<OutputColumn> stored_form_of_append(LogicalSetOperation& append, C
 std::optional<OutputColumn> add_stored_form(LogicalOp& op, ColumnId id, RuleContext& context) {
     switch (op.kind) {
         case LogicalKind::kScan:
-            return stored_form_of_scan(static_cast<LogicalScan&>(op), id, context);
+            return stored_form_of_scan(op.as<LogicalScan>(), id, context);
         case LogicalKind::kProject:
-            return stored_form_of_project(static_cast<LogicalProject&>(op), id, context);
+            return stored_form_of_project(op.as<LogicalProject>(), id, context);
         case LogicalKind::kSetOperation:
-            return stored_form_of_append(static_cast<LogicalSetOperation&>(op), id, context);
+            return stored_form_of_append(op.as<LogicalSetOperation>(), id, context);
         case LogicalKind::kFilter:
         case LogicalKind::kJoin:
         case LogicalKind::kSort:
@@ -79,8 +79,7 @@ std::optional<OutputColumn> add_stored_form(LogicalOp& op, ColumnId id, RuleCont
 }
 
 bool is_compression_call(const Expr& expr) {
-    return expr.kind == ExprKind::kFunction && !expr.call().function->routine &&
-           expr.call().function->spec->oid == kColumnCompressionFunction &&
+    return is_call_of(expr, kColumnCompressionFunction) && !expr.call().function->routine &&
            expr.children[0]->kind == ExprKind::kColumn;
 }
 
@@ -89,10 +88,8 @@ bool is_compression_call(const Expr& expr) {
 void expose_compression(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) expose_compression(child, context);
     std::vector<Expr*> calls;
-    for_each_expr(*root, [&](ExprPtr& expr) {
-        walk(*expr, [&](const Expr& node) {
-            if (is_compression_call(node)) calls.push_back(const_cast<Expr*>(&node));
-        });
+    for_each_node(*root, [&](const Expr& node) {
+        if (is_compression_call(node)) calls.push_back(const_cast<Expr*>(&node));
     });
     for (Expr* call : calls) {
         const std::optional<OutputColumn> stored =

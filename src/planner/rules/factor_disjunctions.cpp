@@ -18,7 +18,7 @@ Conjuncts take_common(std::vector<Conjuncts>& arms) {
     for (const ExprPtr& candidate : arms.front()) {
         auto is_it = [&](const ExprPtr& other) { return same_expr(*candidate, *other); };
         auto has_it = [&](const Conjuncts& arm) { return std::ranges::any_of(arm, is_it); };
-        if (volatility_of(*candidate) != Volatility::kVolatile && !may_fail(*candidate) &&
+        if (!is_volatile(*candidate) && !may_fail(*candidate) &&
             std::all_of(arms.begin() + 1, arms.end(), has_it))
             common.push_back(candidate->clone());
     }
@@ -48,8 +48,8 @@ void factor(Conjuncts& conditions) {
 
 void factor_disjunctions(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) factor_disjunctions(child, context);
-    if (root->kind == LogicalKind::kFilter) factor(static_cast<LogicalFilter&>(*root).conditions);
-    if (root->kind == LogicalKind::kJoin) factor(static_cast<LogicalJoin&>(*root).conditions);
+    if (root->kind == LogicalKind::kFilter) factor(root->as<LogicalFilter>().conditions);
+    if (root->kind == LogicalKind::kJoin) factor(root->as<LogicalJoin>().conditions);
 }
 
 }  // namespace aerolith

@@ -1,3 +1,4 @@
+#include "planner/logical/make.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
@@ -28,19 +29,13 @@ class CteReaders {
   private:
     /// `above` holds the conditions that the rows of `op` must satisfy to affect the result.
     void visit(const LogicalOp& op, std::vector<const Expr*> above) {
-        if (op.kind == LogicalKind::kCteScan)
-            return add(static_cast<const LogicalCteScan&>(op), above);
-        for_each_expr(op, [&](const Expr& expr) {
-            walk(expr, [&](const Expr& node) {
-                if (node.kind == ExprKind::kSubquery)
-                    is_in_subquery_ |= reads_cte(*node.get<SubqueryCall>().plan, {cte_.cte});
-            });
-        });
-        const auto* join =
-            op.kind == LogicalKind::kJoin ? &static_cast<const LogicalJoin&>(op) : nullptr;
+        if (op.kind == LogicalKind::kCteScan) return add(op.as<LogicalCteScan>(), above);
+        for_each_subquery(
+            op, [&](const LogicalOp& plan) { is_in_subquery_ |= reads_cte(plan, {cte_.cte}); });
+        const auto* join = op.try_as<LogicalJoin>();
         if (op.kind == LogicalKind::kFilter || (join && join->join == JoinKind::kInner))
             for_each_expr(op, [&](const Expr& condition) { above.push_back(&condition); });
-        else if (!join || join->join == JoinKind::kRight || join->join == JoinKind::kFull)
+        else if (!join || keeps_unmatched_right(join->join))
             above.clear();
         for (const LogicalPtr& child : op.children) {
             visit(*child, above);
@@ -52,9 +47,8 @@ class CteReaders {
         for (std::size_t i = 0; scan.cte == cte_.cte && i < arms_.size(); ++i) {
             std::vector<ExprPtr>& arm = arms_[i].emplace_back();
             for (const Expr* condition : conditions) {
-                std::set<ColumnId> read;
-                collect_columns(*condition, read);
-                if (read != std::set{scan.columns[i].id} || !is_harmless(*condition)) continue;
+                if (!reads_only(*condition, {scan.columns[i].id}) || !is_harmless(*condition))
+                    continue;
                 rewrite(arm.emplace_back(condition->clone()), [&](ExprPtr& node) {
                     if (node->kind == ExprKind::kColumn)
                         node = make_column(cte_.columns[i], node->type);
@@ -73,13 +67,11 @@ class CteReaders {
 void filter_ctes(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) filter_ctes(child, context);
     if (root->kind != LogicalKind::kCte) return;
-    auto& cte = static_cast<LogicalCte&>(*root);
+    auto& cte = root->as<LogicalCte>();
     if (cte.materialized || !is_repeatable(cte.child(0))) return;
-    auto filter = std::make_unique<LogicalFilter>();
-    filter->conditions = CteReaders(cte).conditions();
-    if (filter->conditions.empty()) return;
-    filter->children.push_back(std::move(cte.children[0]));
-    cte.children[0] = std::move(filter);
+    std::vector<ExprPtr> conditions = CteReaders(cte).conditions();
+    if (conditions.empty()) return;
+    cte.children[0] = filter_above(std::move(cte.children[0]), std::move(conditions));
 }
 
 }  // namespace aerolith

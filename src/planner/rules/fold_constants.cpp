@@ -18,25 +18,21 @@ bool is_fixed(const ExprPtr& expr) {
 
 /// Returns whether the expression has a constant subexpression whose folding failed or will fail.
 bool has_failed(const Expr& expr) {
-    bool failed = false;
-    walk(expr, [&](const Expr& node) {
-        failed = failed || is_constant_cast(node) ||
-                 (node.kind == ExprKind::kFunction && !node.children.empty() &&
-                  node.call().function->spec->volatility == Volatility::kImmutable &&
-                  std::ranges::all_of(node.children, is_fixed));
+    return any_node(expr, [](const Expr& node) {
+        return is_constant_cast(node) ||
+               (node.kind == ExprKind::kFunction && !node.children.empty() &&
+                node.call().function->spec->volatility == Volatility::kImmutable &&
+                std::ranges::all_of(node.children, is_fixed));
     });
-    return failed;
 }
 
 /// Evaluates an immutable function over constants. A call that fails is left to execution, which may never reach it:
 /// SELECT CASE WHEN false THEN 1/0 END
 void fold_call(ExprPtr& expr, EvalContext& eval) {
     const FunctionSpec& spec = *expr->call().function->spec;
-    auto is_null = [](const ExprPtr& child) {
-        return child->is_constant() && child->value().is_null();
-    };
     // A strict function with a NULL argument is never called. Fold it unless another argument would raise an error.
-    if (spec.nulls == Nulls::kReturnNull && std::ranges::any_of(expr->children, is_null)) {
+    if (spec.nulls == Nulls::kReturnNull &&
+        std::ranges::any_of(expr->children, &Expr::is_null_constant)) {
         if (std::ranges::any_of(expr->children,
                                 [](const ExprPtr& child) { return has_failed(*child); }))
             return;
@@ -44,8 +40,7 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
         return;
     }
     if (spec.volatility != Volatility::kImmutable || is_session_routine(*expr->call().function) ||
-        !std::ranges::all_of(expr->children,
-                             [](const ExprPtr& child) { return child->is_constant(); }))
+        !std::ranges::all_of(expr->children, &Expr::is_constant))
         return;
     if (spreads_array(*expr) || may_compare_user_bounds(*expr)) return;
     Type type = expr->type;
@@ -83,8 +78,8 @@ void fold_cast(ExprPtr& expr, EvalContext& eval) {
 void fold_array_cast(ExprPtr& expr, EvalContext& eval) {
     constexpr double kMaxElements = 10'000;
     const Expr &array = *expr->children[0], &cast = *expr->children[1];
-    if (!array.is_constant() || array.is_null_constant() ||
-        estimated_length(array) > kMaxElements || contains_kind(cast, ExprKind::kArrayCast))
+    if (!array.is_non_null_constant() || estimated_length(array) > kMaxElements ||
+        contains_kind(cast, ExprKind::kArrayCast))
         return;
     const ArrayView view(array.value().as<std::string_view>());
     const Type from{view.element_type()};
@@ -110,7 +105,7 @@ void fold_logic(ExprPtr& expr) {
     bool is_and = expr->kind == ExprKind::kAnd;
     std::vector<ExprPtr> kept;
     for (ExprPtr& child : expr->children) {
-        if (child->is_constant() && !child->value().is_null()) {
+        if (child->is_non_null_constant()) {
             if (child->value().as<bool>() == is_and) continue;
             expr = make_constant(Value::boolean(!is_and), expr->location);
             return;
@@ -128,11 +123,11 @@ void fold_logic(ExprPtr& expr) {
 /// x = true is x, and x = false is NOT x, so that conditions and index predicates have one form.
 void fold_boolean_equality(ExprPtr& expr) {
     constexpr Oid kBoolEqual = 91, kBoolNotEqual = 85;
-    const OperatorSpec* op = expr->kind == ExprKind::kFunction ? expr->call().op : nullptr;
+    const OperatorSpec* op = called_operator(*expr);
     if (!op || (op->oid != kBoolEqual && op->oid != kBoolNotEqual)) return;
     const std::size_t side = expr->children[1]->is_constant();
     const Expr& constant = *expr->children[side];
-    if (!constant.is_constant() || constant.is_null_constant()) return;
+    if (!constant.is_non_null_constant()) return;
     const bool keeps_value = constant.value().as<bool>() == (op->oid == kBoolEqual);
     ExprPtr other = std::move(expr->children[1 - side]);
     expr = keeps_value ? std::move(other)
@@ -237,8 +232,7 @@ void fold_conditions(std::vector<ExprPtr>& conditions) {
 /// Folding can turn a condition into an AND, or into true: WHERE NULL IS NULL OR a = 1
 void flatten_conditions(std::vector<ExprPtr>& conditions) {
     for (ExprPtr& condition : std::exchange(conditions, {}))
-        if (!condition->is_constant() || condition->is_null_constant() ||
-            !condition->value().as<bool>())
+        if (!condition->is_non_null_constant() || !condition->value().as<bool>())
             split_conjunction(std::move(condition), conditions);
     fold_conditions(conditions);
 }
@@ -264,10 +258,9 @@ void fold_indexes(LogicalScan& scan, EvalContext& eval) {
 
 void fold_tree(LogicalOp& op, EvalContext& eval) {
     for_each_expr(op, [&](ExprPtr& expr) { fold_expression(expr, eval); });
-    if (op.kind == LogicalKind::kScan) fold_indexes(static_cast<LogicalScan&>(op), eval);
-    if (op.kind == LogicalKind::kFilter)
-        flatten_conditions(static_cast<LogicalFilter&>(op).conditions);
-    if (op.kind == LogicalKind::kJoin) flatten_conditions(static_cast<LogicalJoin&>(op).conditions);
+    if (op.kind == LogicalKind::kScan) fold_indexes(op.as<LogicalScan>(), eval);
+    if (op.kind == LogicalKind::kFilter) flatten_conditions(op.as<LogicalFilter>().conditions);
+    if (op.kind == LogicalKind::kJoin) flatten_conditions(op.as<LogicalJoin>().conditions);
     for (LogicalPtr& child : op.children) fold_tree(*child, eval);
 }
 

@@ -1,3 +1,4 @@
+#include "planner/logical/make.h"
 #include "planner/rules/join_graph.h"
 
 namespace aerolith {
@@ -70,9 +71,7 @@ class GreedyJoins {
     /// The smaller part goes right, where a hash table is built.
     void join(std::size_t a, std::size_t b) {
         if (parts_[a].rows < parts_[b].rows) std::swap(a, b);
-        auto join = std::make_unique<LogicalJoin>();
-        join->children.push_back(std::move(parts_[a].plan));
-        join->children.push_back(std::move(parts_[b].plan));
+        auto join = make_above<LogicalJoin>(std::move(parts_[a].plan), std::move(parts_[b].plan));
         double rows = parts_[a].rows * parts_[b].rows;
         for (std::size_t& part : part_of_) {
             if (part == b) part = a;

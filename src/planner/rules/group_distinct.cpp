@@ -1,4 +1,5 @@
 #include "planner/cost/estimate.h"
+#include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 
 /// Rewrites DISTINCT aggregates over one column of a large input as plain aggregates above a GROUP BY on that column,
@@ -32,21 +33,20 @@ const Expr* distinct_column(const LogicalAggregate& aggregate) {
 void group_distinct(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) group_distinct(child, context);
     if (root->kind != LogicalKind::kAggregate) return;
-    auto& outer = static_cast<LogicalAggregate&>(*root);
+    auto& outer = root->as<LogicalAggregate>();
     const Expr* column = distinct_column(outer);
     if (!column || !outer.grouping_sets.empty() ||
         std::ranges::count(output_columns(outer.child()), column->column()) == 0 ||
         std::ranges::count(output_columns(outer), column->column()) > 0)
         return;
     if (context.estimator_for(outer).rows(outer.child()) < kMinDistinctRows) return;
-    auto inner = std::make_unique<LogicalAggregate>();
+    auto inner = make_above<LogicalAggregate>(std::move(outer.children[0]));
     for (ProjectItem& group : outer.groups) {
         ExprPtr value = make_column(group.column.id, group.expr->type);
         inner->groups.push_back({group.column, std::exchange(group.expr, std::move(value))});
     }
     inner->groups.push_back({{column->column(), "", column->type}, column->clone()});
     for (AggregateItem& item : outer.aggregates) item.call->get<AggregateCall>().distinct = false;
-    inner->children.push_back(std::move(outer.children[0]));
     outer.children[0] = std::move(inner);
 }
 

@@ -1,6 +1,7 @@
 #include "planner/rules/grouped_subquery.h"
 
 #include "planner/logical/comparisons.h"
+#include "planner/logical/make.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/correlation.h"
 #include "planner/rules/total_plan.h"
@@ -13,10 +14,7 @@ namespace {
 /// Adds the inner side of an equality as a grouping key that reuses its column's ID. Returns false if that is not
 /// possible.
 bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate& aggregate) {
-    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
-        condition.call().op->kind != OperatorSpec::Kind::kEqual ||
-        condition.call().function->routine)
-        return false;
+    if (!is_equality_call(condition) || condition.call().function->routine) return false;
     const Expr& first = strip_relabels(*condition.children[0]);
     const bool is_second = first.kind != ExprKind::kColumn || outer.contains(first.column());
     ExprPtr& inner = condition.children[is_second];
@@ -24,8 +22,7 @@ bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate
     if (column.kind != ExprKind::kColumn) return false;
     const ColumnId id = column.column();
     const Type type = inner->type;
-    std::set<ColumnId> read;
-    collect_columns(other, read);
+    std::set<ColumnId> read = columns_read_by(other);
     if (std::ranges::count(output_columns(aggregate.child()), id) == 0 ||
         std::ranges::count(output_columns(aggregate), id) > 0 ||
         !std::ranges::includes(outer, read) || may_fail(other) || contains_user_order(type.oid) ||
@@ -44,24 +41,19 @@ void count_no_rows(ExprPtr& value, const LogicalAggregate& aggregate) {
         };
         if (node->kind != ExprKind::kColumn || std::ranges::none_of(aggregate.aggregates, counts))
             return;
-        std::vector<ExprPtr> choices;
-        choices.push_back(std::move(node));
-        choices.push_back(make_constant(Value::int8(0)));
-        node = make_expr(ExprKind::kCoalesce, {type_oid::kInt8}, std::move(choices));
+        node = make_expr(ExprKind::kCoalesce, {type_oid::kInt8},
+                         expr_list(std::move(node), make_constant(Value::int8(0))));
     });
 }
 
 /// Returns the subquery as an aggregation without grouping keys yet. For EXISTS, `value` stays null.
 std::optional<GroupedSubquery> as_aggregation(const SubqueryCall& call) {
-    if (call.kind == SubqueryKind::kExists) {
-        GroupedSubquery grouped{std::make_unique<LogicalAggregate>()};
-        grouped.groups->children.push_back(call.plan->clone());
-        return grouped;
-    }
+    if (call.kind == SubqueryKind::kExists)
+        return GroupedSubquery{make_above<LogicalAggregate>(call.plan->clone())};
     if (call.kind != SubqueryKind::kScalar || call.plan->kind != LogicalKind::kProject ||
         call.plan->child().kind != LogicalKind::kAggregate)
         return std::nullopt;
-    const auto& items = static_cast<const LogicalProject&>(*call.plan).items;
+    const auto& items = call.plan->as<LogicalProject>().items;
     if (items.size() != 1 || contains_kind(*items[0].expr, ExprKind::kSubquery))
         return std::nullopt;
     return GroupedSubquery{call.plan->child().clone(), {}, items[0].expr->clone()};
@@ -73,15 +65,15 @@ std::optional<GroupedSubquery> GroupedSubquery::of(const SubqueryCall& call,
                                                    const LogicalOp& left) {
     std::optional<GroupedSubquery> grouped = as_aggregation(call);
     if (!grouped || !is_repeatable(*call.plan)) return std::nullopt;
-    auto& aggregate = static_cast<LogicalAggregate&>(*grouped->groups);
+    auto& aggregate = grouped->groups->as<LogicalAggregate>();
     if (!aggregate.groups.empty() || !aggregate.grouping_sets.empty() ||
         !pull_correlated(aggregate.children[0], grouped->conditions) ||
         grouped->conditions.empty() || !free_columns(aggregate).empty() ||
         !is_total_plan(aggregate, left))
         return std::nullopt;
-    const std::vector<ColumnId> outer = output_columns(left);
+    const std::set<ColumnId> outer = output_column_set(left);
     for (ExprPtr& condition : grouped->conditions)
-        if (!group_by(*condition, {outer.begin(), outer.end()}, aggregate)) return std::nullopt;
+        if (!group_by(*condition, outer, aggregate)) return std::nullopt;
     if (grouped->value) {
         count_no_rows(grouped->value, aggregate);
         return grouped;
@@ -89,9 +81,7 @@ std::optional<GroupedSubquery> GroupedSubquery::of(const SubqueryCall& call,
     const OutputColumn& key = aggregate.groups[0].column;
     // IS NOT NULL would test the fields
     if (key.type.oid == type_oid::kRecord) return std::nullopt;
-    std::vector<ExprPtr> found;
-    found.push_back(make_column(key.id, key.type));
-    grouped->value = make_expr(ExprKind::kIsNotNull, {type_oid::kBool}, std::move(found));
+    grouped->value = make_predicate(ExprKind::kIsNotNull, make_column(key));
     return grouped;
 }
 

@@ -16,18 +16,9 @@ namespace {
 using RelationColumns = std::vector<std::set<ColumnId>>;
 
 void add_joined_relations(const LogicalOp& op, RelationColumns& relations) {
-    if (op.kind != LogicalKind::kJoin && op.kind != LogicalKind::kFilter) {
-        const std::vector<ColumnId> ids = output_columns(op);
-        relations.emplace_back(ids.begin(), ids.end());
-        return;
-    }
+    if (op.kind != LogicalKind::kJoin && op.kind != LogicalKind::kFilter)
+        return relations.push_back(output_column_set(op));
     for (const LogicalPtr& child : op.children) add_joined_relations(*child, relations);
-}
-
-bool is_only_of(const Expr& condition, const std::set<ColumnId>& relation) {
-    std::set<ColumnId> read;
-    collect_columns(condition, read);
-    return !read.empty() && std::ranges::includes(relation, read);
 }
 
 /// Returns the condition that an OR implies for `relation`, or null if some arm does not restrict it.
@@ -35,7 +26,7 @@ ExprPtr implied_for(const Expr& condition, const std::set<ColumnId>& relation) {
     std::vector<std::vector<ExprPtr>> arms = split_disjunction(condition);
     for (std::vector<ExprPtr>& arm : arms) {
         std::erase_if(arm, [&](const ExprPtr& part) {
-            return !is_only_of(*part, relation) || !is_harmless(*part);
+            return !reads_only(*part, relation) || !is_harmless(*part);
         });
         if (arm.empty()) return nullptr;
     }
@@ -49,7 +40,7 @@ void add_implied(const LogicalOp& op, std::vector<ExprPtr>& conditions) {
         if (condition.kind != ExprKind::kOr) continue;
         if (relations.empty()) add_joined_relations(op, relations);
         for (const std::set<ColumnId>& relation : relations) {
-            if (relations.size() == 1 || is_only_of(condition, relation)) break;
+            if (relations.size() == 1 || reads_only(condition, relation)) break;
             if (ExprPtr implied = implied_for(condition, relation))
                 split_conjunction(std::move(implied), conditions);
         }
@@ -58,11 +49,9 @@ void add_implied(const LogicalOp& op, std::vector<ExprPtr>& conditions) {
 
 /// Collects the equalities that hold for every row of a filter or an inner join.
 void collect_equalities(const LogicalOp& op, std::vector<const Expr*>& equalities) {
-    const auto* join =
-        op.kind == LogicalKind::kJoin ? &static_cast<const LogicalJoin&>(op) : nullptr;
+    const auto* join = op.try_as<LogicalJoin>();
     if (join ? join->join != JoinKind::kInner : op.kind != LogicalKind::kFilter) return;
-    for (const ExprPtr& condition :
-         join ? join->conditions : static_cast<const LogicalFilter&>(op).conditions)
+    for (const ExprPtr& condition : join ? join->conditions : op.as<LogicalFilter>().conditions)
         if (is_transitive_equality(*condition)) equalities.push_back(condition.get());
     for (const LogicalPtr& child : op.children) collect_equalities(*child, equalities);
 }
@@ -72,7 +61,7 @@ void collect_hashed_prefixes(const LogicalOp& op, std::set<ColumnId>& columns) {
     if (op.kind == LogicalKind::kJoin || op.kind == LogicalKind::kFilter)
         for (const LogicalPtr& child : op.children) collect_hashed_prefixes(*child, columns);
     if (op.kind != LogicalKind::kScan) return;
-    const auto& scan = static_cast<const LogicalScan&>(op);
+    const auto& scan = op.as<LogicalScan>();
     if (!scan.table->sharding.is_hashed() || scan.table->sharding.hash_columns == 0) return;
     for (const ScanColumn& column : scan.columns)
         if (std::ranges::count(scan.table->hashed_columns(), column.number) > 0)
@@ -134,12 +123,11 @@ void add_value_tests(LogicalFilter& filter) {
 void imply_conditions(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) imply_conditions(child, context);
     if (root->kind == LogicalKind::kFilter)
-        add_implied(*root, static_cast<LogicalFilter&>(*root).conditions);
+        add_implied(*root, root->as<LogicalFilter>().conditions);
     if (root->kind == LogicalKind::kFilter && root->child().kind == LogicalKind::kJoin)
-        add_value_tests(static_cast<LogicalFilter&>(*root));
-    if (root->kind == LogicalKind::kJoin &&
-        static_cast<LogicalJoin&>(*root).join != JoinKind::kFull)
-        add_implied(*root, static_cast<LogicalJoin&>(*root).conditions);
+        add_value_tests(root->as<LogicalFilter>());
+    if (root->kind == LogicalKind::kJoin && root->as<LogicalJoin>().join != JoinKind::kFull)
+        add_implied(*root, root->as<LogicalJoin>().conditions);
 }
 
 }  // namespace aerolith

@@ -9,10 +9,7 @@ namespace {
 
 /// Returns the value with which `condition` equates the OID column `object`, or nullptr.
 const Expr* equated_audit_object(const Expr& condition, ColumnId object) {
-    const auto* call = std::get_if<FunctionCall>(&condition.payload);
-    if (condition.kind != ExprKind::kFunction || !call || !call->op ||
-        call->op->kind != OperatorSpec::Kind::kEqual)
-        return nullptr;
+    if (!is_equality_call(condition)) return nullptr;
     for (std::size_t side = 0; side < 2; ++side) {
         const Expr& column = strip_relabels(*condition.children[side]);
         const Expr& value = *condition.children[1 - side];
@@ -32,13 +29,13 @@ void index_audit_log(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) index_audit_log(child, context);
     if (root->kind != LogicalKind::kFilter || root->child().kind != LogicalKind::kSetFunction)
         return;
-    auto& scan = static_cast<LogicalSetFunction&>(*root->children.front());
+    auto& scan = root->children.front()->as<LogicalSetFunction>();
     if (scan.ordinality || scan.items.size() != 1) return;
     SetFunctionItem& call = scan.items.front();
     if (!call.function || call.function->routine ||
         call.function->spec->oid != kAuditRecordsFunction || call.columns.size() <= kObjectColumn)
         return;
-    for (const ExprPtr& condition : static_cast<LogicalFilter&>(*root).conditions) {
+    for (const ExprPtr& condition : root->as<LogicalFilter>().conditions) {
         const Expr* object = equated_audit_object(*condition, call.columns[kObjectColumn].id);
         if (!object) continue;
         call.function = Registry::instance().sets("aerolith_audit_records_of").front();

@@ -1,3 +1,4 @@
+#include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 
 /// Removes a WITH query that is never referenced, unless it modifies data. Inlines one that is referenced once, so that
@@ -10,14 +11,13 @@ namespace {
 
 void replace_reference(LogicalPtr& op, std::uint32_t cte, LogicalPtr& definition,
                        const std::vector<ColumnId>& columns) {
-    if (op->kind == LogicalKind::kCteScan && static_cast<LogicalCteScan&>(*op).cte == cte) {
-        auto project = std::make_unique<LogicalProject>();
-        const auto& scan = static_cast<LogicalCteScan&>(*op);
+    if (op->kind == LogicalKind::kCteScan && op->as<LogicalCteScan>().cte == cte) {
+        auto project = make_above<LogicalProject>(std::move(definition));
+        const auto& scan = op->as<LogicalCteScan>();
         for (std::size_t i = 0; i < scan.columns.size(); ++i) {
             project->items.push_back(
                 {scan.columns[i], make_column(columns[i], scan.columns[i].type)});
         }
-        project->children.push_back(std::move(definition));
         op = std::move(project);
         return;
     }
@@ -31,14 +31,15 @@ bool is_recursive(const LogicalOp& definition) {
     return definition.kind == LogicalKind::kRecursive;
 }
 
-void inline_into(LogicalPtr& op) {
-    for (LogicalPtr& child : op->children) inline_into(child);
+}  // namespace
+
+void inline_ctes(LogicalPtr& op, RuleContext& context) {
+    for (LogicalPtr& child : op->children) inline_ctes(child, context);
     if (op->kind != LogicalKind::kCte) return;
-    auto& cte = static_cast<LogicalCte&>(*op);
+    auto& cte = op->as<LogicalCte>();
     std::size_t references = count_cte_references(cte.child(1), cte.cte);
     if (references == 0 && !changes_data(cte.child(0))) {
-        LogicalPtr body = std::move(cte.children[1]);
-        op = std::move(body);
+        op = LogicalPtr(std::move(cte.children[1]));
         return;
     }
     const bool stays = cte.materialized && !is_recursive(cte.child(0));
@@ -46,12 +47,6 @@ void inline_into(LogicalPtr& op) {
     LogicalPtr definition = std::move(cte.children[0]), body = std::move(cte.children[1]);
     replace_reference(body, cte.cte, definition, cte.columns);
     op = std::move(body);
-}
-
-}  // namespace
-
-void inline_ctes(LogicalPtr& root, RuleContext&) {
-    inline_into(root);
 }
 
 }  // namespace aerolith

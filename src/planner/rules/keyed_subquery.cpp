@@ -10,13 +10,9 @@ namespace {
 
 constexpr Type kTruth{type_oid::kBool};
 
-ExprPtr unary(ExprKind kind, ExprPtr operand) {
-    return make_expr(kind, kTruth, expr_list(std::move(operand)));
-}
-
 bool is_ungrouped(const LogicalOp& op) {
     if (op.kind != LogicalKind::kAggregate) return false;
-    const auto& aggregate = static_cast<const LogicalAggregate&>(op);
+    const auto& aggregate = op.as<LogicalAggregate>();
     return aggregate.groups.empty() && aggregate.grouping_sets.empty();
 }
 
@@ -24,18 +20,17 @@ bool has_one_row_at_most(const LogicalOp& op) {
     if (op.kind == LogicalKind::kProject || op.kind == LogicalKind::kFilter)
         return has_one_row_at_most(op.child());
     if (op.kind != LogicalKind::kLimit) return is_ungrouped(op);
-    const auto& limit = static_cast<const LogicalLimit&>(op);
+    const auto& limit = op.as<LogicalLimit>();
     return limit.limit && !limit.with_ties && limit.limit->value().as<std::int64_t>() <= 1;
 }
 
 /// Returns whether `op` is an ungrouped aggregation in which only the aggregate calls themselves may fail.
 bool fails_only_at_top(const LogicalOp& op, const Domain& domain, const LogicalOp& outer) {
     return is_ungrouped(op) && domain.can_enter(op.child(), outer) &&
-           std::ranges::all_of(
-               static_cast<const LogicalAggregate&>(op).aggregates, [](const AggregateItem& item) {
-                   return is_plain_aggregate(*item.call->get<AggregateCall>().function) &&
-                          !contains_kind(*item.call, ExprKind::kSubquery);
-               });
+           std::ranges::all_of(op.as<LogicalAggregate>().aggregates, [](const AggregateItem& item) {
+               return is_plain_aggregate(*item.call->get<AggregateCall>().function) &&
+                      !contains_kind(*item.call, ExprKind::kSubquery);
+           });
 }
 
 /// Raises the error of a scalar subquery with several rows when it is evaluated.
@@ -43,9 +38,8 @@ ExprPtr two_rows(Type type, RuleContext& context) {
     auto rows = std::make_shared<LogicalValues>();
     rows->columns = {context.new_column(type)};
     for (int i = 0; i < 2; ++i) rows->rows.push_back(expr_list(make_constant(Value::null(type))));
-    ExprPtr subquery = make_expr(ExprKind::kSubquery, type, {});
-    subquery->payload = SubqueryCall{SubqueryKind::kScalar, rows, {rows->columns[0].id}};
-    return subquery;
+    return make_expr(ExprKind::kSubquery, type, {}, -1,
+                     SubqueryCall{SubqueryKind::kScalar, rows, {rows->columns[0].id}});
 }
 
 /// The select-list expression is evaluated per outer row, because some rows may never need it.
@@ -55,7 +49,7 @@ std::optional<KeyedSubquery> keyed_scalar(const Expr& subquery, LogicalPtr plan,
     const ColumnId result = subquery.get<SubqueryCall>().columns[0];
     ExprPtr value = make_column(result, subquery.type);
     if (plan->kind == LogicalKind::kProject) {
-        auto& items = static_cast<LogicalProject&>(*plan).items;
+        auto& items = plan->as<LogicalProject>().items;
         if (items.size() != 1 || contains_kind(*items[0].expr, ExprKind::kSubquery))
             return std::nullopt;
         value = std::move(items[0].expr);
@@ -78,7 +72,7 @@ std::optional<KeyedSubquery> keyed_scalar(const Expr& subquery, LogicalPtr plan,
         cases.push_back(make_comparison(">", make_column(count), make_constant(Value::int8(1))));
         cases.push_back(two_rows(subquery.type, context));
     }
-    cases.push_back(unary(ExprKind::kIsNotNull, make_column(rows.key)));
+    cases.push_back(make_predicate(ExprKind::kIsNotNull, make_column(rows.key)));
     cases.push_back(std::move(value));
     cases.push_back(make_constant(Value::null(subquery.type)));
     return KeyedSubquery{std::move(rows),
@@ -105,12 +99,12 @@ std::optional<KeyedSubquery> keyed_test(const SubqueryCall& call, LogicalPtr pla
     if (comparison) domain.read_values(rows, comparison);
     auto groups = make_above<LogicalAggregate>(std::move(rows.plan));
     groups->groups.push_back(pass_through(rows.key));
-    ExprPtr value = unary(ExprKind::kIsNotNull, make_column(rows.key));
+    ExprPtr value = make_predicate(ExprKind::kIsNotNull, make_column(rows.key));
     if (comparison) {
         const bool is_all = call.kind == SubqueryKind::kAll;
         const OutputColumn unknown =
-            add_bool_or(*groups, unary(ExprKind::kIsNull, comparison->clone()), context);
-        if (is_all) comparison = unary(ExprKind::kNot, std::move(comparison));
+            add_bool_or(*groups, make_predicate(ExprKind::kIsNull, comparison->clone()), context);
+        if (is_all) comparison = make_predicate(ExprKind::kNot, std::move(comparison));
         const OutputColumn decided = add_bool_or(*groups, std::move(comparison), context);
         value = make_expr(ExprKind::kCase, kTruth,
                           expr_list(make_column(decided), make_constant(Value::boolean(!is_all)),

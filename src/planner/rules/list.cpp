@@ -1,4 +1,5 @@
 #include "common/name_list.h"
+#include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 
 namespace aerolith {
@@ -32,27 +33,21 @@ constexpr Rule kRules[] = {
 using Rewritten = std::map<std::vector<ColumnId>, std::shared_ptr<LogicalOp>>;
 
 void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritten) {
-    if (op.kind == LogicalKind::kCte) context.outer.register_cte(static_cast<LogicalCte&>(op));
-    for_each_expr(op, [&](ExprPtr& expr) {
-        walk(*expr, [&](const Expr& node) {
-            if (node.kind != ExprKind::kSubquery) return;
-            auto& call = const_cast<Expr&>(node).get<SubqueryCall>();
-            std::shared_ptr<LogicalOp> own;
-            const bool is_shared = !call.columns.empty() && free_columns(*call.plan).empty();
-            std::shared_ptr<LogicalOp>& done = is_shared ? rewritten[call.columns] : own;
-            if (!done) {
-                LogicalPtr plan = call.plan->clone();
-                // EXISTS reads no column, so an index may cover the scan.
-                if (call.kind == SubqueryKind::kExists) {
-                    auto nothing = std::make_unique<LogicalProject>();
-                    nothing->children.push_back(std::move(plan));
-                    plan = std::move(nothing);
-                }
-                apply_rules(plan, context);
-                done = std::move(plan);
-            }
-            call.plan = done;
-        });
+    if (op.kind == LogicalKind::kCte) context.outer.register_cte(op.as<LogicalCte>());
+    for_each_node(op, [&](const Expr& node) {
+        if (node.kind != ExprKind::kSubquery) return;
+        auto& call = const_cast<Expr&>(node).get<SubqueryCall>();
+        std::shared_ptr<LogicalOp> own;
+        const bool is_shared = !call.columns.empty() && free_columns(*call.plan).empty();
+        std::shared_ptr<LogicalOp>& done = is_shared ? rewritten[call.columns] : own;
+        if (!done) {
+            LogicalPtr plan = call.plan->clone();
+            // EXISTS reads no column, so an index may cover the scan.
+            if (call.kind == SubqueryKind::kExists) plan = project_above(std::move(plan), {});
+            apply_rules(plan, context);
+            done = std::move(plan);
+        }
+        call.plan = done;
     });
     for (LogicalPtr& child : op.children) apply_to_subqueries(*child, context, rewritten);
 }

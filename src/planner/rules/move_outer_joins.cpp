@@ -1,3 +1,4 @@
+#include "planner/logical/make.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/join_pairs.h"
 #include "planner/rules/rule.h"
@@ -30,8 +31,7 @@ class JoinMover {
             return false;
         // A semi join can be a policy, whose hidden rows no other condition may reveal.
         const auto may_move = [&](const ExprPtr& condition) {
-            return filters > 0 ? is_harmless(*condition)
-                               : volatility_of(*condition) != Volatility::kVolatile;
+            return filters > 0 ? is_harmless(*condition) : !is_volatile(*condition);
         };
         return std::ranges::all_of(inner_,
                                    [&](const Inner& each) { return may_move(*each.condition); }) &&
@@ -76,9 +76,7 @@ class JoinMover {
 
     JoinSet collect(LogicalPtr& op) {
         auto* join = op->kind == LogicalKind::kJoin ? static_cast<LogicalJoin*>(op.get()) : nullptr;
-        if (!join || join->lateral || join->join == JoinKind::kRight ||
-            join->join == JoinKind::kFull)
-            return add_relation(op);
+        if (!join || join->lateral || keeps_unmatched_right(join->join)) return add_relation(op);
         const JoinSet left = collect(join->children[0]);
         if (join->join == JoinKind::kInner) {
             for (ExprPtr& condition : join->conditions) inner_.push_back({&condition});
@@ -96,10 +94,9 @@ class JoinMover {
             factors_.push_back(std::max(1.0, estimator.rows(**relations_[i])));
         }
         const auto read_by = [&](const Expr& condition) {
-            std::set<ColumnId> columns;
-            collect_columns(condition, columns);
             JoinSet set = 0;
-            for (const ColumnId id : columns) set |= owners.contains(id) ? owners[id] : 0;
+            for (const ColumnId id : columns_read_by(condition))
+                set |= owners.contains(id) ? owners[id] : 0;
             return set;
         };
         std::vector<const Expr*> conditions;
@@ -161,16 +158,11 @@ class JoinMover {
             if (*each.condition && (each.needs & ~set) == 0)
                 covered.push_back(std::move(*each.condition));
         if (covered.empty()) return op;
-        if (auto* join =
-                op->kind == LogicalKind::kJoin ? static_cast<LogicalJoin*>(op.get()) : nullptr;
-            join && join->join == JoinKind::kInner) {
-            std::ranges::move(covered, std::back_inserter(join->conditions));
+        if (op->kind == LogicalKind::kJoin && op->as<LogicalJoin>().join == JoinKind::kInner) {
+            std::ranges::move(covered, std::back_inserter(op->as<LogicalJoin>().conditions));
             return op;
         }
-        auto filter = std::make_unique<LogicalFilter>();
-        filter->conditions = std::move(covered);
-        filter->children.push_back(std::move(op));
-        return filter;
+        return filter_above(std::move(op), std::move(covered));
     }
 
     LogicalPtr build(JoinSet set) {

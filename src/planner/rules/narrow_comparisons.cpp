@@ -22,8 +22,7 @@ void narrow(Expr& condition) {
     ExprPtr& bound = condition.children[!is_mirrored];
     if (!call.op || call.op->kind == Kind::kOther || call.function->routine ||
         condition.children[is_mirrored]->type.oid != type_oid::kDate ||
-        bound->type.oid != type_oid::kTimestamp || !bound->is_constant() ||
-        bound->is_null_constant())
+        bound->type.oid != type_oid::kTimestamp || !bound->is_non_null_constant())
         return;
     const auto moment = bound->value().as<std::int64_t>();
     if (is_infinite_timestamp(moment)) return;
@@ -48,7 +47,7 @@ void narrow_comparisons(LogicalPtr& root, RuleContext& context) {
         for_each_expr(*root, [](ExprPtr& condition) { narrow(*condition); });
     if (root->kind != LogicalKind::kScan) return;
     // Conditions are matched structurally against index predicates, so rewrite those too.
-    for (IndexExpressions& index : static_cast<LogicalScan&>(*root).index_expressions)
+    for (IndexExpressions& index : root->as<LogicalScan>().index_expressions)
         for (ExprPtr& condition : index.predicate) narrow(*condition);
 }
 

@@ -1,5 +1,6 @@
 #include <bit>
 
+#include "planner/logical/make.h"
 #include "planner/rules/join_graph.h"
 #include "planner/rules/join_pairs.h"
 #include "planner/rules/rule.h"
@@ -13,18 +14,16 @@ namespace {
 
 constexpr std::size_t kExhaustive = 12, kWithProducts = 10;
 
+bool is_reorderable(const LogicalOp& op) {
+    const auto* join = op.try_as<LogicalJoin>();
+    return join && join->join == JoinKind::kInner && !join->lateral;
+}
+
 void flatten(LogicalPtr op, JoinGraph& graph) {
-    if (op->kind == LogicalKind::kJoin) {
-        auto& join = static_cast<LogicalJoin&>(*op);
-        if (join.join == JoinKind::kInner && !join.lateral) {
-            for (ExprPtr& condition : join.conditions)
-                graph.conditions.push_back({std::move(condition), {}});
-            flatten(std::move(join.children[0]), graph);
-            flatten(std::move(join.children[1]), graph);
-            return;
-        }
-    }
-    graph.relations.push_back(std::move(op));
+    if (!is_reorderable(*op)) return graph.relations.push_back(std::move(op));
+    for (ExprPtr& condition : op->as<LogicalJoin>().conditions)
+        graph.conditions.push_back({std::move(condition), {}});
+    for (LogicalPtr& side : op->children) flatten(std::move(side), graph);
 }
 
 struct Partial {
@@ -118,10 +117,7 @@ class JoinOrder {
 };
 
 void reorder(LogicalPtr& op, const Estimator& estimator) {
-    bool inner = op->kind == LogicalKind::kJoin &&
-                 static_cast<LogicalJoin&>(*op).join == JoinKind::kInner &&
-                 !static_cast<LogicalJoin&>(*op).lateral;
-    if (!inner) {
+    if (!is_reorderable(*op)) {
         for (LogicalPtr& child : op->children) reorder(child, estimator);
         return;
     }
@@ -135,10 +131,8 @@ void reorder(LogicalPtr& op, const Estimator& estimator) {
     std::vector<ExprPtr> unattached;
     std::vector<JoinGraph::Condition> attached;
     for (JoinGraph::Condition& condition : graph.conditions) {
-        std::set<ColumnId> read;
-        collect_columns(*condition.expr, read);
         std::set<std::size_t> relations;
-        for (ColumnId id : read) {
+        for (ColumnId id : columns_read_by(*condition.expr)) {
             if (auto found = owner.find(id); found != owner.end()) relations.insert(found->second);
         }
         if (relations.size() < 2) {
@@ -151,11 +145,7 @@ void reorder(LogicalPtr& op, const Estimator& estimator) {
     graph.conditions = std::move(attached);
     if (graph.relations.size() <= kExhaustive) op = JoinOrder(graph, estimator).best();
     if (!op) op = join_greedily(graph, estimator);
-    if (unattached.empty()) return;
-    auto filter = std::make_unique<LogicalFilter>();
-    filter->conditions = std::move(unattached);
-    filter->children.push_back(std::move(op));
-    op = std::move(filter);
+    if (!unattached.empty()) op = filter_above(std::move(op), std::move(unattached));
 }
 
 }  // namespace

@@ -9,16 +9,10 @@
 namespace aerolith {
 namespace {
 
-bool scans_system_table(const LogicalOp& op) {
-    return op.kind == LogicalKind::kVirtualScan ||
-           std::ranges::any_of(op.children,
-                               [](const LogicalPtr& child) { return scans_system_table(*child); });
-}
-
 bool discards_most_rows(const LogicalJoin& join, const LogicalOp& input,
                         const Estimator& estimator) {
     constexpr double kMinReduction = 2;
-    if (!scans_system_table(input))
+    if (!contains_operator(input, {LogicalKind::kVirtualScan}))
         return estimator.rows(join) * kMinReduction <= estimator.rows(input);
     // System tables have no statistics. An equality looks up only the matching rows, but a disjunction reads them all.
     return std::ranges::any_of(
@@ -27,8 +21,8 @@ bool discards_most_rows(const LogicalJoin& join, const LogicalOp& input,
 
 void lift_above_join(LogicalPtr& op, std::size_t side, const LogicalOp& root,
                      RuleContext& context) {
-    auto& join = static_cast<LogicalJoin&>(*op);
-    auto& project = static_cast<LogicalProject&>(join.child(side));
+    auto& join = op->as<LogicalJoin>();
+    auto& project = join.child(side).as<LogicalProject>();
     std::set<ColumnId> compared;
     const auto is_lifted = [&](const ProjectItem& item) {
         return contains_kind(*item.expr, ExprKind::kSubquery) &&
@@ -45,7 +39,7 @@ void postpone_subqueries_in(LogicalPtr& op, const LogicalOp& root, RuleContext& 
     if (op->kind == LogicalKind::kLockRows || is_modify(op->kind)) return;
     for (LogicalPtr& child : op->children) postpone_subqueries_in(child, root, context);
     for (std::size_t side = 0; side < 2 && op->kind == LogicalKind::kJoin; ++side) {
-        const auto& join = static_cast<const LogicalJoin&>(*op);
+        const auto& join = op->as<LogicalJoin>();
         if (join.join == JoinKind::kInner && !join.lateral &&
             join.child(side).kind == LogicalKind::kProject)
             lift_above_join(op, side, root, context);

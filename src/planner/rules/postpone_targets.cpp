@@ -9,30 +9,26 @@ namespace aerolith {
 namespace {
 
 bool is_costly(const Expr& expr) {
-    bool found = false;
-    walk(expr, [&](const Expr& node) {
-        found = found || node.kind == ExprKind::kSubquery ||
-                (node.kind == ExprKind::kFunction && node.call().function->routine);
+    return any_node(expr, [](const Expr& node) {
+        return node.kind == ExprKind::kSubquery ||
+               (node.kind == ExprKind::kFunction && node.call().function->routine);
     });
-    return found;
 }
 
 void postpone(LogicalPtr& op, bool has_limit) {
-    auto& sort = static_cast<LogicalSort&>(*op);
-    auto& project = static_cast<LogicalProject&>(sort.child());
+    auto& sort = op->as<LogicalSort>();
+    auto& project = sort.child().as<LogicalProject>();
     std::set<ColumnId> keys;
     for (const SortKey& key : sort.keys) collect_columns(*key.expr, keys);
     auto waits = [&](const ProjectItem& item) {
         return !keys.contains(item.column.id) &&
-               (volatility_of(*item.expr) == Volatility::kVolatile ||
-                (has_limit && is_costly(*item.expr)));
+               (is_volatile(*item.expr) || (has_limit && is_costly(*item.expr)));
     };
     if (std::ranges::any_of(project.items, waits)) lift_items(op, project, waits);
 }
 
 void visit(LogicalPtr& op, bool has_limit) {
-    const bool limits =
-        op->kind == LogicalKind::kLimit && static_cast<const LogicalLimit&>(*op).limit;
+    const bool limits = op->kind == LogicalKind::kLimit && op->as<LogicalLimit>().limit;
     // DISTINCT ON must read the rows directly from the sort.
     const bool reads_order = op->kind == LogicalKind::kDistinct;
     for (LogicalPtr& child : op->children) {

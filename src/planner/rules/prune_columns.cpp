@@ -1,5 +1,5 @@
 #include "planner/logical/comparisons.h"
-#include "planner/logical/uniqueness.h"
+#include "planner/logical/operators.h"
 #include "planner/physical/key_bounds.h"
 #include "planner/rules/rule.h"
 #include "types/large_value.h"
@@ -11,6 +11,50 @@
 /// read.
 namespace aerolith {
 namespace {
+
+/// Returns true if `op` is known to produce at most one row for each combination of non-NULL values in `columns`. False
+/// means unknown.
+bool is_unique_on(const LogicalOp& op, const std::set<ColumnId>& columns) {
+    const auto is_given = [&](const ExprPtr& key) {
+        return key->kind == ExprKind::kColumn && columns.contains(key->column());
+    };
+    switch (op.kind) {
+        case LogicalKind::kScan: {
+            const auto& scan = op.as<LogicalScan>();
+            std::set<std::int16_t> numbers;
+            for (const ScanColumn& column : scan.columns)
+                if (columns.contains(column.id)) numbers.insert(column.number);
+            return includes_unique_key(*scan.table, numbers);
+        }
+        case LogicalKind::kProject: {
+            std::set<ColumnId> below;
+            for (const ProjectItem& item : op.as<LogicalProject>().items)
+                if (item.expr->kind == ExprKind::kColumn && columns.contains(item.column.id))
+                    below.insert(item.expr->column());
+            return is_unique_on(op.child(), below);
+        }
+        case LogicalKind::kAggregate: {
+            const auto& aggregate = op.as<LogicalAggregate>();
+            return aggregate.grouping_sets.empty() &&
+                   std::ranges::all_of(aggregate.groups, [&](const ProjectItem& group) {
+                       return columns.contains(group.column.id);
+                   });
+        }
+        case LogicalKind::kDistinct:
+            return std::ranges::all_of(op.as<LogicalDistinct>().keys, is_given);
+        case LogicalKind::kLimit:
+            if (const auto& limit = op.as<LogicalLimit>();
+                limit.limit && limit.limit->is_non_null_constant() &&
+                limit.limit->value().as<std::int64_t>() == 1 && !limit.with_ties)
+                return true;
+            [[fallthrough]];
+        case LogicalKind::kFilter:
+        case LogicalKind::kSort:
+            return is_unique_on(op.child(), columns);
+        default:
+            return false;
+    }
+}
 
 struct Needed {
     std::set<ColumnId> whole;
@@ -62,8 +106,7 @@ void prune(LogicalPtr& plan, Needed needed);
 
 void prune_project(LogicalProject& project, Needed& needed) {
     std::erase_if(project.items, [&](const ProjectItem& item) {
-        return !needed.contains(item.column.id) &&
-               volatility_of(*item.expr) != Volatility::kVolatile;
+        return !needed.contains(item.column.id) && !is_volatile(*item.expr);
     });
     for (const ProjectItem& item : project.items) {
         if (item.expr->kind == ExprKind::kColumn)
@@ -99,7 +142,7 @@ void prune_marks(LogicalLockRows& lock, Needed& needed) {
 /// Returns whether the join is a LEFT JOIN that matches at most one right row, none of whose columns is read.
 bool is_useless_join(const LogicalOp& op, const Needed& needed) {
     if (op.kind != LogicalKind::kJoin) return false;
-    const auto& join = static_cast<const LogicalJoin&>(op);
+    const auto& join = op.as<LogicalJoin>();
     const LogicalOp& right = join.child(1);
     if (join.join != JoinKind::kLeft) return false;
     std::vector<ScanColumn> columns;
@@ -123,23 +166,23 @@ void prune(LogicalPtr& plan, Needed needed) {
     LogicalOp& op = *plan;
     switch (op.kind) {
         case LogicalKind::kScan:
-            return prune_scan(static_cast<LogicalScan&>(op), needed);
+            return prune_scan(op.as<LogicalScan>(), needed);
         case LogicalKind::kVirtualScan:
-            std::erase_if(static_cast<LogicalVirtualScan&>(op).columns,
+            std::erase_if(op.as<LogicalVirtualScan>().columns,
                           [&](const ScanColumn& c) { return !needed.contains(c.id); });
             return;
         case LogicalKind::kProject:
-            prune_project(static_cast<LogicalProject&>(op), needed);
+            prune_project(op.as<LogicalProject>(), needed);
             for (LogicalPtr& child : op.children) prune(child, needed);
             return;
         case LogicalKind::kAggregate:
-            std::erase_if(
-                static_cast<LogicalAggregate&>(op).aggregates,
-                [&](const AggregateItem& item) { return !needed.contains(item.column.id); });
+            std::erase_if(op.as<LogicalAggregate>().aggregates, [&](const AggregateItem& item) {
+                return !needed.contains(item.column.id);
+            });
             break;
         case LogicalKind::kSetOperation: {
             // Except in UNION ALL, whole rows are compared, so every column is needed.
-            auto& set = static_cast<LogicalSetOperation&>(op);
+            auto& set = op.as<LogicalSetOperation>();
             if (set.is_append()) prune_append(set, needed);
             for (std::size_t i = 0; i < op.children.size(); ++i) {
                 Needed of_arm = set.is_append() ? Needed() : Needed::all_of(set.inputs[i]);
@@ -150,49 +193,49 @@ void prune(LogicalPtr& plan, Needed needed) {
             return;
         }
         case LogicalKind::kWindow:
-            std::erase_if(static_cast<LogicalWindow&>(op).calls, [&](const AggregateItem& item) {
+            std::erase_if(op.as<LogicalWindow>().calls, [&](const AggregateItem& item) {
                 return !needed.contains(item.column.id);
             });
             break;
         case LogicalKind::kRecursive: {
-            auto& recursive = static_cast<LogicalRecursive&>(op);
+            auto& recursive = op.as<LogicalRecursive>();
             for (std::size_t i = 0; i < 2; ++i)
                 prune(op.children[i], Needed::all_of(recursive.inputs[i]));
             return;
         }
         case LogicalKind::kCte: {
-            const auto& cte = static_cast<const LogicalCte&>(op);
+            const auto& cte = op.as<LogicalCte>();
             prune(op.children[0], Needed::all_of(cte.columns));
             prune(op.children[1], std::move(needed));
             return;
         }
         case LogicalKind::kFilter:
             if (op.child().kind == LogicalKind::kScan)
-                note_filter_columns(static_cast<LogicalScan&>(op.child()), needed);
+                note_filter_columns(op.child().as<LogicalScan>(), needed);
             break;
         case LogicalKind::kLockRows:
-            prune_marks(static_cast<LogicalLockRows&>(op), needed);
+            prune_marks(op.as<LogicalLockRows>(), needed);
             break;
         case LogicalKind::kUpdate:
-            need_mark(static_cast<LogicalUpdate&>(op).mark, needed);
+            need_mark(op.as<LogicalUpdate>().mark, needed);
             break;
         case LogicalKind::kDelete:
-            need_mark(static_cast<LogicalDelete&>(op).mark, needed);
+            need_mark(op.as<LogicalDelete>().mark, needed);
             break;
         case LogicalKind::kMerge:
-            need_mark(static_cast<LogicalMerge&>(op).mark, needed);
-            for (const auto& member : static_cast<LogicalMerge&>(op).members)
+            need_mark(op.as<LogicalMerge>().mark, needed);
+            for (const auto& member : op.as<LogicalMerge>().members)
                 need_mark(member->mark, needed);
             break;
         default:
             break;
     }
     for_each_expr(static_cast<const LogicalOp&>(op), [&](const Expr& expr) { need(expr, needed); });
-    if (op.kind == LogicalKind::kJoin && static_cast<LogicalJoin&>(op).lateral) {
+    if (op.kind == LogicalKind::kJoin && op.as<LogicalJoin>().lateral) {
         for (ColumnId id : free_columns(op.child(1))) needed.insert(id);
     }
     if (op.kind == LogicalKind::kJoin) {
-        std::set<ColumnId>& ids = static_cast<LogicalJoin&>(op).needed.emplace(needed.whole);
+        std::set<ColumnId>& ids = op.as<LogicalJoin>().needed.emplace(needed.whole);
         for (const auto& [id, paths] : needed.parts) ids.insert(id);
     }
     for (LogicalPtr& child : op.children) prune(child, needed);

@@ -5,6 +5,7 @@
 #include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/filtered_scan.h"
+#include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
 #include "types/range/user_order.h"
@@ -24,14 +25,10 @@ ExprPtr truth(bool value) {
     return make_constant(Value::boolean(value));
 }
 
-const Expr& bare(const Expr& expr) {
-    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the plan owns the argument
-    return expr.kind == ExprKind::kRelabel ? bare(*expr.children[0]) : expr;
-}
-
 bool is_below(Order order) {
     return order == Order::kLess || order == Order::kLessEqual;
 }
+
 bool is_above(Order order) {
     return order == Order::kGreater || order == Order::kGreaterEqual;
 }
@@ -43,7 +40,7 @@ struct Comparison {
     const Expr* value = nullptr;
 
     static std::optional<Comparison> of(const Expr& expr, std::span<const ScanColumn> columns) {
-        const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
+        const OperatorSpec* op = called_operator(expr);
         if (!op || expr.children.size() != 2 || contains_user_order(expr.children[0]->type.oid) ||
             !(op->kind == Order::kEqual || is_below(op->kind) || is_above(op->kind)))
             return std::nullopt;
@@ -55,19 +52,10 @@ struct Comparison {
     }
     /// Returns whether the comparison restricts `expr`, compared as the type of `expr`.
     bool is_about(const Expr& expr) const {
-        return same_expr(*key, expr) ||
-               (key->type.oid == expr.type.oid && same_expr(bare(*key), bare(expr)));
+        return same_expr(*key, expr) || (key->type.oid == expr.type.oid &&
+                                         same_expr(strip_relabels(*key), strip_relabels(expr)));
     }
 };
-
-ExprPtr call_operator(const OperatorSpec& op, ExprPtr left, ExprPtr right) {
-    std::vector<ExprPtr> operands;
-    operands.push_back(std::move(left));
-    operands.push_back(std::move(right));
-    ExprPtr call = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(operands));
-    call->payload = FunctionCall{Registry::instance().scalar(op.function), &op};
-    return call;
-}
 
 /// Rewrites `key = ANY (listed values)` as an OR of equalities.
 void expand_any(ExprPtr& expr) {
@@ -81,8 +69,8 @@ void expand_any(ExprPtr& expr) {
     std::vector<ExprPtr> values;
     if (array.kind == ExprKind::kArray && !array.children.empty() &&
         array.children[0]->type.oid == element.oid) {
-        for (const ExprPtr& value : array.children) values.push_back(value->clone());
-    } else if (array.is_constant() && !array.is_null_constant()) {
+        values = clone_all(array.children);
+    } else if (array.is_non_null_constant()) {
         const ArrayView view(array.value().as<std::string_view>());
         for (ArrayView::Cursor at = view.elements(); at.next();)
             if (!at.is_null())
@@ -92,7 +80,7 @@ void expand_any(ExprPtr& expr) {
     constexpr std::size_t kMax = 256;
     if (values.empty() || values.size() > kMax) return;
     for (ExprPtr& value : values)
-        value = call_operator(*any.op, expr->children[0]->clone(), std::move(value));
+        value = make_comparison(*any.op, expr->children[0]->clone(), std::move(value));
     expr = make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(values));
 }
 
@@ -119,20 +107,17 @@ class PartitionTest {
             }
             case ExprKind::kNot: {
                 is_exact_ = true;
-                std::vector<ExprPtr> inner;
-                inner.push_back(gate(*bound.children[0]));
+                std::vector<ExprPtr> inner = expr_list(gate(*bound.children[0]));
                 return is_exact_ ? make_expr(bound.kind, bound.type, std::move(inner)) : unknown();
             }
             case ExprKind::kIsNull:
             case ExprKind::kIsNotNull:
-                return null_test(bare(*bound.children[0]), bound.kind == ExprKind::kIsNull);
+                return null_test(strip_relabels(*bound.children[0]),
+                                 bound.kind == ExprKind::kIsNull);
             default:
                 if (const auto comparison = Comparison::of(bound, columns_))
                     return compare(*comparison);
-                return bound.kind == ExprKind::kFunction &&
-                               bound.call().function->spec->oid == kInHashPartition
-                           ? hash_test(bound)
-                           : unknown();
+                return is_call_of(bound, kInHashPartition) ? hash_test(bound) : unknown();
         }
     }
 
@@ -150,8 +135,9 @@ class PartitionTest {
         if (type_info(key.type.oid).category == 'C')
             return unknown();  // for a composite, it tests the fields
         if (is_null(key)) return truth(wants_null);
-        const bool is_compared = std::ranges::any_of(
-            known_, [&](const Comparison& known) { return same_expr(bare(*known.key), key); });
+        const bool is_compared = std::ranges::any_of(known_, [&](const Comparison& known) {
+            return same_expr(strip_relabels(*known.key), key);
+        });
         return is_compared ? truth(!wants_null) : unknown();
     }
 
@@ -160,23 +146,22 @@ class PartitionTest {
                                   const Comparison& bound) {
         const OperatorSpec* op =
             Registry::instance().find_operator(name, known.op->right, bound.op->right);
-        return op ? call_operator(*op, known.value->clone(), bound.value->clone()) : nullptr;
+        return op ? make_comparison(*op, known.value->clone(), bound.value->clone()) : nullptr;
     }
 
     /// Under a locale, a range bound compares the sort key of the partition key, but an equality compares the key itself.
     static ExprPtr compare_sort_key(const Comparison& known, const Comparison& bound) {
         const Expr& sort_key = *bound.key;
-        if (known.op->kind != Order::kEqual || sort_key.kind != ExprKind::kFunction ||
-            sort_key.call().function->spec->oid != collation_function::kKey ||
+        if (known.op->kind != Order::kEqual || !is_call_of(sort_key, collation_function::kKey) ||
             !known.is_about(*sort_key.children[0]) || known.op->right != bound.op->left)
             return nullptr;
         ExprPtr value = sort_key.clone();
         value->children[0] = known.value->clone();
-        return call_operator(*bound.op, std::move(value), bound.value->clone());
+        return make_comparison(*bound.op, std::move(value), bound.value->clone());
     }
 
     ExprPtr compare(const Comparison& bound) {
-        if (is_null(bare(*bound.key))) return truth(false);
+        if (is_null(strip_relabels(*bound.key))) return truth(false);
         const Order order = bound.op->kind;
         std::vector<ExprPtr> gates;
         for (const Comparison& known : known_) {
@@ -204,7 +189,8 @@ class PartitionTest {
             const Oid type = key->type.oid;
             const auto equal = std::ranges::find_if(known_, [&](const Comparison& known) {
                 const Oid other = known.value->type.oid;
-                return known.op->kind == Order::kEqual && same_expr(bare(*known.key), *key) &&
+                return known.op->kind == Order::kEqual &&
+                       same_expr(strip_relabels(*known.key), *key) &&
                        (other == type || (is_integer_type(type) && is_integer_type(other)) ||
                         (type == type_oid::kVarchar && other == type_oid::kText));
             });
@@ -241,7 +227,7 @@ ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions,
 /// Returns true if the operator produces no rows and has no side effects.
 bool prune(LogicalOp& op, EvalContext& eval) {
     if (op.kind == LogicalKind::kFilter && below_filters(op).kind == LogicalKind::kScan) {
-        const auto& scan = static_cast<const LogicalScan&>(below_filters(op));
+        const auto& scan = below_filters(op).as<LogicalScan>();
         if (!scan.partition_condition) return false;
         // The value of a subquery is known only when the scan's gate runs.
         ConditionList conditions = filter_conditions(op).all;
@@ -262,11 +248,11 @@ bool prune(LogicalOp& op, EvalContext& eval) {
         case LogicalKind::kDelete:
             return is_void[0];
         case LogicalKind::kJoin: {
-            const JoinKind join = static_cast<const LogicalJoin&>(op).join;
+            const JoinKind join = op.as<LogicalJoin>().join;
             return is_void[0] && join != JoinKind::kRight && join != JoinKind::kFull;
         }
         case LogicalKind::kSetOperation: {
-            auto& append = static_cast<LogicalSetOperation&>(op);
+            auto& append = op.as<LogicalSetOperation>();
             for (auto arm = std::ssize(is_void); append.is_append() && arm-- > 0;) {
                 if (!is_void.begin()[arm] || append.children.size() == 1) continue;
                 append.children.erase(append.children.begin() + arm);
@@ -289,14 +275,10 @@ ExprPtr partition_gate(const LogicalScan& scan, const ConditionList& conditions,
         rewrite(copy, expand_any);
         return copy;
     };
-    std::set<ColumnId> keys;
-    collect_columns(*scan.partition_condition, keys);
+    std::set<ColumnId> keys = columns_read_by(*scan.partition_condition);
     std::vector<ExprPtr> on_keys;
     for (const Expr* condition : conditions) {
-        std::set<ColumnId> read;
-        collect_columns(*condition, read);
-        if (std::ranges::find_first_of(read, keys) != read.end())
-            on_keys.push_back(prepared(*condition));
+        if (reads_any_of(*condition, keys)) on_keys.push_back(prepared(*condition));
     }
     if (on_keys.empty()) return truth(true);
     // The scan may have dropped a key column that is never read.

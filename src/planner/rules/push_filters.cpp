@@ -1,5 +1,6 @@
 #include "planner/logical/comparisons.h"
 #include "planner/logical/filtered_scan.h"
+#include "planner/logical/make.h"
 #include "planner/logical/parameters.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
@@ -35,25 +36,6 @@ struct Depth {
     }
 };
 
-std::set<ColumnId> columns_of(const LogicalOp& op) {
-    std::set<ColumnId> ids;
-    for (ColumnId id : output_columns(op)) ids.insert(id);
-    return ids;
-}
-
-bool reads_any(const Expr& condition, const std::set<ColumnId>& ids) {
-    std::set<ColumnId> read;
-    collect_columns(condition, read);
-    for (ColumnId id : read) {
-        if (ids.contains(id)) return true;
-    }
-    return false;
-}
-
-bool is_volatile(const Expr& condition) {
-    return volatility_of(condition) == Volatility::kVolatile;
-}
-
 /// Returns whether copies of a condition cost little. All copies of a subquery share one result,
 /// unless it is compared with ANY or ALL.
 bool is_worth_copying(const Expr& condition, std::size_t copies) {
@@ -70,15 +52,15 @@ bool is_worth_copying(const Expr& condition, std::size_t copies) {
 }
 
 void place_filter(LogicalPtr& op, Conditions conditions) {
-    if (conditions.empty()) return;
-    auto filter = std::make_unique<LogicalFilter>();
-    filter->conditions = in_order(std::move(conditions));
-    filter->children.push_back(std::move(op));
-    op = std::move(filter);
+    if (!conditions.empty()) op = filter_above(std::move(op), in_order(std::move(conditions)));
 }
 
-/// Moves from `below` to `above` the conditions that could raise an error before an inner condition that stays above.
-void hold_back_failing(Conditions& below, Conditions& above) {
+/// Returns the conditions that satisfy `moves`, and leaves the others in `above`. A condition also stays if it could
+/// raise an error before an inner condition that stays.
+Conditions take_movable(Conditions& above, const auto& moves) {
+    Conditions below;
+    for (PushedCondition& condition : std::exchange(above, {}))
+        (moves(condition) ? below : above).push_back(std::move(condition));
     int innermost = 0;
     for (const PushedCondition& condition : above) innermost = std::max(innermost, condition.level);
     const auto waiting =
@@ -87,34 +69,35 @@ void hold_back_failing(Conditions& below, Conditions& above) {
         });
     std::ranges::move(waiting, std::back_inserter(above));
     below.erase(waiting.begin(), waiting.end());
+    return below;
 }
 
 /// Places the conditions above a table or the union of its partitions, in the form of filtered_scan.h.
 void place_table_filters(LogicalPtr& op, Conditions conditions, Depth depth) {
     if (depth.barrier_level == 0) return place_filter(op, std::move(conditions));
-    const std::set<ColumnId> columns = columns_of(*op);
-    Conditions below, above;
-    for (PushedCondition& condition : conditions)
-        (depth.follows_barrier(condition, columns) ? above : below).push_back(std::move(condition));
-    hold_back_failing(below, above);
+    const std::set<ColumnId> columns = output_column_set(*op);
+    Conditions below = take_movable(conditions, [&](const PushedCondition& condition) {
+        return !depth.follows_barrier(condition, columns);
+    });
     if (!below.empty()) {
         place_filter(op, std::move(below));
-        static_cast<LogicalFilter&>(*op).is_barrier = true;
+        op->as<LogicalFilter>().is_barrier = true;
     }
-    place_filter(op, std::move(above));
+    place_filter(op, std::move(conditions));
 }
 
 void push(LogicalPtr& op, Conditions conditions, Depth depth);
 
 void push_into_join(LogicalPtr& op, Conditions conditions, Depth depth) {
-    auto& join = static_cast<LogicalJoin&>(*op);
-    std::set<ColumnId> left = columns_of(join.child(0)), right = columns_of(join.child(1));
+    auto& join = op->as<LogicalJoin>();
+    std::set<ColumnId> left = output_column_set(join.child(0)),
+                       right = output_column_set(join.child(1));
     Conditions to_left, to_right, stay, above;
     bool keeps_left = join.join != JoinKind::kRight &&
                       join.join != JoinKind::kFull;  // left rows are not NULL-extended
     bool keeps_right = join.join == JoinKind::kInner || join.join == JoinKind::kRight;
     for (PushedCondition& condition : conditions) {
-        bool l = reads_any(*condition.expr, left), r = reads_any(*condition.expr, right);
+        bool l = reads_any_of(*condition.expr, left), r = reads_any_of(*condition.expr, right);
         const bool movable = !is_volatile(*condition.expr);
         // Either side may run first, and a condition without columns can skip both.
         if (join.join == JoinKind::kInner && !condition.expr->is_constant() &&
@@ -130,7 +113,7 @@ void push_into_join(LogicalPtr& op, Conditions conditions, Depth depth) {
             above.push_back(std::move(condition));
     }
     for (ExprPtr& condition : join.conditions) {
-        bool l = reads_any(*condition, left), r = reads_any(*condition, right);
+        bool l = reads_any_of(*condition, left), r = reads_any_of(*condition, right);
         bool movable = !is_volatile(*condition);
         bool left_side = movable && l && !r &&
                          (join.join == JoinKind::kInner || join.join == JoinKind::kRight ||
@@ -146,18 +129,6 @@ void push_into_join(LogicalPtr& op, Conditions conditions, Depth depth) {
     push(join.children[0], std::move(to_left), depth);
     push(join.children[1], std::move(to_right), depth);
     place_filter(op, std::move(above));
-}
-
-/// Replaces references to a projection's columns by their defining expressions.
-void substitute(ExprPtr& condition, const std::vector<ProjectItem>& items) {
-    rewrite(condition, [&](ExprPtr& node) {
-        if (node->kind != ExprKind::kColumn) return;
-        for (const ProjectItem& item : items) {
-            if (item.column.id != node->column()) continue;
-            node = item.expr->clone();
-            return;
-        }
-    });
 }
 
 /// Returns whether the query reads one relation, so that all its conditions end up in the same filter.
@@ -179,27 +150,24 @@ bool reads_one_relation(const LogicalOp& op) {
 void push_past(LogicalPtr& op, const std::vector<ProjectItem>& items,
                const std::set<ColumnId>& computed, Conditions conditions, Depth depth) {
     if (conditions.empty()) return push(op->children.front(), {}, depth);
-    Conditions below, above;
     std::set<ColumnId> fixed = computed;
     for (const ProjectItem& item : items) {
         if (is_volatile(*item.expr) || contains_kind(*item.expr, ExprKind::kSubquery))
             fixed.insert(item.column.id);
     }
     const bool in_one_place = reads_one_relation(op->child());
-    for (PushedCondition& condition : conditions) {
+    Conditions below = take_movable(conditions, [&](const PushedCondition& condition) {
         const Expr& expr = *condition.expr;
-        const bool moves =
-            is_movable(expr) && !reads_any(expr, fixed) && (in_one_place || !depth.is_unsafe(expr));
-        (moves ? below : above).push_back(std::move(condition));
-    }
-    hold_back_failing(below, above);
-    for (PushedCondition& condition : below) substitute(condition.expr, items);
+        return is_movable(expr) && !reads_any_of(expr, fixed) &&
+               (in_one_place || !depth.is_unsafe(expr));
+    });
+    for (PushedCondition& condition : below) substitute_items(condition.expr, items);
     push(op->children.front(), std::move(below), depth);
-    place_filter(op, std::move(above));
+    place_filter(op, std::move(conditions));
 }
 
 void push_past_aggregate(LogicalPtr& op, Conditions conditions, Depth depth) {
-    const auto& aggregate = static_cast<const LogicalAggregate&>(*op);
+    const auto& aggregate = op->as<LogicalAggregate>();
     if (aggregate.groups.empty()) {
         push(op->children.front(), {}, depth);
         return place_filter(op, std::move(conditions));
@@ -211,12 +179,10 @@ void push_past_aggregate(LogicalPtr& op, Conditions conditions, Depth depth) {
 
 /// Pushes conditions below DISTINCT or a row lock. A lock also rechecks them if the row has changed.
 void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
-    Conditions below, above;
-    for (PushedCondition& condition : conditions)
-        (is_movable(*condition.expr) ? below : above).push_back(std::move(condition));
-    hold_back_failing(below, above);
+    Conditions below = take_movable(
+        conditions, [](const PushedCondition& condition) { return is_movable(*condition.expr); });
     if (op->kind == LogicalKind::kLockRows) {
-        auto& recheck = static_cast<LogicalLockRows&>(*op).recheck;
+        auto& recheck = op->as<LogicalLockRows>().recheck;
         // The conditions of a view must also hide a newer row version from those of the enclosing query.
         Conditions copies;
         for (const PushedCondition& condition : below)
@@ -224,31 +190,28 @@ void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
         std::ranges::move(in_order(std::move(copies)), std::back_inserter(recheck));
     }
     push(op->children.front(), std::move(below), depth);
-    place_filter(op, std::move(above));
+    place_filter(op, std::move(conditions));
 }
 
 /// Pushes conditions below an operator that treats each group of `keys` separately. Conditions on those keys keep or
 /// drop whole groups.
 void push_into_groups(LogicalPtr& op, const std::vector<ExprPtr>& keys, Conditions conditions,
                       Depth depth) {
-    std::set<ColumnId> others = columns_of(*op);
+    std::set<ColumnId> others = output_column_set(*op);
     for (const ExprPtr& key : keys)
         if (key->kind == ExprKind::kColumn && equality_implies_identity(key->type))
             others.erase(key->column());
-    Conditions below, above;
-    for (PushedCondition& condition : conditions) {
+    Conditions below = take_movable(conditions, [&](const PushedCondition& condition) {
         const Expr& expr = *condition.expr;
-        const bool moves = is_movable(expr) && !depth.is_unsafe(expr) && !reads_any(expr, others);
-        (moves ? below : above).push_back(std::move(condition));
-    }
-    hold_back_failing(below, above);
+        return is_movable(expr) && !depth.is_unsafe(expr) && !reads_any_of(expr, others);
+    });
     push(op->children.front(), std::move(below), depth);
-    place_filter(op, std::move(above));
+    place_filter(op, std::move(conditions));
 }
 
 /// Each arm of a set operation gets the conditions over its own columns.
 void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
-    const auto& append = static_cast<const LogicalSetOperation&>(*op);
+    const auto& append = op->as<LogicalSetOperation>();
     const auto is_copied = [&](const PushedCondition& condition) {
         return is_worth_copying(*condition.expr, op->children.size());
     };
@@ -257,16 +220,12 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
     for (const OutputColumn& column : append.columns)
         if (!append.is_append() && !equality_implies_identity(column.type))
             ambiguous.insert(column.id);
-    Conditions below, above;
-    for (PushedCondition& condition : conditions) {
+    const Conditions below = take_movable(conditions, [&](const PushedCondition& condition) {
         const Expr& expr = *condition.expr;
-        const bool moves =
-            (append.is_append() && all_are_copied) ||
-            (is_copied(condition) && !depth.is_unsafe(expr) && !reads_any(expr, ambiguous) &&
-             !depth.follows_barrier(condition, columns_of(*op)));
-        (moves ? below : above).push_back(std::move(condition));
-    }
-    hold_back_failing(below, above);
+        return (append.is_append() && all_are_copied) ||
+               (is_copied(condition) && !depth.is_unsafe(expr) && !reads_any_of(expr, ambiguous) &&
+                !depth.follows_barrier(condition, output_column_set(*op)));
+    });
     for (std::size_t arm = 0; arm < op->children.size(); ++arm) {
         std::vector<ProjectItem> items;
         items.reserve(append.columns.size());
@@ -275,25 +234,24 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
         Conditions own;
         for (const PushedCondition& condition : below) {
             own.push_back({condition.expr->clone(), condition.level});
-            substitute(own.back().expr, items);
+            substitute_items(own.back().expr, items);
         }
         push(op->children[arm], std::move(own), depth);
     }
-    place_table_filters(op, std::move(above), depth);
+    place_table_filters(op, std::move(conditions), depth);
 }
 
 void push(LogicalPtr& op, Conditions conditions, Depth depth) {
     switch (op->kind) {
         case LogicalKind::kFilter: {
             // Treat a barrier as a subquery: the enclosing query must not see the rows that it removes.
-            auto& filter = static_cast<LogicalFilter&>(*op);
+            auto& filter = op->as<LogicalFilter>();
             depth.level += filter.is_barrier;
             if (filter.is_barrier && depth.hides_rows && !filter.conditions.empty())
                 depth.barrier_level = depth.level;
             for (ExprPtr& condition : filter.conditions)
                 conditions.push_back({std::move(condition), depth.level});
-            LogicalPtr child = std::move(op->children.front());
-            op = std::move(child);
+            op = LogicalPtr(std::move(op->children.front()));
             return push(op, std::move(conditions), depth);
         }
         case LogicalKind::kScan:
@@ -301,8 +259,8 @@ void push(LogicalPtr& op, Conditions conditions, Depth depth) {
         case LogicalKind::kJoin:
             return push_into_join(op, std::move(conditions), depth);
         case LogicalKind::kProject:
-            return push_past(op, static_cast<const LogicalProject&>(*op).items, {},
-                             std::move(conditions), depth.inner());
+            return push_past(op, op->as<LogicalProject>().items, {}, std::move(conditions),
+                             depth.inner());
         case LogicalKind::kAggregate:
             return push_past_aggregate(op, std::move(conditions), depth.inner());
         case LogicalKind::kLockRows:
@@ -310,10 +268,10 @@ void push(LogicalPtr& op, Conditions conditions, Depth depth) {
         case LogicalKind::kSort:
             return push(op->children.front(), std::move(conditions), depth);
         case LogicalKind::kWindow:
-            return push_into_groups(op, static_cast<LogicalWindow&>(*op).window.partition,
+            return push_into_groups(op, op->as<LogicalWindow>().window.partition,
                                     std::move(conditions), depth);
         case LogicalKind::kDistinct:
-            if (const auto& distinct = static_cast<LogicalDistinct&>(*op); distinct.first_of_sorted)
+            if (const auto& distinct = op->as<LogicalDistinct>(); distinct.first_of_sorted)
                 return push_into_groups(op, distinct.keys, std::move(conditions), depth);
             return push_free(op, std::move(conditions), depth);
         case LogicalKind::kSetOperation:

@@ -20,8 +20,7 @@ bool is_row_at_a_time_itself(const LogicalModify& change) {
     if (!change.table->has_rows() || change.route) return false;
     return change.kind == LogicalKind::kUpdate ||
            (change.kind == LogicalKind::kInsert &&
-            static_cast<const LogicalInsert&>(change).conflict.action ==
-                ConflictClause::Action::kNone);
+            change.as<LogicalInsert>().conflict.action == ConflictClause::Action::kNone);
 }
 
 bool fires_before_rows(const RelationDescriptor& table) {
@@ -60,19 +59,17 @@ void collect(const LogicalOp& op, Effects& effects) {
             (function.spec->kernel ? function.signature.name == "current_setting"
                                    : function.spec->volatility == Volatility::kStable);
     };
-    for_each_expr(op, [&](const Expr& expr) {
-        walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kFunction) {
-                add_call(*node.call().function);
-                if (op.kind == LogicalKind::kInsert) note_sequence(node, effects);
-            } else if (node.kind == ExprKind::kSubquery) {
-                collect(*node.get<SubqueryCall>().plan, effects);
-            }
-        });
+    for_each_node(op, [&](const Expr& node) {
+        if (node.kind == ExprKind::kFunction) {
+            add_call(*node.call().function);
+            if (op.kind == LogicalKind::kInsert) note_sequence(node, effects);
+        } else if (node.kind == ExprKind::kSubquery) {
+            collect(*node.get<SubqueryCall>().plan, effects);
+        }
     });
     if (is_modify(op.kind)) {
         effects.changes_data = true;
-        const auto& change = static_cast<const LogicalModify&>(op);
+        const auto& change = op.as<LogicalModify>();
         const bool fires =
             fires_before_rows(*change.table) || (change.route && fires_on_route(*change.route));
         effects.calls += fires;
@@ -88,8 +85,7 @@ bool needs_row_at_a_time(const LogicalOp& plan) {
     Effects effects;
     collect(plan, effects);
     const bool only_triggers = effects.calls == 1 && effects.triggers == 1;
-    if (only_triggers && is_modify(plan.kind) &&
-        is_row_at_a_time_itself(static_cast<const LogicalModify&>(plan)))
+    if (only_triggers && is_modify(plan.kind) && is_row_at_a_time_itself(plan.as<LogicalModify>()))
         return false;
     // The rows get the same values in any order if each default advances a sequence of its own.
     return (effects.calls > 1 && effects.calls > effects.sequences.size()) ||

@@ -8,15 +8,12 @@
 namespace aerolith {
 namespace {
 
-using Columns = std::set<ColumnId>;
-
 /// The conditions that a row must satisfy above an operator. The plan owns the expressions.
 using ConditionsAbove = std::vector<const Expr*>;
 
 bool drops_missing(const ConditionsAbove& conditions, const LogicalOp& side) {
     if (conditions.empty()) return false;
-    const std::vector<ColumnId> ids = output_columns(side);
-    const Columns missing(ids.begin(), ids.end());
+    const std::set<ColumnId> missing = output_column_set(side);
     return std::ranges::any_of(
         conditions, [&](const Expr* condition) { return rejects_nulls(*condition, missing); });
 }
@@ -26,8 +23,7 @@ void add(const std::vector<ExprPtr>& more, ConditionsAbove& conditions) {
 }
 
 void simplify_join(LogicalJoin& join, ConditionsAbove& conditions) {
-    if (join.join == JoinKind::kLeft || join.join == JoinKind::kRight ||
-        join.join == JoinKind::kFull) {
+    if (join.join == JoinKind::kLeft || keeps_unmatched_right(join.join)) {
         // A full join can lose its NULL extension on just one side, and then becomes a left or right join.
         const bool needs_left =
             join.join != JoinKind::kLeft && drops_missing(conditions, join.child(0));
@@ -43,19 +39,12 @@ void simplify_join(LogicalJoin& join, ConditionsAbove& conditions) {
 }
 
 void simplify(LogicalOp& op, ConditionsAbove conditions) {
-    switch (op.kind) {
-        case LogicalKind::kFilter:
-            add(static_cast<LogicalFilter&>(op).conditions, conditions);
-            break;
-        case LogicalKind::kJoin:
-            simplify_join(static_cast<LogicalJoin&>(op), conditions);
-            break;
-        case LogicalKind::kSort:
-            break;
-        default:
-            conditions.clear();
-            break;
-    }
+    if (op.kind == LogicalKind::kFilter)
+        add(op.as<LogicalFilter>().conditions, conditions);
+    else if (op.kind == LogicalKind::kJoin)
+        simplify_join(op.as<LogicalJoin>(), conditions);
+    else if (op.kind != LogicalKind::kSort)
+        conditions.clear();
     for (LogicalPtr& child : op.children) simplify(*child, conditions);
 }
 

@@ -6,7 +6,7 @@ namespace {
 /// Returns whether a column has the same value in every output row of the operator.
 bool is_constant_column(const LogicalOp& op, ColumnId id) {
     if (op.kind == LogicalKind::kProject) {
-        for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items) {
+        for (const ProjectItem& item : op.as<LogicalProject>().items) {
             if (item.column.id != id) continue;
             return item.expr->is_constant() ||
                    (item.expr->kind == ExprKind::kColumn &&
@@ -17,17 +17,15 @@ bool is_constant_column(const LogicalOp& op, ColumnId id) {
 }
 
 void simplify(LogicalPtr& op, bool keys_are_read) {
-    bool ties = op->kind == LogicalKind::kLimit && static_cast<LogicalLimit&>(*op).with_ties;
+    bool ties = op->kind == LogicalKind::kLimit && op->as<LogicalLimit>().with_ties;
     for (LogicalPtr& child : op->children) simplify(child, ties);
     if (op->kind != LogicalKind::kSort || keys_are_read) return;
-    auto& sort = static_cast<LogicalSort&>(*op);
+    auto& sort = op->as<LogicalSort>();
     std::erase_if(sort.keys, [&](const SortKey& key) {
         return key.expr->is_constant() || (key.expr->kind == ExprKind::kColumn &&
                                            is_constant_column(sort.child(), key.expr->column()));
     });
-    if (!sort.keys.empty()) return;
-    LogicalPtr child = std::move(sort.children[0]);
-    op = std::move(child);
+    if (sort.keys.empty()) op = LogicalPtr(std::move(sort.children[0]));
 }
 
 }  // namespace

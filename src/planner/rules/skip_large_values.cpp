@@ -17,11 +17,11 @@ class ColumnOrigins {
     bool find(LogicalOp& op, ColumnId id) {
         switch (op.kind) {
             case LogicalKind::kScan:
-                return find_in_scan(static_cast<LogicalScan&>(op), id);
+                return find_in_scan(op.as<LogicalScan>(), id);
             case LogicalKind::kProject:
-                return find_in_project(static_cast<LogicalProject&>(op), id);
+                return find_in_project(op.as<LogicalProject>(), id);
             case LogicalKind::kSetOperation:
-                return find_in_append(static_cast<LogicalSetOperation&>(op), id);
+                return find_in_append(op.as<LogicalSetOperation>(), id);
             case LogicalKind::kFilter:
             case LogicalKind::kJoin:
                 return count_readers(op, id) == 0 && find_in_children(op, id);
@@ -38,11 +38,7 @@ class ColumnOrigins {
   private:
     static std::size_t count_readers(const LogicalOp& op, ColumnId id) {
         std::size_t readers = 0;
-        for_each_expr(op, [&](const Expr& expr) {
-            std::set<ColumnId> read;
-            collect_columns(expr, read);
-            readers += read.count(id);
-        });
+        for_each_expr(op, [&](const Expr& expr) { readers += columns_read_by(expr).count(id); });
         return readers;
     }
 
@@ -115,13 +111,13 @@ void skip_in_change(LogicalModify& change, RowMark& mark,
 
 void skip_large_values(LogicalPtr& root, RuleContext& context) {
     if (root->kind == LogicalKind::kUpdate) {
-        auto& update = static_cast<LogicalUpdate&>(*root);
+        auto& update = root->as<LogicalUpdate>();
         skip_in_change(update, update.mark);
     } else if (root->kind == LogicalKind::kDelete) {
-        auto& erase = static_cast<LogicalDelete&>(*root);
+        auto& erase = root->as<LogicalDelete>();
         skip_in_change(erase, erase.mark);
     } else if (root->kind == LogicalKind::kMerge) {
-        auto& merge = static_cast<LogicalMerge&>(*root);
+        auto& merge = root->as<LogicalMerge>();
         skip_in_change(merge, merge.mark, merge.members);
     }
     for (LogicalPtr& child : root->children) skip_large_values(child, context);

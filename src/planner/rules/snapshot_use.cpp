@@ -83,19 +83,16 @@ void add_change(const LogicalModify& change, SnapshotUse& use) {
 }
 
 void add_plan(const LogicalOp& op, SnapshotUse& use) {
-    for_each_expr(
-        op, [&](const Expr& expr) { walk(expr, [&](const Expr& node) { add_node(node, use); }); });
+    for_each_node(op, [&](const Expr& node) { add_node(node, use); });
     use.scans += op.kind == LogicalKind::kScan;
     // The commands of a rule run the foreign key actions of each before the next.
     use.is_unknown |= op.kind == LogicalKind::kVirtualScan || op.kind == LogicalKind::kCommands;
     if (op.kind == LogicalKind::kMerge)
-        for (const auto& member : static_cast<const LogicalMerge&>(op).members)
-            add_plan(*member, use);
-    if (is_modify(op.kind)) add_change(static_cast<const LogicalModify&>(op), use);
-    if (op.kind == LogicalKind::kValues)
-        use.is_unknown |= static_cast<const LogicalValues&>(op).past != nullptr;
+        for (const auto& member : op.as<LogicalMerge>().members) add_plan(*member, use);
+    if (is_modify(op.kind)) add_change(op.as<LogicalModify>(), use);
+    if (op.kind == LogicalKind::kValues) use.is_unknown |= op.as<LogicalValues>().past != nullptr;
     if (op.kind == LogicalKind::kSetFunction || op.kind == LogicalKind::kProjectSet)
-        for (const SetFunctionItem& item : static_cast<const LogicalSetFunction&>(op).items)
+        for (const SetFunctionItem& item : op.as<LogicalSetFunction>().items)
             use.is_unknown |=
                 item.is_defined ||
                 (item.function && (item.function->routine ||

@@ -51,11 +51,11 @@ bool has_total_expressions(const LogicalOp& op) {
 
 bool is_total_plan(const LogicalOp& op, const LogicalOp& left) {
     using enum LogicalKind;
-    if (op.kind == kCteScan) return reads_cte(left, {static_cast<const LogicalCteScan&>(op).cte});
+    if (op.kind == kCteScan) return reads_cte(left, {op.as<LogicalCteScan>().cte});
     constexpr LogicalKind kTotal[] = {kEmpty, kScan,         kValues,    kFilter,   kProject,
                                       kJoin,  kSetOperation, kAggregate, kDistinct, kSort};
     return std::ranges::count(kTotal, op.kind) > 0 && has_total_expressions(op) &&
-           (op.kind != kValues || !static_cast<const LogicalValues&>(op).past) &&
+           (op.kind != kValues || !op.as<LogicalValues>().past) &&
            std::ranges::all_of(op.children,
                                [&](const auto& child) { return is_total_plan(*child, left); });
 }

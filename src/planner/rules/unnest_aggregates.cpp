@@ -31,25 +31,17 @@ bool is_join_tree(const LogicalOp& op) {
 }
 
 bool has_joinable_subquery(const Expr& expr) {
-    bool has = false;
-    walk(expr, [&](const Expr& node) {
-        has = has || (node.kind == ExprKind::kSubquery &&
-                      node.get<SubqueryCall>().kind != SubqueryKind::kArray);
+    return any_node(expr, [](const Expr& node) {
+        return node.kind == ExprKind::kSubquery &&
+               node.get<SubqueryCall>().kind != SubqueryKind::kArray;
     });
-    return has;
 }
 
 bool has_correlation(const LogicalOp& op) {
-    bool has = op.kind == LogicalKind::kJoin && static_cast<const LogicalJoin&>(op).lateral;
+    bool has = op.kind == LogicalKind::kJoin && op.as<LogicalJoin>().lateral;
     for_each_expr(op, [&](const Expr& expr) { has = has || has_joinable_subquery(expr); });
     return has || std::ranges::any_of(
                       op.children, [](const LogicalPtr& child) { return has_correlation(*child); });
-}
-
-bool reads_tables(const LogicalOp& op) {
-    return op.kind == LogicalKind::kScan || op.kind == LogicalKind::kCteScan ||
-           std::ranges::any_of(op.children,
-                               [](const LogicalPtr& child) { return reads_tables(*child); });
 }
 
 /// Returns whether every evaluation of `expr` also evaluates `part`.
@@ -63,11 +55,11 @@ bool always_evaluates(const Expr& expr, const Expr& part) {
 void collect_read(const LogicalOp& op, std::set<ColumnId>& read) {
     const auto add = [&](const std::vector<ColumnId>& ids) { read.insert(ids.begin(), ids.end()); };
     for_each_expr(op, [&](const Expr& expr) { collect_columns(expr, read); });
-    if (op.kind == LogicalKind::kCte) add(static_cast<const LogicalCte&>(op).columns);
+    if (op.kind == LogicalKind::kCte) add(op.as<LogicalCte>().columns);
     if (op.kind == LogicalKind::kSetOperation)
-        std::ranges::for_each(static_cast<const LogicalSetOperation&>(op).inputs, add);
+        std::ranges::for_each(op.as<LogicalSetOperation>().inputs, add);
     if (op.kind == LogicalKind::kRecursive)
-        std::ranges::for_each(static_cast<const LogicalRecursive&>(op).inputs, add);
+        std::ranges::for_each(op.as<LogicalRecursive>().inputs, add);
     for (const LogicalPtr& child : op.children) collect_read(*child, read);
 }
 
@@ -83,7 +75,7 @@ struct JoinConditions {
     void collect(LogicalPtr& op) {
         const auto* join =
             op->kind == LogicalKind::kJoin ? static_cast<LogicalJoin*>(op.get()) : nullptr;
-        if (join ? join->lateral || join->join == JoinKind::kRight || join->join == JoinKind::kFull
+        if (join ? join->lateral || keeps_unmatched_right(join->join)
                  : op->kind != LogicalKind::kFilter)
             return inputs.push_back(&op);
         const bool is_inner = !join || join->join == JoinKind::kInner;
@@ -92,14 +84,13 @@ struct JoinConditions {
         const std::size_t movable = with_subqueries.size();
         for_each_expr(*op, [&](ExprPtr& condition) {
             needs_barrier |= !hidden.empty() && !is_plain_comparison(*condition, hidden);
-            if (is_inner && has_joinable_subquery(*condition) &&
-                volatility_of(*condition) != Volatility::kVolatile)
+            if (is_inner && has_joinable_subquery(*condition) && !is_volatile(*condition))
                 return with_subqueries.push_back(&condition);
             others_may_fail |= may_fail(*condition);
             others_may_raise |= may_raise(*condition);
         });
         if (is_barrier_filter(*op) && with_subqueries.size() > movable)
-            for (const ColumnId id : output_columns(*op)) hidden.insert(id);
+            hidden.merge(output_column_set(*op));
     }
 };
 
@@ -107,8 +98,8 @@ struct JoinConditions {
 void remove_taken(LogicalPtr& op) {
     if (op->kind != LogicalKind::kFilter && op->kind != LogicalKind::kJoin) return;
     for (LogicalPtr& child : op->children) remove_taken(child);
-    auto& conditions = op->kind == LogicalKind::kJoin ? static_cast<LogicalJoin&>(*op).conditions
-                                                      : static_cast<LogicalFilter&>(*op).conditions;
+    auto& conditions = op->kind == LogicalKind::kJoin ? op->as<LogicalJoin>().conditions
+                                                      : op->as<LogicalFilter>().conditions;
     std::erase(conditions, nullptr);
     if (op->kind == LogicalKind::kFilter && conditions.empty())
         op = LogicalPtr(std::move(op->children[0]));
@@ -129,8 +120,7 @@ class AggregateUnnester {
             tree.collect(op);
             if (tree.inputs[0] != &op) return unnest_conditions(op, tree, wants_all);
         }
-        if (op->kind == LogicalKind::kCte)
-            context_.outer.register_cte(static_cast<LogicalCte&>(*op));
+        if (op->kind == LogicalKind::kCte) context_.outer.register_cte(op->as<LogicalCte>());
         const bool reads_all =
             (op->kind == LogicalKind::kSort || op->kind == LogicalKind::kAggregate) &&
             (wants_all || !has_correlation(*op) || !can_stream(*op));
@@ -138,7 +128,7 @@ class AggregateUnnester {
             unnest(child, reads_all || (wants_all && op->kind != LogicalKind::kLimit));
         if (op->kind == LogicalKind::kJoin && wants_all) unnest_lateral(op);
         if (op->kind == LogicalKind::kProject && wants_all && is_join_tree(op->child()))
-            for (ProjectItem& item : static_cast<LogicalProject&>(*op).items)
+            for (ProjectItem& item : op->as<LogicalProject>().items)
                 join_subqueries(item, op->children[0]);
     }
 
@@ -182,11 +172,9 @@ class AggregateUnnester {
                          double rows, std::vector<Join>& joins) {
         if (rows < kMinOuterRows) return;
         // A join would evaluate the subquery of a row policy outside the call that conceals its errors.
-        bool is_concealed = false;
-        walk(*expr, [&](const Expr& node) {
-            is_concealed |= node.kind == ExprKind::kFunction &&
-                            node.call().function->spec->oid == kMaskedValueFunction &&
-                            contains_kind(node, ExprKind::kSubquery);
+        const bool is_concealed = any_node(*expr, [](const Expr& node) {
+            return is_call_of(node, kMaskedValueFunction) &&
+                   contains_kind(node, ExprKind::kSubquery);
         });
         if (is_concealed) return;
         rewrite(expr, [&](ExprPtr& node) {
@@ -213,11 +201,12 @@ class AggregateUnnester {
     ExprPtr as_keyed(const Expr& subquery, bool is_always_evaluated, const LogicalOp& input,
                      double rows, std::vector<Join>& joins) {
         const auto& call = subquery.get<SubqueryCall>();
-        std::set<ColumnId> read;
-        collect_columns(subquery, read);
+        std::set<ColumnId> read = columns_read_by(subquery);
         if (free_columns(*call.plan).empty()) return nullptr;
         // The replacement of an earlier subquery in this expression is not yet a column of the input.
-        if (!joins.empty() && call.comparison && !reads_only_known(read, input)) return nullptr;
+        if (!joins.empty() && call.comparison &&
+            !std::ranges::includes(output_column_set(input), read))
+            return nullptr;
         std::optional<Domain> domain = domain_of(*call.plan, read, input);
         if (!domain) return nullptr;
         std::optional<KeyedSubquery> keyed =
@@ -229,14 +218,8 @@ class AggregateUnnester {
         return std::move(keyed->value);
     }
 
-    bool reads_only_known(const std::set<ColumnId>& read, const LogicalOp& input) const {
-        const std::vector<ColumnId> own = output_columns(input);
-        return std::ranges::all_of(read,
-                                   [&](ColumnId id) { return std::ranges::count(own, id) > 0; });
-    }
-
     void unnest_lateral(LogicalPtr& op) {
-        auto& join = static_cast<LogicalJoin&>(*op);
+        auto& join = op->as<LogicalJoin>();
         if (!join.lateral || !is_join_tree(join.child(0))) return;
         const double rows = rows_of(join.child(0));
         const LogicalOp &outer = join.child(0), &inner = join.child(1);
@@ -252,7 +235,8 @@ class AggregateUnnester {
     /// Returns the domain of the columns in `read` that `input` produces.
     std::optional<Domain> domain_of(const LogicalOp& plan, const std::set<ColumnId>& read,
                                     const LogicalOp& input) {
-        if (!reads_tables(plan) || !is_repeatable(plan) || !is_repeatable(input))
+        if (!contains_operator(plan, {LogicalKind::kScan, LogicalKind::kCteScan}) ||
+            !is_repeatable(plan) || !is_repeatable(input))
             return std::nullopt;
         const std::set<ColumnId> kept = read_columns();
         std::vector<OutputColumn> values;
@@ -266,8 +250,7 @@ class AggregateUnnester {
     }
 
     std::set<ColumnId> read_columns() const {
-        const std::vector<ColumnId> result = output_columns(*root_);
-        std::set<ColumnId> read(result.begin(), result.end());
+        std::set<ColumnId> read = output_column_set(*root_);
         collect_read(*root_, read);
         return read;
     }

@@ -32,10 +32,12 @@ std::unique_ptr<LogicalJoin> join_for(const Expr& condition, RuleContext& contex
     return join;
 }
 
-void unnest(LogicalPtr& op, RuleContext& context) {
-    for (LogicalPtr& child : op->children) unnest(child, context);
+}  // namespace
+
+void unnest_subqueries(LogicalPtr& op, RuleContext& context) {
+    for (LogicalPtr& child : op->children) unnest_subqueries(child, context);
     if (op->kind != LogicalKind::kFilter) return;
-    auto& filter = static_cast<LogicalFilter&>(*op);
+    auto& filter = op->as<LogicalFilter>();
     if (filter.is_barrier) return;
     std::vector<ExprPtr> kept;
     for (ExprPtr& condition : filter.conditions) {
@@ -44,21 +46,12 @@ void unnest(LogicalPtr& op, RuleContext& context) {
             kept.push_back(std::move(condition));
             continue;
         }
-        unnest(join->children[1], context);
+        unnest_subqueries(join->children[1], context);
         join->children[0] = std::move(filter.children.front());
         filter.children.front() = std::move(join);
     }
     filter.conditions = std::move(kept);
-    if (filter.conditions.empty()) {
-        LogicalPtr only = std::move(filter.children.front());
-        op = std::move(only);
-    }
-}
-
-}  // namespace
-
-void unnest_subqueries(LogicalPtr& root, RuleContext& context) {
-    unnest(root, context);
+    if (filter.conditions.empty()) op = LogicalPtr(std::move(filter.children.front()));
 }
 
 }  // namespace aerolith

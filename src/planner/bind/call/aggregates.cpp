@@ -22,14 +22,10 @@ bool allows_aggregates(ExprPlace place) {
 
 /// The arguments of an aggregate cannot call another aggregate or a window function.
 Status check_no_inner_aggregates(const std::vector<ExprPtr>& arguments) {
+    using enum ExprKind;
     const Expr* inner = nullptr;
-    for (const ExprPtr& argument : arguments) {
-        walk(*argument, [&](const Expr& node) {
-            if (!inner && (node.kind == ExprKind::kAggregate || node.kind == ExprKind::kGrouping ||
-                           node.kind == ExprKind::kWindow))
-                inner = &node;
-        });
-    }
+    for (const ExprPtr& argument : arguments)
+        if (!inner) inner = find_kind(*argument, {kAggregate, kGrouping, kWindow});
     if (!inner) return {};
     return Error(SqlState::kGroupingError,
                  inner->kind != ExprKind::kWindow
@@ -85,8 +81,7 @@ Status check_direct_level(const Expr& aggregate, const Scope& home) {
 /// reference to its result.
 Result<ExprPtr> place_aggregate(BindContext& context, ExprPtr aggregate, const Scope& scope,
                                 ExprPlace place) {
-    std::set<ColumnId> columns;
-    collect_columns(*aggregate, columns);
+    std::set<ColumnId> columns = columns_read_by(*aggregate);
     const int location = aggregate->location;
     const Scope* home = innermost_owner(columns, scope);
     if (!home) home = &scope;
@@ -112,12 +107,12 @@ Result<ExprPtr> make_aggregate(BindContext& context, const ast::FunctionCall& ca
                                AggregateCall aggregate, std::vector<ExprPtr> arguments,
                                const Scope& scope, ExprPlace place) {
     if (call.filter) {
-        aggregate.filter = TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *call.filter, scope, ExprPlace::kFilter)), "FILTER"));
+        aggregate.filter =
+            TRY(bind_boolean(context, *call.filter, scope, ExprPlace::kFilter, "FILTER"));
     }
-    ExprPtr bound = make_expr(ExprKind::kAggregate, {result}, std::move(arguments), call.location);
     const Oid function = aggregate.function->spec->oid;
-    bound->payload = std::move(aggregate);
+    ExprPtr bound = make_expr(ExprKind::kAggregate, {result}, std::move(arguments), call.location,
+                              std::move(aggregate));
     TRY(apply_json_casts(context, function, *bound));
     return place_aggregate(context, std::move(bound), scope, place);
 }
@@ -164,8 +159,7 @@ Result<ExprPtr> make_user_ordered_set(BindContext& context, const ast::FunctionC
     std::vector<ExprPtr> aggregated;
     for (const ExprPtr& argument : std::span(arguments).subspan(method.direct_count))
         aggregated.push_back(argument->clone());
-    AggregateCall aggregate;
-    aggregate.function = resolved.aggregate;
+    AggregateCall aggregate{resolved.aggregate};
     ExprPtr state = TRY(make_aggregate(context, call, ordered_set_state(definition, arguments),
                                        std::move(aggregate), std::move(aggregated), scope, place));
     return call_final_function(context, method, std::move(state), std::move(arguments),
@@ -183,10 +177,7 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
                      call.name.base())
             .at(call.location);
     }
-    AggregateCall aggregate;
-    aggregate.function = resolved.aggregate;
-    aggregate.distinct = call.distinct;
-    aggregate.star = call.star;
+    AggregateCall aggregate{resolved.aggregate, call.distinct, call.star};
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     TRY(check_no_inner_aggregates(arguments));
     TRY(reject_set_calls_in(arguments, "aggregate"));
@@ -244,8 +235,7 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
         return error(SqlState::kFeatureNotSupported,
                      "OVER is not supported for ordered-set aggregate {}", name)
             .at(call.location);
-    AggregateCall aggregate;
-    aggregate.function = resolved.aggregate;
+    AggregateCall aggregate{resolved.aggregate};
     const bool is_hypothetical = is_hypothetical_set(*aggregate.function);
     const std::size_t required =
         user_defined ? user_defined->aggregate->plain.direct_count : arguments.size() - 1;

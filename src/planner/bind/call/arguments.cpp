@@ -4,6 +4,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -28,14 +29,9 @@ const Signature& resolved_signature(const ResolvedCall& call) {
     return call.set ? call.set->signature : call.window->signature;
 }
 
-/// Returns null unless `call` is of a user-defined function or procedure.
-const Routine* resolved_routine(const ResolvedCall& call) {
-    return call.scalar ? call.scalar->routine : call.set ? call.set->routine : nullptr;
-}
-
 Result<ExprPtr> bind_parameter_default(BindContext& context, const ResolvedCall& call,
                                        std::size_t position) {
-    if (const Routine* routine = resolved_routine(call))
+    if (const Routine* routine = call.routine())
         return bind_stored(context, *passed_parameters(*routine)[position]->default_value, nullptr,
                            {});
     const std::string_view text =
@@ -50,9 +46,7 @@ Result<ExprPtr> bind_parameter_default(BindContext& context, const ResolvedCall&
 Status resolve_with_defaults(BindContext& context, ResolvedCall& resolved,
                              std::vector<ExprPtr>& arguments) {
     const Signature& signature = resolved_signature(resolved);
-    std::vector<Oid> declared = signature.arguments, actual;
-    actual.reserve(arguments.size());
-    for (const ExprPtr& argument : arguments) actual.push_back(argument->type.oid);
+    std::vector<Oid> declared = signature.arguments, actual = type_oids_of(arguments);
     for (std::size_t i = 0; i < resolved.argument_types.size(); ++i)
         actual[resolved.position_of(i)] = resolved.argument_types[i];
     resolved.result = signature.result;
@@ -125,8 +119,7 @@ Result<std::vector<ExprPtr>> convert_arguments(BindContext& context, ResolvedCal
         arguments = TRY(coerce_and_gather(context, resolved, std::move(arguments)));
     const std::size_t count = resolved_signature(resolved).arguments.size();
     const bool is_display = context.recorder.is_on();
-    const bool adds_defaults =
-        arguments.size() < count && (!is_display || resolved_routine(resolved));
+    const bool adds_defaults = arguments.size() < count && (!is_display || resolved.routine());
     if (resolved.names.empty() && !adds_defaults) return arguments;
     std::vector<ExprPtr> ordered(count);
     for (std::size_t i = 0; i < arguments.size(); ++i)

@@ -18,6 +18,7 @@
 #include "planner/bind/json/user_casts.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/embedded_expressions.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -58,11 +59,8 @@ Status reject_aggregate_clauses(const ast::FunctionCall& call) {
 
 std::string written_call_text(const ast::FunctionCall& call, const ResolvedCall& resolved,
                               const std::vector<ExprPtr>& arguments) {
-    std::vector<Oid> types;
-    types.reserve(arguments.size());
-    for (const ExprPtr& argument : arguments) types.push_back(argument->type.oid);
     return call_signature_text(call.name.qualified() ? call.name.parts[0] : std::string_view(),
-                               call.name.base(), types, resolved.names);
+                               call.name.base(), type_oids_of(arguments), resolved.names);
 }
 
 /// Returns the type with the name of the called function, or null. `is_used` records the
@@ -140,11 +138,9 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
             .at(arguments.back()->location);
     }
     if (resolved.kind == CallKind::kSet) {
-        ExprPtr bound = make_expr(ExprKind::kSetFunction, {resolved.result}, std::move(arguments),
-                                  call.location);
-        bound->payload = resolved.set;
         context.set_calls.note(call.location);
-        return bound;
+        return make_expr(ExprKind::kSetFunction, {resolved.result}, std::move(arguments),
+                         call.location, resolved.set);
     }
     if (const Routine* routine = resolved.scalar->routine) {
         if (ExprPtr inlined =
@@ -152,10 +148,9 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
             return inlined;
     }
     ExprPtr bound =
-        make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), call.location);
-    bound->payload = FunctionCall{
-        resolved.scalar, nullptr, false, false, call.variadic || resolved.variadic_from >= 0,
-        call.sql_syntax};
+        make_function_call({resolved.scalar, nullptr, false, false,
+                            call.variadic || resolved.variadic_from >= 0, call.sql_syntax},
+                           {resolved.result}, std::move(arguments), call.location);
     TRY(apply_json_casts(context, resolved.oid(), *bound));
     return bound;
 }
@@ -193,9 +188,7 @@ Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall&
     if (resolved.aggregate && !call.over && !names.empty())
         return Error(SqlState::kFeatureNotSupported, "aggregates cannot use named arguments")
             .at(call.location);
-    const Routine* routine = resolved.scalar ? resolved.scalar->routine
-                             : resolved.set  ? resolved.set->routine
-                                             : nullptr;
+    const Routine* routine = resolved.routine();
     if (resolved.aggregate)
         routine = context.environment.catalog.routines().find(resolved.aggregate->spec->oid).get();
     if (!routine) {
@@ -301,9 +294,7 @@ Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::str
           !(resolved->scalar->routine && resolved->scalar->routine->is_procedure())));
     if (!is_function) return select_field(context, std::move(value), name, location);
     if (resolved->kind == CallKind::kSet) TRY(check_set_place(call.location, place));
-    std::vector<ExprPtr> arguments;
-    arguments.push_back(std::move(value));
-    return make_call(context, call, *resolved, std::move(arguments), known_routines);
+    return make_call(context, call, *resolved, expr_list(std::move(value)), known_routines);
 }
 
 Status use_set_operator(BindContext& context, const Expr& call, ExprPlace place) {
@@ -350,10 +341,7 @@ Result<ExprPtr> call_builtin(BindContext& context, std::string_view name,
         TRY(resolve_function("pg_catalog", name, arguments, false, context.coercer, location));
     TRY(context.uses.use_function(resolved.oid()));
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
-    ExprPtr bound =
-        make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), location);
-    bound->payload = FunctionCall{resolved.scalar, nullptr, false, false, false};
-    return bound;
+    return make_function_call({resolved.scalar}, {resolved.result}, std::move(arguments), location);
 }
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/query/query.h"
+#include "planner/logical/make.h"
 #include "planner/logical/parameters.h"
 #include "types/type_info.h"
 
@@ -63,8 +64,7 @@ bool can_inline(const BindContext& context, const FunctionDescriptor& function,
 
 /// Returns whether the argument can be evaluated any number of times.
 bool can_repeat(const ExprPtr& argument) {
-    return volatility_of(*argument) != Volatility::kVolatile &&
-           !contains_kind(*argument, ExprKind::kSubquery);
+    return !is_volatile(*argument) && !contains_kind(*argument, ExprKind::kSubquery);
 }
 
 /// Binds the body with the rights of the current user, also inside a view.
@@ -116,11 +116,9 @@ ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t kn
     ExprPtr value = std::move(*bound);
     if (static_cast<char>(volatility_of(*value)) > function.volatility) return nullptr;
     std::vector<int> uses(arguments.size());
-    bool is_simple = true;
+    using enum ExprKind;
+    bool is_simple = !find_kind(*value, {kSubquery, kAggregate, kWindow, kSetFunction});
     walk(*value, [&](const Expr& node) {
-        is_simple = is_simple && node.kind != ExprKind::kSubquery &&
-                    node.kind != ExprKind::kAggregate && node.kind != ExprKind::kWindow &&
-                    node.kind != ExprKind::kSetFunction;
         if (node.kind == ExprKind::kParameter) ++uses[node.get<ParameterRef>().index];
     });
     for (std::size_t i = 0; i < arguments.size(); ++i) {
@@ -169,11 +167,10 @@ LogicalPtr inline_set_call(BindContext& context, const SetFunctionItem& call, in
     // An unused argument still has to be checked and evaluated.
     for (std::size_t i = 0; i < is_used.size(); ++i)
         if (!is_used[i] && !call.arguments[i]->is_constant()) return nullptr;
-    auto project = std::make_unique<LogicalProject>();
+    auto project = make_above<LogicalProject>(std::move(body->plan));
     for (std::size_t i = 0; i < call.columns.size(); ++i)
         project->items.push_back(
             {call.columns[i], make_column(body->columns[i].id, call.columns[i].type, location)});
-    project->children.push_back(std::move(body->plan));
     return project;
 }
 

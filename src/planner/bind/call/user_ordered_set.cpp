@@ -2,17 +2,9 @@
 
 #include "planner/bind/aggregate_types.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
-namespace {
-
-std::vector<Oid> ordered_set_types(std::span<const ExprPtr> arguments) {
-    std::vector<Oid> types;
-    for (const ExprPtr& argument : arguments) types.push_back(argument->type.oid);
-    return types;
-}
-
-}  // namespace
 
 const FunctionDescriptor* user_ordered_set(const AggregateFunction& function,
                                            const Catalog& catalog) {
@@ -24,7 +16,7 @@ const FunctionDescriptor* user_ordered_set(const AggregateFunction& function,
 
 Oid ordered_set_state(const FunctionDescriptor& aggregate, std::span<const ExprPtr> arguments) {
     return resolved_polymorphic_type(aggregate.aggregate->plain.state, aggregate.input_types(),
-                                     ordered_set_types(arguments));
+                                     type_oids_of(arguments));
 }
 
 Result<ExprPtr> call_final_function(BindContext& context, const AggregateMethod& method,
@@ -38,7 +30,7 @@ Result<ExprPtr> call_final_function(BindContext& context, const AggregateMethod&
     const Catalog& catalog = context.environment.catalog;
     const ScalarFunction* final = catalog.function(method.final);
     if (!final ||
-        result_for_arguments(final->signature, ordered_set_types(arguments), catalog) != result)
+        result_for_arguments(final->signature, type_oids_of(arguments), catalog) != result)
         return Error(SqlState::kDatatypeMismatch,
                      "final function of the aggregate does not accept the argument types of this "
                      "call")
@@ -46,9 +38,7 @@ Result<ExprPtr> call_final_function(BindContext& context, const AggregateMethod&
     // The caller needs EXECUTE only on the aggregate.
     const auto unchecked = context.uses.without_calls();
     if (final->routine) TRY(context.uses.use_routine(*final->routine));
-    ExprPtr call = make_expr(ExprKind::kFunction, {result}, std::move(arguments), location);
-    call->payload = FunctionCall{final, nullptr, false, false, false};
-    return call;
+    return make_function_call({final}, {result}, std::move(arguments), location);
 }
 
 }  // namespace aerolith

@@ -10,6 +10,7 @@
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/query/sort_items.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 #include "types/type_info.h"
 
@@ -35,13 +36,6 @@ Status check_window_place(const ast::FunctionCall& call, ExprPlace place) {
         .at(call.location);
 }
 
-/// Returns whether the expression, or a subquery in it, reads a column of a query around it.
-bool reads_columns(const Expr& expr) {
-    std::set<ColumnId> columns;
-    collect_columns(expr, columns);
-    return !columns.empty();
-}
-
 /// Binds RANGE offset PRECEDING or FOLLOWING as a comparison between the current row's key, shifted by the offset, and
 /// the keys of other rows.
 Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
@@ -52,17 +46,15 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
         return not_supported("RANGE with an offset for this ordering operator", syntax.location);
     Oid key_type = order.expr->type.oid;
     ExprPtr offset = TRY(bind_expr(context, syntax, scope, ExprPlace::kWindowFrame));
-    if (reads_columns(*offset)) {
+    if (!reads_no_columns(*offset)) {
         return error(SqlState::kInvalidColumnReference,
                      "argument of RANGE must not contain variables")
             .at(syntax.location);
     }
-    bool integer =
-        key_type == type_oid::kInt2 || key_type == type_oid::kInt4 || key_type == type_oid::kInt8;
+    const bool integer = is_integer_type(key_type);
     bool number = integer || key_type == type_oid::kNumeric || key_type == type_oid::kFloat4 ||
                   key_type == type_oid::kFloat8;
-    bool moment = key_type == type_oid::kDate || key_type == type_oid::kTimestamp ||
-                  key_type == type_oid::kTimestamptz || key_type == type_oid::kInterval ||
+    bool moment = is_datetime_type(key_type) || key_type == type_oid::kInterval ||
                   key_type == type_oid::kTime || key_type == type_oid::kTimetz;
     if (!number && !moment) {
         return error(SqlState::kFeatureNotSupported,
@@ -87,34 +79,28 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
             .hint("Cast the offset value to an appropriate type.")
             .at(syntax.location);
     }
-    bound.offset = TRY(context.coercer.coerce(std::move(offset), {wanted}, CastContext::kImplicit));
+    const auto convert = [&](ExprPtr value, Oid type) {
+        return context.coercer.coerce(std::move(value), {type}, CastContext::kImplicit);
+    };
+    bound.offset = TRY(convert(std::move(offset), wanted));
     // Widen the operands so that the sum cannot overflow.
     ExprPtr key = order.expr->clone(), moved = bound.offset->clone();
     if (integer) {
-        key = TRY(
-            context.coercer.coerce(std::move(key), {type_oid::kNumeric}, CastContext::kImplicit));
-        moved = TRY(
-            context.coercer.coerce(std::move(moved), {type_oid::kNumeric}, CastContext::kImplicit));
+        key = TRY(convert(std::move(key), type_oid::kNumeric));
+        moved = TRY(convert(std::move(moved), type_oid::kNumeric));
     }
-    if (key_type == type_oid::kFloat4)
-        key = TRY(
-            context.coercer.coerce(std::move(key), {type_oid::kFloat8}, CastContext::kImplicit));
-    if (key_type == type_oid::kTime)
-        key = TRY(
-            context.coercer.coerce(std::move(key), {type_oid::kInterval}, CastContext::kImplicit));
+    if (key_type == type_oid::kFloat4) key = TRY(convert(std::move(key), type_oid::kFloat8));
+    if (key_type == type_oid::kTime) key = TRY(convert(std::move(key), type_oid::kInterval));
     if (key_type == type_oid::kTime || key_type == type_oid::kTimetz) {
         for (ExprPtr* operand : {&key, &moved}) {
-            std::vector<ExprPtr> arguments;
-            arguments.push_back(std::move(*operand));
-            *operand = TRY(call_builtin(context, "aerolith_time_position", std::move(arguments),
-                                        syntax.location));
+            *operand = TRY(call_builtin(context, "aerolith_time_position",
+                                        expr_list(std::move(*operand)), syntax.location));
         }
     }
     bool preceding = bound.kind == WindowFrameBound::Kind::kPreceding;
     bound.limit = TRY(make_operator(preceding != order.descending ? "-" : "+", key->clone(),
                                     std::move(moved), context.coercer, syntax.location));
-    bound.key = TRY(
-        context.coercer.coerce(std::move(key), {bound.limit->type.oid}, CastContext::kImplicit));
+    bound.key = TRY(convert(std::move(key), bound.limit->type.oid));
     return {};
 }
 
@@ -147,9 +133,10 @@ Status bind_frame(BindContext& context, const ast::WindowDefinition& syntax,
             continue;
         }
         std::string_view clause = syntax.mode == ast::FrameMode::kRows ? "ROWS" : "GROUPS";
-        bound.offset = TRY(context.coercer.coerce_to_bigint(
-            TRY(bind_expr(context, *from.offset, scope, ExprPlace::kWindowFrame)), clause));
-        if (reads_columns(*bound.offset)) {
+        bound.offset = TRY(context.coercer.coerce_clause(
+            TRY(bind_expr(context, *from.offset, scope, ExprPlace::kWindowFrame)), type_oid::kInt8,
+            clause));
+        if (!reads_no_columns(*bound.offset)) {
             return error(SqlState::kInvalidColumnReference,
                          "argument of {} must not contain variables", clause)
                 .at(from.offset->location);
@@ -236,7 +223,7 @@ void plan_volatile_keys(BindContext& context, SelectLevel& level) {
     std::vector<ProjectItem> keys;
     const auto add = [&](const Expr& key) {
         const auto is_same = [&](const ProjectItem& known) { return same_expr(*known.expr, key); };
-        if (volatility_of(key) == Volatility::kVolatile && std::ranges::none_of(keys, is_same))
+        if (is_volatile(key) && std::ranges::none_of(keys, is_same))
             keys.push_back({context.new_output("", key.type), key.clone()});
     };
     for (const ProjectItem& item : level.targets)
@@ -248,11 +235,9 @@ void plan_volatile_keys(BindContext& context, SelectLevel& level) {
         });
     if (keys.empty()) return;
     for (ProjectItem& item : level.targets) read_from_items(item.expr, keys);
-    auto project = std::make_unique<LogicalProject>();
-    project->items = std::move(keys);
     for (const OutputColumn& column : typed_output_columns(*level.plan))
-        project->items.push_back(pass_through(column));
-    put_on_top(std::move(project), level.plan);
+        keys.push_back(pass_through(column));
+    level.plan = project_above(std::move(level.plan), std::move(keys));
 }
 
 /// Checks the call of a user-defined window function, and returns the arguments for the built-in function that it is an
@@ -264,16 +249,12 @@ Result<std::vector<ExprPtr>> window_alias_arguments(BindContext& context,
         return not_supported("calling a window function that is not an alias of a built-in one",
                              location);
     if (context.recorder.is_on()) {
-        std::vector<ExprPtr> written;
-        written.push_back(
-            make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), location));
-        written.back()->payload =
-            FunctionCall{resolved.scalar, nullptr, false, false, resolved.variadic_from >= 0};
-        return written;
+        const FunctionCall written{resolved.scalar, nullptr, false, false,
+                                   resolved.variadic_from >= 0};
+        return expr_list(
+            make_function_call(written, {resolved.result}, std::move(arguments), location));
     }
-    std::vector<Oid> types;
-    types.reserve(arguments.size());
-    for (const ExprPtr& argument : arguments) types.push_back(argument->type.oid);
+    const std::vector<Oid> types = type_oids_of(arguments);
     if (result_for_arguments(resolved.window->signature, types, context.environment.catalog) ==
         resolved.result)
         return arguments;
@@ -319,35 +300,27 @@ Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& 
                      "FILTER is not implemented for non-aggregate window functions")
             .at(call.location);
     }
-    WindowCall bound;
-    bound.aggregate = resolved.aggregate;
-    bound.function = resolved.window;
-    bound.star = call.star;
+    WindowCall bound{resolved.aggregate, resolved.window, call.star};
     if (context.recorder.is_on()) bound.syntax = call.over;
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     TRY(reject_set_calls_in(arguments, "window"));
     for (const ExprPtr& argument : arguments) {
-        int nested = -2;
-        walk(*argument, [&](const Expr& node) {
-            if (node.kind == ExprKind::kWindow && nested == -2) nested = node.location;
-        });
-        if (nested != -2)
+        if (const Expr* nested = find_kind(*argument, {ExprKind::kWindow}))
             return error(SqlState::kWindowingError, "window function calls cannot be nested")
-                .at(nested);
+                .at(nested->location);
     }
     TRY(check_window_place(call, place));
     if (resolved.scalar)
         arguments =
             TRY(window_alias_arguments(context, resolved, std::move(arguments), call.location));
     if (call.filter) {
-        bound.filter = TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *call.filter, scope, ExprPlace::kFilter)), "FILTER"));
+        bound.filter =
+            TRY(bind_boolean(context, *call.filter, scope, ExprPlace::kFilter, "FILTER"));
     }
     bound.window = std::make_unique<WindowSpecification>(
         TRY(bind_window(context, *call.over, scope, SIZE_MAX)));
-    ExprPtr expr =
-        make_expr(ExprKind::kWindow, {resolved.result}, std::move(arguments), call.location);
-    expr->payload = std::move(bound);
+    ExprPtr expr = make_expr(ExprKind::kWindow, {resolved.result}, std::move(arguments),
+                             call.location, std::move(bound));
     TRY(apply_json_casts(context, resolved.oid(), *expr));
     return expr;
 }
@@ -404,10 +377,7 @@ void plan_windows(BindContext& context, SelectLevel& level) {
         return a->window.partition.size() + a->window.order.size() >
                b->window.partition.size() + b->window.order.size();
     });
-    for (auto& window : windows) {
-        window->children.push_back(std::move(level.plan));
-        level.plan = std::move(window);
-    }
+    for (auto& window : windows) put_on_top(std::move(window), level.plan);
 }
 
 }  // namespace aerolith

@@ -74,8 +74,7 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
         wanted.insert(column->number);
     }
     if (syntax.arbiter_where) split_conjunction(std::move(target->conditions.back()), conditions);
-    ConditionList given;
-    for (const ExprPtr& condition : conditions) given.push_back(condition.get());
+    const ConditionList given = condition_list(conditions);
     auto among = [](const std::vector<ExprPtr>& list, const Expr& expr) {
         return std::ranges::any_of(list,
                                    [&](const ExprPtr& known) { return same_expr(*known, expr); });

@@ -37,9 +37,8 @@ Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& m
     FieldRef reference{position};
     if (multi.count > 1 && !is_repeatable(*child[0]->get<SubqueryCall>().plan))
         reference.sharing = position == 0 ? FieldRef::Sharing::kKeeps : FieldRef::Sharing::kReuses;
-    ExprPtr field = make_expr(ExprKind::kField, types[position], std::move(child), link.location);
-    field->payload = std::move(reference);
-    return field;
+    return make_expr(ExprKind::kField, types[position], std::move(child), link.location,
+                     std::move(reference));
 }
 
 /// Binds one column of SET (a, b) = ROW(...). Returns null for DEFAULT.

@@ -14,7 +14,7 @@ namespace {
 
 /// Adds the filter of COPY ... WHERE. It sees the rows as they would be stored, including defaults.
 Status keep_copied(BindContext& context, const ast::Expr& where, LogicalInsert& insert) {
-    auto rows = std::make_unique<LogicalProject>();
+    auto rows = make_above<LogicalProject>(std::move(insert.children[0]));
     std::vector<ScanColumn> columns;
     for (AssignmentTarget& value : insert.values) {
         const OutputColumn column =
@@ -23,21 +23,15 @@ Status keep_copied(BindContext& context, const ast::Expr& where, LogicalInsert& 
         rows->items.push_back({column, std::move(value.expr)});
         value.expr = make_column(column.id, column.type);
     }
-    rows->children = std::move(insert.children);
-    auto filter = std::make_unique<LogicalFilter>();
-    split_conjunction(TRY(bind_table_expression(context, where, insert.table.get(), columns,
-                                                ExprPlace::kCopyWhere)),
-                      filter->conditions);
-    std::set<ColumnId> read;
-    for (const ExprPtr& condition : filter->conditions) collect_columns(*condition, read);
+    ExprPtr condition = TRY(
+        bind_table_expression(context, where, insert.table.get(), columns, ExprPlace::kCopyWhere));
+    const std::set<ColumnId> read = columns_read_by(*condition);
     for (const ScanColumn& column : columns)
         if (read.contains(column.id) && insert.table->column(column.number).generated)
             return Error(SqlState::kInvalidColumnReference,
                          "generated columns are not supported in COPY FROM WHERE conditions")
                 .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
-    filter->children.push_back(std::move(rows));
-    insert.children.clear();
-    insert.children.push_back(std::move(filter));
+    insert.children[0] = filter_by(std::move(rows), std::move(condition));
     return {};
 }
 

@@ -16,20 +16,21 @@
 #include "planner/bind/query/locking.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/stored/partition_conditions.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
 
 RowMark& mark_of(LogicalModify& change) {
-    return change.kind == LogicalKind::kUpdate ? static_cast<LogicalUpdate&>(change).mark
-                                               : static_cast<LogicalDelete&>(change).mark;
+    return change.kind == LogicalKind::kUpdate ? change.as<LogicalUpdate>().mark
+                                               : change.as<LogicalDelete>().mark;
 }
 
 /// Returns the scan of the target table, which is always the leftmost leaf.
 LogicalScan& scan_of(LogicalOp& change) {
     LogicalOp* op = &change;
     while (op->kind != LogicalKind::kScan) op = &op->child();
-    return static_cast<LogicalScan&>(*op);
+    return op->as<LogicalScan>();
 }
 
 /// Returns whether an UPDATE of a partitioned table can move a row of `members` to another partition.
@@ -71,12 +72,8 @@ bool reads_volatile(const LogicalOp& change) {
     bool found = false;
     for (const LogicalOp* op = &change; op->kind != LogicalKind::kScan; op = &op->child()) {
         if (op->kind == LogicalKind::kJoin) found |= !is_repeatable(op->child(1));
-        for_each_expr(*op, [&](const Expr& expr) {
-            walk(expr, [&](const Expr& node) {
-                if (node.kind != ExprKind::kSubquery) return;
-                const LogicalOp& query = *node.get<SubqueryCall>().plan;
-                found |= free_columns(query).empty() && !is_repeatable(query);
-            });
+        for_each_subquery(*op, [&](const LogicalOp& query) {
+            found |= free_columns(query).empty() && !is_repeatable(query);
         });
     }
     return found;
@@ -179,8 +176,7 @@ Status InheritanceBinder::add_arm(const RelationPtr& member, const ScopeTable& p
                                     context_.environment.catalog);
     context_.uses.use_table(member, TableAccess::kRead);
     Scope own;
-    auto arm = std::make_unique<LogicalProject>();
-    arm->children.push_back(scan_table(context_, member, parent.alias, own));
+    auto arm = make_above<LogicalProject>(scan_table(context_, member, parent.alias, own));
     LogicalScan& scan = *own.tables.front().scan;
     std::vector<ColumnId>& inputs = all.inputs.emplace_back();
     const auto add = [&](ExprPtr value) {
@@ -270,7 +266,7 @@ Status InheritanceBinder::move_change(LogicalModify& change, const RelationPtr& 
         number = child->find_column(parent->column(number).name)->number;
     };
     std::ranges::for_each(change.given, move_number);
-    for (AssignmentTarget& target : static_cast<LogicalUpdate&>(change).assignments)
+    for (AssignmentTarget& target : change.as<LogicalUpdate>().assignments)
         move_number(target.number);
     const bool changes_key = std::ranges::any_of(
         change.given, [&](std::int16_t column) { return is_key_column(*child, column); });
@@ -292,7 +288,7 @@ Result<BoundStatement> InheritanceBinder::bind_for_target(const ast::Statement& 
 
 Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& statement) {
     BoundStatement bound = TRY(bind_for_target(statement));
-    auto& first = static_cast<LogicalModify&>(*bound.plan);
+    auto& first = bound.plan->as<LogicalModify>();
     const RelationPtr parent = first.table;
     if (first.only || context_.rules->is_replaced()) return bound;
     if (defers(*parent))
@@ -311,7 +307,7 @@ Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& stat
     all->all = true;
     const auto add = [&](BoundStatement& part) -> LogicalModify& {
         subqueries.share(*part.plan);
-        static_cast<LogicalModify&>(*part.plan).root = parent;
+        part.plan->as<LogicalModify>().root = parent;
         std::vector<ColumnId>& columns = all->inputs.emplace_back();
         for (const ResultField& field : part.fields) columns.push_back(field.id);
         return static_cast<LogicalModify&>(*all->children.emplace_back(std::move(part.plan)));

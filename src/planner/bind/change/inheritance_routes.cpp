@@ -86,10 +86,9 @@ Status InheritanceBinder::route_rows(LogicalModify& change) {
             chosen != choice->routed.end())
             routed_ = &chosen->second;
     }
-    change.route = TRY(route_from(change.table, change.row,
-                                  change.kind == LogicalKind::kInsert
-                                      ? static_cast<const LogicalInsert&>(change).conflict
-                                      : none));
+    change.route = TRY(route_from(
+        change.table, change.row,
+        change.kind == LogicalKind::kInsert ? change.as<LogicalInsert>().conflict : none));
     return {};
 }
 

@@ -100,7 +100,7 @@ Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatemen
                 if (top->kind != LogicalKind::kProject)
                     return not_supported("an untyped literal in this INSERT ... SELECT",
                                          value->location);
-                for (ProjectItem& item : static_cast<LogicalProject&>(*top).items) {
+                for (ProjectItem& item : top->as<LogicalProject>().items) {
                     if (item.column.id != column.id) continue;
                     item.expr = TRY(assign_to_column(context, std::move(item.expr), target));
                     item.column.type = item.expr->type;
@@ -168,8 +168,8 @@ Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
     insert.conflict.assignments = TRY(bind_assignments(context, syntax.assignments, table, both));
 
     if (syntax.where) {
-        insert.conflict.where = TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *syntax.where, both, ExprPlace::kWhere)), "WHERE"));
+        insert.conflict.where =
+            TRY(bind_boolean(context, *syntax.where, both, ExprPlace::kWhere, "WHERE"));
     }
     return {};
 }

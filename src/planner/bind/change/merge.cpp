@@ -48,9 +48,7 @@ const Scope& scope_of_both(BindContext& context, const Scope& target, const Scop
 }
 
 bool inserts(const LogicalMerge& merge) {
-    return std::ranges::any_of(merge.actions, [](const MergeAction& action) {
-        return action.kind == MergeAction::Kind::kInsert;
-    });
+    return std::ranges::count(merge.actions, MergeAction::Kind::kInsert, &MergeAction::kind) > 0;
 }
 
 MergeAction::Kind kind_of_action(const ast::MergeWhen& when) {
@@ -134,18 +132,15 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
 
 Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& when,
                                     const RelationPtr& relation, const Scope& scope) {
-    MergeAction action;
-    action.kind = kind_of_action(when);
+    MergeAction action{kind_of_action(when), when.matched, when.by_source};
     const std::uint8_t event = ViewChange::event_of(action.kind);
     const RelationPtr target =
         event ? TRY(ViewChange::as_target(relation, event, context.environment)) : relation;
     const RelationPtr with_defaults = with_ancestor_identities(target, context.environment.catalog);
     const RelationDescriptor& table = *with_defaults;
-    action.matched = when.matched;
-    action.by_source = when.by_source;
     if (when.condition) {
-        action.condition = TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *when.condition, scope, ExprPlace::kMergeWhen)), "WHEN"));
+        action.condition =
+            TRY(bind_boolean(context, *when.condition, scope, ExprPlace::kMergeWhen, "WHEN"));
     }
     switch (when.action) {
         case ast::MergeWhen::Action::kNothing:
@@ -186,15 +181,6 @@ Status bind_merge_returning(BindContext& context, const ast::Returning& syntax, 
     return {};
 }
 
-/// Adds the column `marker`, which is NULL only where an outer join finds no source row.
-LogicalPtr with_source_marker(LogicalPtr source, const OutputColumn& marker) {
-    auto marked = make_above<LogicalProject>(std::move(source));
-    for (const OutputColumn& column : typed_output_columns(marked->child()))
-        marked->items.push_back(pass_through(column));
-    marked->items.push_back({marker, make_constant(Value::boolean(true))});
-    return marked;
-}
-
 /// Fails if an action changes the rows of a published table that has no suitable replica identity.
 Status check_merge_identity(const BindContext& context, const LogicalMerge& merge) {
     for (const MergeAction& action : merge.actions) {
@@ -217,8 +203,8 @@ Status complete_merge(BindContext& context, LogicalMerge& merge, const ScopeTabl
     TRY(family.route_rows(merge));
     if (target.family) TRY(family.add_members(merge, target));
     TRY(check_merge_identity(context, merge));
-    for (const ExprPtr& each : static_cast<const LogicalJoin&>(merge.child()).conditions)
-        (merge.has_source.empty() ? merge.recheck : merge.rejoin).push_back(each->clone());
+    (merge.has_source.empty() ? merge.recheck : merge.rejoin) =
+        clone_all(merge.child().as<LogicalJoin>().conditions);
     return context.policies.secure_change(merge, &target, reads_target);
 }
 
@@ -247,8 +233,8 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
             .detail("The name is used both as MERGE target table and data source.");
     }
     const Scope& both = scope_of_both(context, target, source);
-    ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
-        TRY(bind_expr(context, *statement.condition, both, ExprPlace::kJoinOn)), "JOIN/ON"));
+    ExprPtr condition =
+        TRY(bind_boolean(context, *statement.condition, both, ExprPlace::kJoinOn, "JOIN/ON"));
     Scope& target_only = context.new_scope();
     target_only.append(target);
     target_only.beside = &source;
@@ -269,10 +255,12 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     JoinKind kind = inserts(*merge) ? JoinKind::kLeft : JoinKind::kInner;
     if (by_source) {
         kind = inserts(*merge) ? JoinKind::kFull : JoinKind::kRight;
-        source_rows = with_source_marker(std::move(source_rows), marker);
+        // The marker is NULL only where the outer join finds no source row.
+        source_rows =
+            with_column(std::move(source_rows), {marker, make_constant(Value::boolean(true))});
     }
     LogicalPtr joined = join_pair(kind, std::move(source_rows), std::move(target_rows));
-    split_conjunction(std::move(condition), static_cast<LogicalJoin&>(*joined).conditions);
+    split_conjunction(std::move(condition), joined->as<LogicalJoin>().conditions);
     merge->children.push_back(std::move(joined));
     TRY(ViewChange(context, *merge, &target.tables.front(), nullptr)
             .rewrite_merge([&](const ScopeTable& base, bool reads_target) {

@@ -37,8 +37,7 @@ void show_old_row(BindContext& context, LogicalModify& modify, ScopeTable& entry
     if (modify.kind != LogicalKind::kInsert) {
         row = entry.scan ? &entry.scan->columns : &entry.family->columns;
         if (entry.system) entry.system = row;
-    } else if (static_cast<LogicalInsert&>(modify).conflict.action ==
-               ConflictClause::Action::kUpdate) {
+    } else if (modify.as<LogicalInsert>().conflict.action == ConflictClause::Action::kUpdate) {
         *row = row_columns(context, *modify.table);
         for (const ScanColumn& column : *row)
             context.uses.remember_source(column.id, modify.table->oid, column.number);

@@ -32,9 +32,9 @@ Status bind_virtual_checks(BindContext& context, LogicalModify& modify) {
     for (const ScanColumn& each : modify.row)
         if (const ColumnDescriptor& column = table.column(each.number);
             is_virtual_column(column) && column.not_null)
-            modify.checks.push_back({RowCheck::Kind::kNotNull, column.name,
-                                     make_expr(ExprKind::kIsNotNull, {type_oid::kBool},
-                                               expr_list(make_column(each.id, each.type)))});
+            modify.checks.push_back(
+                {RowCheck::Kind::kNotNull, column.name,
+                 make_predicate(ExprKind::kIsNotNull, make_column(each.id, each.type))});
     for (RowCheck& check : modify.checks)
         if (check.kind == RowCheck::Kind::kConstraint || check.kind == RowCheck::Kind::kNotNull)
             check.condition =

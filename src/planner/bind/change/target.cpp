@@ -71,8 +71,7 @@ void note_written(BindContext& context, const LogicalModify& change) {
     const bool inserts = change.kind == LogicalKind::kInsert;
     (inserts ? used.inserted : used.updated).insert(change.given.begin(), change.given.end());
     if (!inserts) return;
-    for (const AssignmentTarget& target :
-         static_cast<const LogicalInsert&>(change).conflict.assignments)
+    for (const AssignmentTarget& target : change.as<LogicalInsert>().conflict.assignments)
         used.updated.insert(target.number);
 }
 
@@ -96,11 +95,11 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
     note_written(context, change);
     const bool deletes = change.kind == LogicalKind::kDelete;
     if (deletes || change.kind == LogicalKind::kUpdate ||
-        (conflict && !static_cast<LogicalInsert&>(change).conflict.assignments.empty()))
+        (conflict && !change.as<LogicalInsert>().conflict.assignments.empty()))
         TRY(check_publishable_change(context, *change.table, deletes));
-    if (conflict) TRY(bind_arbiters(context, *conflict, static_cast<LogicalInsert&>(change)));
+    if (conflict) TRY(bind_arbiters(context, *conflict, change.as<LogicalInsert>()));
     if (change.kind == LogicalKind::kDelete) {
-        auto& erase = static_cast<LogicalDelete&>(change);
+        auto& erase = change.as<LogicalDelete>();
         erase.mark = mark_target(context, *target, RowLockStrength::kUpdate);
         erase.row = erase.mark.columns;
         std::erase_if(erase.row, [](const ScanColumn& column) { return column.number < 0; });
@@ -109,7 +108,7 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
         return context.policies.secure_change(change, target, reads_target);
     }
     if (change.kind == LogicalKind::kUpdate) {
-        auto& update = static_cast<LogicalUpdate&>(change);
+        auto& update = change.as<LogicalUpdate>();
         // As in PostgreSQL, updating a key column takes the stronger row lock.
         const bool changes_key = std::ranges::any_of(change.given, [&](std::int16_t column) {
             return is_key_column(*change.table, column);

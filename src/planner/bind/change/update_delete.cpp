@@ -11,28 +11,35 @@
 #include "planner/bind/from/relations.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/views/view_change.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
 
-/// Binds FROM of UPDATE or USING of DELETE. The target is in scope, but LATERAL must not reference it.
-Result<LogicalPtr> bind_from_with_target(BindContext& context, ast::List<const ast::TableRef*> from,
-                                         Scope& scope) {
-    scope.tables.front().unreachable = true;
-    LogicalPtr plan = TRY(bind_from(context, from, scope));
-    scope.tables.front().unreachable = false;
-    return plan;
-}
-
-/// Adds a filter for the WHERE clause on top of `plan`.
-Result<LogicalPtr> keep_where(BindContext& context, const ast::Expr& where, LogicalPtr plan,
-                              const Scope& scope) {
-    ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
-        TRY(bind_expr(context, where, scope, ExprPlace::kWhere)), "WHERE"));
-    auto filter = std::make_unique<LogicalFilter>();
-    split_conjunction(std::move(condition), filter->conditions);
-    filter->children.push_back(std::move(plan));
-    return LogicalPtr(std::move(filter));
+/// Binds the target of UPDATE or DELETE, its FROM or USING, and its WHERE clause into `change` and its child. Returns
+/// the scope of the other clauses.
+Result<Scope*> bind_changed_relation(BindContext& context, const ast::RelationRef& relation,
+                                     ast::List<const ast::TableRef*> from, const ast::Expr* where,
+                                     LogicalModify& change) {
+    change.only = relation.only;
+    change.alias =
+        relation.alias.name.empty() ? change.table->name : std::string(relation.alias.name);
+    Scope& scope = context.new_scope(context.rules->outer_scope());
+    LogicalPtr plan = context.rules->join_target_to_outer_rows(
+        TRY(bind_relation_ref(context, relation, scope, change.table->oid)));
+    if (!from.empty()) {
+        // The target is in scope, but LATERAL must not reference it.
+        scope.tables.front().unreachable = true;
+        LogicalPtr others = TRY(bind_from(context, from, scope));
+        scope.tables.front().unreachable = false;
+        plan = join_pair(JoinKind::kInner, std::move(plan), std::move(others));
+    }
+    if (where) {
+        ExprPtr condition = TRY(bind_boolean(context, *where, scope, ExprPlace::kWhere, "WHERE"));
+        plan = filter_by(std::move(plan), std::move(condition));
+    }
+    change.children.push_back(std::move(plan));
+    return &scope;
 }
 
 }  // namespace
@@ -44,18 +51,8 @@ Result<BoundStatement> bind_update(BindContext& context, const ast::UpdateStatem
         with_ancestor_identities(update->table, context.environment.catalog);
     const RelationDescriptor& table = *with_defaults;
     context.uses.access(table.oid).needed |= privilege::kUpdate;
-    update->only = statement.relation->only;
-    update->alias = statement.relation->alias.name.empty()
-                        ? table.name
-                        : std::string(statement.relation->alias.name);
-    Scope& scope = context.new_scope(context.rules->outer_scope());
-    LogicalPtr plan = context.rules->join_target_to_outer_rows(
-        TRY(bind_relation_ref(context, *statement.relation, scope, table.oid)));
-
-    if (!statement.from.empty())
-        plan = join_pair(JoinKind::kInner, std::move(plan),
-                         TRY(bind_from_with_target(context, statement.from, scope)));
-    if (statement.where) plan = TRY(keep_where(context, *statement.where, std::move(plan), scope));
+    Scope& scope = *TRY(bind_changed_relation(context, *statement.relation, statement.from,
+                                              statement.where, *update));
     update->assignments = TRY(bind_assignments(context, statement.assignments, table, scope));
     for (const AssignmentTarget& target : update->assignments)
         update->given.push_back(target.number);
@@ -63,7 +60,6 @@ Result<BoundStatement> bind_update(BindContext& context, const ast::UpdateStatem
     update->row = row_columns(context, table);
 
     show_written_row(context, *update, scope);
-    update->children.push_back(std::move(plan));
     BoundStatement bound;
     TRY(bind_returning(context, statement.returning, *update, scope, bound));
     TRY(ViewChange(context, *update, &scope.tables.front(), nullptr).rewrite());
@@ -75,21 +71,8 @@ Result<BoundStatement> bind_delete(BindContext& context, const ast::DeleteStatem
     auto erase = std::make_unique<LogicalDelete>();
     erase->table = TRY(find_target(context, statement.relation->name, TriggerDescriptor::kDelete));
     context.uses.access(erase->table->oid).needed |= privilege::kDelete;
-    erase->only = statement.relation->only;
-    erase->alias = statement.relation->alias.name.empty()
-                       ? erase->table->name
-                       : std::string(statement.relation->alias.name);
-    Scope& scope = context.new_scope(context.rules->outer_scope());
-    LogicalPtr plan = context.rules->join_target_to_outer_rows(
-        TRY(bind_relation_ref(context, *statement.relation, scope, erase->table->oid)));
-
-    if (!statement.using_tables.empty()) {
-        plan = join_pair(JoinKind::kInner, std::move(plan),
-                         TRY(bind_from_with_target(context, statement.using_tables, scope)));
-    }
-    if (statement.where) plan = TRY(keep_where(context, *statement.where, std::move(plan), scope));
-
-    erase->children.push_back(std::move(plan));
+    Scope& scope = *TRY(bind_changed_relation(context, *statement.relation, statement.using_tables,
+                                              statement.where, *erase));
     BoundStatement bound;
     TRY(bind_returning(context, statement.returning, *erase, scope, bound));
 

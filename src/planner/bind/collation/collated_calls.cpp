@@ -126,7 +126,7 @@ Result<bool> use_collated_search(ExprPtr& call, Sensitivity sensitivity,
     call->children.push_back(make_constant(Value::text(keys.effective(arguments)->name)));
     call->payload = FunctionCall{Registry::instance().scalar(search)};
     if (name.ends_with("nlike") || name == "notlike")
-        call = make_expr(ExprKind::kNot, {type_oid::kBool}, expr_list(std::move(call)));
+        call = make_predicate(ExprKind::kNot, std::move(call));
     return true;
 }
 
@@ -177,10 +177,9 @@ void use_regex_ctype(std::span<ExprPtr> operands, const DerivedCollation& argume
         if (is_ascii(text) && text.find('\\') == text.npos && text.find("[:") == text.npos) return;
     }
     constexpr Oid kConcatenate = 1258;
-    pattern =
-        make_expr(ExprKind::kFunction, {type_oid::kText},
-                  expr_list(make_constant(Value::text(kAsciiCtypeDirector)), std::move(pattern)));
-    pattern->payload = FunctionCall{Registry::instance().scalar(kConcatenate)};
+    pattern = make_function_call(
+        {Registry::instance().scalar(kConcatenate)}, {type_oid::kText},
+        expr_list(make_constant(Value::text(kAsciiCtypeDirector)), std::move(pattern)));
 }
 
 /// Returns the routine whose parameters have the collation of the arguments, or null if the called one is right.
@@ -225,7 +224,7 @@ Status collate_distinct(Expr& call, std::span<const DerivedCollation> arguments,
     }
     if (!needs_keys) return {};
     // The keys would come from another evaluation than the arguments.
-    if (volatility_of(call) == Volatility::kVolatile) {
+    if (is_volatile(call)) {
         if (!is_nondeterministic) return {};
         return not_supported(
             "DISTINCT over a volatile expression with a nondeterministic collation", call.location);

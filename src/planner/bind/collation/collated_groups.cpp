@@ -9,12 +9,6 @@ namespace {
 
 constexpr Type kRowCount{type_oid::kInt8};
 
-LogicalPtr project_only(const std::vector<OutputColumn>& columns, LogicalPtr input) {
-    auto project = make_above<LogicalProject>(std::move(input));
-    for (const OutputColumn& column : columns) project->items.push_back(pass_through(column));
-    return project;
-}
-
 /// Adds a column to a UNION ALL of two inputs, which is NULL in the rows of the left input.
 OutputColumn add_side_column(LogicalSetOperation& both, BindContext& context) {
     for (std::size_t side = 0; side < 2; ++side) {
@@ -46,7 +40,7 @@ LogicalPtr filter_by_counts(LogicalPtr plan, std::vector<ExprPtr> keys, bool is_
                             BindContext& context) {
     constexpr Oid kCountValues = 2147;
     const Registry& registry = Registry::instance();
-    const OutputColumn side = add_side_column(static_cast<LogicalSetOperation&>(*plan), context);
+    const OutputColumn side = add_side_column(plan->as<LogicalSetOperation>(), context);
     auto window = make_above<LogicalWindow>(std::move(plan));
     window->window.partition = std::move(keys);
     window->window.order.push_back({make_column(side), false, true});
@@ -58,7 +52,7 @@ LogicalPtr filter_by_counts(LogicalPtr plan, std::vector<ExprPtr> keys, bool is_
                         expr_list(make_column(side)), context);
     auto filter = make_above<LogicalFilter>(std::move(window));
     filter->conditions = expr_list(
-        make_expr(ExprKind::kIsNull, {type_oid::kBool}, expr_list(make_column(side))),
+        make_predicate(ExprKind::kIsNull, make_column(side)),
         make_comparison(is_intersect ? "<=" : ">", make_column(number), make_column(matches)));
     if (!all)
         filter->conditions.push_back(
@@ -70,18 +64,16 @@ LogicalPtr filter_by_counts(LogicalPtr plan, std::vector<ExprPtr> keys, bool is_
 
 Status collate_groups(LogicalPtr& plan, std::span<const DerivedCollation> groups,
                       const CollationKeys& keys, BindContext& context) {
-    auto& aggregate = static_cast<LogicalAggregate&>(*plan);
+    auto& aggregate = plan->as<LogicalAggregate>();
     std::vector<ProjectItem> outputs;
     for (std::size_t i = 0; i < groups.size(); ++i) {
         ProjectItem& group = aggregate.groups[i];
         ExprPtr key = group.expr->clone();
         if (!TRY(keys.replace_key(key, groups[i], KeyUse::kEquality))) continue;
-        if (volatility_of(*group.expr) == Volatility::kVolatile)
+        if (is_volatile(*group.expr))
             return not_supported("GROUP BY a volatile expression with a nondeterministic collation",
                                  group.expr->location);
-        if (outputs.empty())
-            for (const OutputColumn& column : typed_output_columns(aggregate))
-                outputs.push_back(pass_through(column));
+        if (outputs.empty()) outputs = pass_through(typed_output_columns(aggregate));
         const Type type = group.expr->type;
         ExprPtr member = make_expr(ExprKind::kAggregate, type, expr_list(group.expr->clone()));
         member->payload = AggregateCall{Registry::instance().aggregates("any_value").front()};
@@ -90,17 +82,14 @@ Status collate_groups(LogicalPtr& plan, std::span<const DerivedCollation> groups
         group.expr = std::move(key);
         group.column = context.new_output("", group.expr->type);
     }
-    if (outputs.empty()) return {};
-    auto project = make_above<LogicalProject>(std::move(plan));
-    project->items = std::move(outputs);
-    plan = std::move(project);
+    if (!outputs.empty()) plan = project_above(std::move(plan), std::move(outputs));
     return {};
 }
 
 Status collate_set_operation(LogicalPtr& plan, std::span<const DerivedCollation> columns,
                              const CollationKeys& keys, BindContext& context) {
     using Op = LogicalSetOperation::Op;
-    auto& set = static_cast<LogicalSetOperation&>(*plan);
+    auto& set = plan->as<LogicalSetOperation>();
     std::vector<ExprPtr> compared;
     bool has_keys = false;
     for (std::size_t i = 0; i < columns.size(); ++i) {
@@ -117,9 +106,10 @@ Status collate_set_operation(LogicalPtr& plan, std::span<const DerivedCollation>
         plan = std::move(distinct);
         return {};
     }
-    const std::vector<OutputColumn> outputs = set.columns;
-    plan = project_only(outputs, filter_by_counts(std::move(plan), std::move(compared),
-                                                  op == Op::kIntersect, all, context));
+    std::vector<ProjectItem> outputs = pass_through(set.columns);
+    plan =
+        filter_by_counts(std::move(plan), std::move(compared), op == Op::kIntersect, all, context);
+    plan = project_above(std::move(plan), std::move(outputs));
     return {};
 }
 

@@ -26,10 +26,11 @@ ExprPtr collation_key_of(Oid function, ExprPtr value, std::string_view rule) {
 }  // namespace
 
 ExprPtr call_collation_function(Oid function, ExprPtr value, std::string_view rule) {
-    ExprPtr call = make_expr(ExprKind::kFunction, {value->type.oid}, {}, value->location);
-    if (function == collation_function::kMark || function == collation_function::kOfKey)
-        call->type = value->type;
-    call->payload = FunctionCall{Registry::instance().scalar(function)};
+    const bool keeps_modifier =
+        function == collation_function::kMark || function == collation_function::kOfKey;
+    ExprPtr call = make_function_call({Registry::instance().scalar(function)},
+                                      keeps_modifier ? value->type : Type{value->type.oid}, {},
+                                      value->location);
     call->children.push_back(std::move(value));
     if (!rule.empty()) call->children.push_back(make_constant(Value::text(rule)));
     return call;

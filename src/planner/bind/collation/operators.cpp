@@ -62,7 +62,7 @@ Status Collations::rewrite_values(LogicalValues& values) {
 }
 
 Status Collations::rewrite_aggregate(LogicalPtr& plan) {
-    auto& op = static_cast<LogicalAggregate&>(*plan);
+    auto& op = plan->as<LogicalAggregate>();
     std::vector<Derived> groups;
     for (ProjectItem& item : op.groups) {
         TRY(name_column(item.column.id, item.expr));
@@ -95,7 +95,7 @@ Result<Collations::Derived> Collations::unite(const std::vector<std::vector<Colu
 }
 
 Status Collations::rewrite_set_operation(LogicalPtr& plan) {
-    auto& op = static_cast<LogicalSetOperation&>(*plan);
+    auto& op = plan->as<LogicalSetOperation>();
     std::vector<Derived> all;
     for (const OutputColumn& column : op.columns) {
         Derived derived = TRY(unite(op.inputs, all.size(), column.type.oid));
@@ -130,7 +130,7 @@ Status Collations::rewrite_change(LogicalModify& change) {
     learn(*change.table, change.row);
     learn(*change.table, change.returning.existing);
     if (change.kind == LogicalKind::kInsert)
-        learn(*change.table, static_cast<LogicalInsert&>(change).conflict.excluded);
+        learn(*change.table, change.as<LogicalInsert>().conflict.excluded);
     // RETURNING columns need collations too, because a WITH query exposes them.
     std::vector<ProjectItem> returned = std::exchange(change.returning.items, {});
     Status status = rewrite_expressions(change);
@@ -151,11 +151,9 @@ Status Collations::rewrite_expressions(LogicalOp& op) {
 Status Collations::rewrite_plan(LogicalPtr& plan) {
     TRY(check_stack_depth());
     LogicalOp& op = *plan;
-    if (op.kind == LogicalKind::kCte)
-        ctes_[static_cast<LogicalCte&>(op).cte] = static_cast<LogicalCte&>(op).columns;
+    if (op.kind == LogicalKind::kCte) ctes_[op.as<LogicalCte>().cte] = op.as<LogicalCte>().columns;
     if (op.kind == LogicalKind::kRecursive)
-        ctes_[static_cast<LogicalRecursive&>(op).cte] =
-            static_cast<LogicalRecursive&>(op).inputs[0];
+        ctes_[op.as<LogicalRecursive>().cte] = op.as<LogicalRecursive>().inputs[0];
     for (LogicalPtr& child : op.children) TRY(rewrite_plan(child));
     return rewrite_operator(plan);
 }
@@ -165,58 +163,56 @@ Status Collations::rewrite_plan(LogicalPtr& plan) {
     LogicalOp& op = *plan;
     switch (op.kind) {
         case LogicalKind::kScan:
-            learn(*static_cast<LogicalScan&>(op).table, static_cast<LogicalScan&>(op).columns);
+            learn(*op.as<LogicalScan>().table, op.as<LogicalScan>().columns);
             return {};
         case LogicalKind::kVirtualScan:
-            for (const ScanColumn& column : static_cast<LogicalVirtualScan&>(op).columns)
+            for (const ScanColumn& column : op.as<LogicalVirtualScan>().columns)
                 if (Derived::of_type(column.type.oid).strength == Derived::Strength::kDefault)
                     columns_[column.id] = {Derived::Strength::kSystem, find_collation("C.utf8")};
             return {};
         case LogicalKind::kValues:
-            return rewrite_values(static_cast<LogicalValues&>(op));
+            return rewrite_values(op.as<LogicalValues>());
         case LogicalKind::kSetFunction:
         case LogicalKind::kProjectSet:
-            for (SetFunctionItem& item : static_cast<LogicalSetFunction&>(op).items)
-                TRY(rewrite_call(item));
+            for (SetFunctionItem& item : op.as<LogicalSetFunction>().items) TRY(rewrite_call(item));
             return {};
         case LogicalKind::kProject:
-            for (ProjectItem& item : static_cast<LogicalProject&>(op).items)
+            for (ProjectItem& item : op.as<LogicalProject>().items)
                 TRY(name_column(item.column.id, item.expr));
             // A column that keeps its ID no longer holds a key.
-            for (const ProjectItem& item : static_cast<LogicalProject&>(op).items)
+            for (const ProjectItem& item : op.as<LogicalProject>().items)
                 keyed_.erase(item.column.id);
             return {};
         case LogicalKind::kAggregate:
             return rewrite_aggregate(plan);
         case LogicalKind::kWindow:
-            return rewrite_window(static_cast<LogicalWindow&>(op));
+            return rewrite_window(op.as<LogicalWindow>());
         case LogicalKind::kSort:
-            return order_by(static_cast<LogicalSort&>(op).keys, KeyUse::kOrder);
+            return order_by(op.as<LogicalSort>().keys, KeyUse::kOrder);
         case LogicalKind::kLimit:
-            TRY(order_by(static_cast<LogicalLimit&>(op).ties, KeyUse::kEquality));
+            TRY(order_by(op.as<LogicalLimit>().ties, KeyUse::kEquality));
             return rewrite_expressions(op);
         case LogicalKind::kDistinct:
             // With keys that are not its output columns, DISTINCT works like DISTINCT ON.
-            for (ExprPtr& key : static_cast<LogicalDistinct&>(op).keys)
-                static_cast<LogicalDistinct&>(op).first_of_sorted |=
-                    TRY(use_key(key, KeyUse::kEquality));
+            for (ExprPtr& key : op.as<LogicalDistinct>().keys)
+                op.as<LogicalDistinct>().first_of_sorted |= TRY(use_key(key, KeyUse::kEquality));
             return {};
         case LogicalKind::kSetOperation:
             return rewrite_set_operation(plan);
         case LogicalKind::kCteScan: {
-            const auto& scan = static_cast<LogicalCteScan&>(op);
+            const auto& scan = op.as<LogicalCteScan>();
             const std::vector<ColumnId>& source = ctes_[scan.cte];
             for (std::size_t i = 0; i < std::min(source.size(), scan.columns.size()); ++i)
                 columns_[scan.columns[i].id] = of_column(source[i], scan.columns[i].type.oid);
             return {};
         }
         case LogicalKind::kRecursive:
-            return rewrite_recursive(static_cast<LogicalRecursive&>(op));
+            return rewrite_recursive(op.as<LogicalRecursive>());
         case LogicalKind::kInsert:
         case LogicalKind::kUpdate:
         case LogicalKind::kDelete:
         case LogicalKind::kMerge:
-            return rewrite_change(static_cast<LogicalModify&>(op));
+            return rewrite_change(op.as<LogicalModify>());
         // No default: the compiler then reports a new operator, which may compare values itself.
         case LogicalKind::kEmpty:
         case LogicalKind::kFilter:

@@ -1,15 +1,14 @@
 #include "planner/bind/context/form_recorder.h"
 
 #include "planner/bind/query/select_level.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
 
 ExprPtr annotated(ExprKind kind, ExprPtr expr, std::string_view text) {
     Type type = expr->type;
-    std::vector<ExprPtr> child;
-    child.push_back(std::move(expr));
-    ExprPtr with = make_expr(kind, type, std::move(child));
+    ExprPtr with = make_expr(kind, type, expr_list(std::move(expr)));
     with->payload = Value::text(text);
     return with;
 }
@@ -45,8 +44,7 @@ void FormRecorder::record_table(const ast::TableRef& ref, const Scope& scope,
 void FormRecorder::record_level(const SelectLevel& level) {
     QueryRecord* record = current();
     if (!record) return;
-    for (const ProjectItem& item : level.targets)
-        record->targets.push_back({item.column, item.expr->clone()});
+    record->targets = clone_all(level.targets);
     record->visible_targets = level.visible_targets;
     if (level.having) record->having = level.having->clone();
     for (const ProjectItem& group : level.groups) record->groups.push_back(group.expr->clone());

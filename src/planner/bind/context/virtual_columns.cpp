@@ -29,19 +29,13 @@ bool is_null_for_null_row(const Expr& expr) {
 
 void collect_null_extended(const LogicalOp& op, std::set<ColumnId>& out) {
     // SharedSubqueries replaces a FROM item, which can be an outer join, with a scan that has the same ids.
-    if (op.kind == LogicalKind::kCteScan)
-        for (const ColumnId id : output_columns(op)) out.insert(id);
+    if (op.kind == LogicalKind::kCteScan) out.merge(output_column_set(op));
     for (std::size_t side = 0; op.kind == LogicalKind::kJoin && side < 2; ++side) {
-        const JoinKind kind = static_cast<const LogicalJoin&>(op).join;
+        const JoinKind kind = op.as<LogicalJoin>().join;
         if (kind == JoinKind::kFull || kind == (side == 0 ? JoinKind::kRight : JoinKind::kLeft))
             for (const ColumnId id : output_columns(op.child(side))) out.insert(id);
     }
-    for_each_expr(op, [&](const Expr& expr) {
-        walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery)
-                collect_null_extended(*node.get<SubqueryCall>().plan, out);
-        });
-    });
+    for_each_subquery(op, [&](const LogicalOp& plan) { collect_null_extended(plan, out); });
     for (const LogicalPtr& child : op.children) collect_null_extended(*child, out);
 }
 
@@ -49,8 +43,7 @@ ExprPtr if_row_exists(ExprPtr value, Type type, const std::vector<ScanColumn>& r
     if (is_null_for_null_row(*value)) return value;
     const auto marker = std::ranges::find(row, kTableOidColumn, &ScanColumn::number);
     ASSERT(marker != row.end());
-    ExprPtr exists = make_expr(ExprKind::kIsNotNull, {type_oid::kBool},
-                               expr_list(make_column(marker->id, marker->type)));
+    ExprPtr exists = make_predicate(ExprKind::kIsNotNull, make_column(marker->id, marker->type));
     return make_expr(
         ExprKind::kCase, type,
         expr_list(std::move(exists), std::move(value), make_constant(Value::null(type))));

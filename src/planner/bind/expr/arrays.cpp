@@ -5,6 +5,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/native_subscripts.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
 
@@ -24,14 +25,12 @@ Result<ExprPtr> bind_json_path(BindContext& context, ExprPtr json,
 Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, const Scope& scope,
                            ExprPlace place, Oid wanted) {
     std::vector<ExprPtr> elements;
-    std::vector<const Expr*> all;
     bool nested = false;
     for (const ast::Expr* element : array.elements) {
         const auto* inner = element->try_as<ast::ArrayExpr>();
         nested = nested || inner;
         elements.push_back(inner ? TRY(bind_array(context, *inner, scope, place, wanted))
                                  : TRY(bind_expr(context, *element, scope, place)));
-        all.push_back(elements.back().get());
         const TypeInfo& type = type_info(elements.back()->type.oid);
         nested = nested || (type.element != kInvalidOid && type.name.starts_with('_'));
     }
@@ -42,9 +41,8 @@ Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, co
             if (type_info(wanted).category == 'A') break;
             elements[i] = TRY(context.coercer.coerce(
                 std::move(elements[i]), {type_info(wanted).array}, CastContext::kExplicit));
-            all[i] = elements[i].get();
         }
-        Oid type = TRY(context.coercer.common_type(all, "ARRAY"));
+        Oid type = TRY(context.coercer.common_type(condition_list(elements), "ARRAY"));
         for (ExprPtr& element : elements)
             element = TRY(context.coercer.coerce_to_common(std::move(element), type, "ARRAY"));
         return make_expr(ExprKind::kArray, {type}, std::move(elements), array.location);
@@ -56,7 +54,7 @@ Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, co
                 .hint("Explicitly cast to the desired type, for example ARRAY[]::integer[].")
                 .at(array.location);
         }
-        type = TRY(context.coercer.common_type(all, "ARRAY"));
+        type = TRY(context.coercer.common_type(condition_list(elements), "ARRAY"));
     }
     Oid array_type = type_info(type).array;
     if (array_type == kInvalidOid) {
@@ -105,6 +103,13 @@ Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::Indirection
     return make_expr(ExprKind::kArray, path_type, std::move(path), steps[0].location);
 }
 
+Error no_subscripts(Type type, int location) {
+    return error(SqlState::kDatatypeMismatch,
+                 "cannot subscript type {} because it does not support subscripting",
+                 format_type(type))
+        .at(location);
+}
+
 Oid geometric_element_type(Oid type) {
     constexpr Oid kPoint = 600, kSegment = 601, kBox = 603, kLine = 628;
     if (type == kPoint || type == kLine) return type_oid::kFloat8;
@@ -121,9 +126,8 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
         if (slice)
             return Error(SqlState::kFeatureNotSupported,
                          "slices of fixed-length arrays not implemented");
-        std::vector<ExprPtr> whole;
-        whole.push_back(std::move(operand));
-        operand = TRY(call_builtin(context, "aerolith_fixed_array", std::move(whole), location));
+        operand = TRY(
+            call_builtin(context, "aerolith_fixed_array", expr_list(std::move(operand)), location));
     }
     if (has_native_subscript(operand->type))
         return bind_native_subscript(context, std::move(operand), steps, nullptr, scope, place);
@@ -131,12 +135,7 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
     const TypeInfo& info = type_info(array_type.oid);
     if (array_type.oid == type_oid::kJsonb)
         return bind_json_path(context, std::move(operand), steps, scope, place);
-    if (info.category != 'A') {
-        return error(SqlState::kDatatypeMismatch,
-                     "cannot subscript type {} because it does not support subscripting",
-                     format_type({array_type.oid}))
-            .at(location);
-    }
+    if (info.category != 'A') return no_subscripts({array_type.oid}, location);
     if (std::ssize(steps) > kMaxArrayDimensions) return too_many_dimensions(steps.size());
     std::vector<ExprPtr> children;
     children.push_back(std::move(operand));
@@ -153,11 +152,9 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
         }
         children.push_back(TRY(subscript(step.upper)));
     }
-    ExprPtr bound =
-        make_expr(ExprKind::kSubscript, slice ? array_type : Type{info.element, array_type.typmod},
-                  std::move(children), location);
-    bound->payload = slice;
-    return bound;
+    return make_expr(ExprKind::kSubscript,
+                     slice ? array_type : Type{info.element, array_type.typmod},
+                     std::move(children), location, slice);
 }
 
 }  // namespace aerolith

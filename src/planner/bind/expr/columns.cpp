@@ -109,11 +109,8 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         return no_such_column("", column, scope, ref.location);
     }
     if (ref.parts.size() > 3) {
-        std::string full;
-        for (std::string_view part : ref.parts)
-            full += (full.empty() ? "" : ".") + std::string(part);
         return error(SqlState::kFeatureNotSupported,
-                     "cross-database references are not implemented: {}", full)
+                     "cross-database references are not implemented: {}", fmt::join(ref.parts, "."))
             .at(ref.location);
     }
     std::string_view alias = ref.parts[ref.parts.size() - 2];
@@ -126,9 +123,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
     const ScopeColumn* match = nullptr;
     for (const ScopeColumn& candidate : found.table->columns) {
         if (candidate.name != column) continue;
-        if (match)
-            return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous", column)
-                .at(ref.location);
+        if (match) return ambiguous_column(column, ref.location);
         match = &candidate;
     }
     const SystemColumn* system = match ? nullptr : find_system_column(column);
@@ -196,12 +191,8 @@ Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
     Result<ExprPtr> column = bind_query_column(context, ref, scope, place);
     if (column.ok()) {
         if (variables->conflict() == Variables::Conflict::kColumn) return column;
-        std::string name;
-        for (std::string_view part : ref.parts)
-            name += (name.empty() ? "" : ".") + std::string(part);
-        return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous", name)
-            .detail("It could refer to either a PL/pgSQL variable or a table column.")
-            .at(ref.location);
+        return ambiguous_column(fmt::format("{}", fmt::join(ref.parts, ".")), ref.location)
+            .detail("It could refer to either a PL/pgSQL variable or a table column.");
     }
     const SqlState state = column.error().state();
     if (state != SqlState::kUndefinedColumn && state != SqlState::kUndefinedTable) return column;
@@ -306,9 +297,8 @@ ExprPtr variable_value(const Variables::Variable& variable, int location, bool i
     std::vector<ExprPtr> fields;
     RowCall row;
     auto add = [&](const Variables::Place& place) {
-        auto field = std::make_unique<Expr>(ExprKind::kParameter, place.type, location);
-        field->payload = ParameterRef{place.parameter, place.collation};
-        fields.push_back(std::move(field));
+        fields.push_back(make_expr(ExprKind::kParameter, place.type, {}, location,
+                                   ParameterRef{place.parameter, place.collation}));
     };
     for (const Variables::Place& place : variable.places) {
         add(place);
@@ -320,9 +310,8 @@ ExprPtr variable_value(const Variables::Variable& variable, int location, bool i
         add(*variable.existence);
     }
     row.alias = variable.name;
-    ExprPtr record = make_expr(ExprKind::kRow, {variable.row_type}, std::move(fields), location);
-    record->payload = std::move(row);
-    return record;
+    return make_expr(ExprKind::kRow, {variable.row_type}, std::move(fields), location,
+                     std::move(row));
 }
 
 }  // namespace aerolith

@@ -18,6 +18,7 @@
 #include "planner/bind/query/current_of.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/xml/xml.h"
+#include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -40,8 +41,8 @@ Result<ExprPtr> bind_parameter(BindContext& context, const ast::Param& expr) {
             .at(expr.location);
     auto index = static_cast<std::uint32_t>(number - 1);
     Oid type = TRY(context.parameters.type_of(index, expr.location));
-    auto parameter = std::make_unique<Expr>(ExprKind::kParameter, Type{type}, expr.location);
-    parameter->payload = ParameterRef{index};
+    ExprPtr parameter =
+        make_expr(ExprKind::kParameter, {type}, {}, expr.location, ParameterRef{index});
     if (context.parameters.are_client_supplied()) return with_domain_checks(std::move(parameter));
     return parameter;
 }
@@ -63,8 +64,9 @@ Result<ExprPtr> bind_null_test(BindContext& context, const ast::NullTest& test, 
     const ExprPtr row = let.share(std::move(child.front()));
     std::vector<ExprPtr> tests;
     for (std::size_t i = 0; i < fields.size(); ++i) {
-        tests.push_back(make_expr(kind, {type_oid::kBool}, {}, test.location));
-        tests.back()->children.push_back(field_of(row->clone(), i, fields[i], test.location));
+        ExprPtr field = field_of(row->clone(), i, fields[i], test.location);
+        tests.push_back(
+            make_expr(kind, {type_oid::kBool}, expr_list(std::move(field)), test.location));
     }
     return std::move(let).around(conjunction(std::move(tests)));
 }
@@ -108,14 +110,11 @@ Result<ExprPtr> bind_boolean_test(BindContext& context, const ast::BooleanTest& 
     static constexpr std::string_view kNames[] = {"IS TRUE",      "IS NOT TRUE", "IS FALSE",
                                                   "IS NOT FALSE", "IS UNKNOWN",  "IS NOT UNKNOWN"};
     std::vector<ExprPtr> child;
-    child.push_back(
-        TRY(context.coercer.coerce_to_boolean(TRY(bind_expr(context, *test.operand, scope, place)),
-                                              kNames[static_cast<int>(test.test)])));
+    child.push_back(TRY(
+        bind_boolean(context, *test.operand, scope, place, kNames[static_cast<int>(test.test)])));
     TRY(context.set_calls.reject_boolean_calls_since(calls, kNames[static_cast<int>(test.test)]));
-    ExprPtr bound =
-        make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, std::move(child), test.location);
-    bound->payload = static_cast<BooleanTestKind>(test.test);
-    return bound;
+    return make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, std::move(child), test.location,
+                     static_cast<BooleanTestKind>(test.test));
 }
 
 Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const Scope& scope,
@@ -134,8 +133,7 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
                                           TRY(bind_expr(context, *when.condition, scope, place)),
                                           context.coercer, when.location));
         } else {
-            condition = TRY(context.coercer.coerce_to_boolean(
-                TRY(bind_expr(context, *when.condition, scope, place)), "CASE/WHEN"));
+            condition = TRY(bind_boolean(context, *when.condition, scope, place, "CASE/WHEN"));
         }
         TRY(context.set_calls.reject_boolean_calls_since(before, "CASE/WHEN"));
         children.push_back(std::move(condition));
@@ -161,8 +159,8 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
         all.push_back(std::move(results[i]));
     }
     all.push_back(std::move(results.back()));
-    ExprPtr bound = make_expr(ExprKind::kCase, {type, typmod}, std::move(all), expr.location);
-    bound->payload = expr.operand != nullptr;
+    ExprPtr bound = make_expr(ExprKind::kCase, {type, typmod}, std::move(all), expr.location,
+                              expr.operand != nullptr);
     return std::move(let).around(std::move(bound));
 }
 
@@ -170,14 +168,11 @@ Result<ExprPtr> bind_common(BindContext& context, ExprKind kind, ast::ExprList a
                             std::string_view name, const Scope& scope, ExprPlace place,
                             int location) {
     std::vector<ExprPtr> children;
-    std::vector<const Expr*> all;
     const SetCalls calls = context.set_calls;
-    for (const ast::Expr* argument : arguments) {
+    for (const ast::Expr* argument : arguments)
         children.push_back(TRY(bind_expr(context, *argument, scope, place)));
-        all.push_back(children.back().get());
-    }
     if (kind == ExprKind::kCoalesce) TRY(context.set_calls.reject_calls_since(calls, name));
-    Oid type = TRY(context.coercer.common_type(all, name));
+    Oid type = TRY(context.coercer.common_type(condition_list(children), name));
     std::int32_t typmod = children.front()->type.typmod;
     for (ExprPtr& child : children) {
         if (child->type != Type{type, typmod}) typmod = -1;
@@ -210,10 +205,10 @@ Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const
             TRY(bind_array(context, *array, scope, place, type_info(base_type(to).oid).element));
         if (to.oid == type_oid::kOidVector || to.oid == type_oid::kInt2Vector) {
             const Oid elements = type_info(type_info(to.oid).element).array;
-            std::vector<ExprPtr> vector;
-            vector.push_back(TRY(context.coercer.coerce(std::move(operand), {elements},
-                                                        CastContext::kExplicit, cast.location)));
-            return call_builtin(context, "aerolith_vector", std::move(vector), cast.location);
+            operand = TRY(context.coercer.coerce(std::move(operand), {elements},
+                                                 CastContext::kExplicit, cast.location));
+            return call_builtin(context, "aerolith_vector", expr_list(std::move(operand)),
+                                cast.location);
         }
     } else {
         operand = TRY(bind_expr(context, *cast.operand, scope, place));
@@ -225,10 +220,8 @@ Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const
     if (!by || by->function < kFirstUserOid) context.symbols.note_use({to.oid});
     if (operand->type.oid == to.oid && operand->type.typmod >= 0 && to.typmod < 0) {
         // The value stays the same, but a column that is derived from it must not inherit the modifier.
-        std::vector<ExprPtr> child;
-        child.push_back(std::move(operand));
-        operand = make_expr(ExprKind::kRelabel, to, std::move(child), cast.location);
-        operand->payload = true;
+        operand =
+            make_expr(ExprKind::kRelabel, to, expr_list(std::move(operand)), cast.location, true);
     }
     return context.coercer.coerce(std::move(operand), to, CastContext::kExplicit, cast.location);
 }
@@ -246,53 +239,33 @@ Result<ExprPtr> bind_collate(BindContext& context, const ast::CollateExpr& colla
 }
 
 Result<ExprPtr> bind_sql_value(BindContext& context, const ast::SqlValueFunction& function) {
-    using Kind = ast::SqlValueKind;
     struct Form {
-        std::string_view function;
-        Type cast;
+        std::string_view keyword, function;
+        Oid type;
     };
-    Form form;
-    switch (function.value) {
-        case Kind::kCurrentDate:
-            form = {"now", {type_oid::kDate}};
-            break;
-        case Kind::kCurrentTime:
-            form = {"now", {type_oid::kTimetz, function.precision}};
-            break;
-        case Kind::kCurrentTimestamp:
-            form = {"now", {type_oid::kTimestamptz, function.precision}};
-            break;
-        case Kind::kLocalTime:
-            form = {"now", {type_oid::kTime, function.precision}};
-            break;
-        case Kind::kLocalTimestamp:
-            form = {"now", {type_oid::kTimestamp, function.precision}};
-            break;
-        case Kind::kCurrentRole:
-        case Kind::kCurrentUser:
-        case Kind::kUser:
-            form = {"current_user", {type_oid::kName}};
-            break;
-        case Kind::kSessionUser:
-            form = {"session_user", {type_oid::kName}};
-            break;
-        case Kind::kCurrentCatalog:
-            form = {"current_database", {type_oid::kName}};
-            break;
-        case Kind::kCurrentSchema:
-            form = {"current_schema", {type_oid::kName}};
-            break;
-    }
-    if (!find_type(form.cast.oid))
+    // In the order of ast::SqlValueKind
+    static constexpr Form kForms[] = {
+        {"CURRENT_DATE", "now", type_oid::kDate},
+        {"CURRENT_TIME", "now", type_oid::kTimetz},
+        {"CURRENT_TIMESTAMP", "now", type_oid::kTimestamptz},
+        {"LOCALTIME", "now", type_oid::kTime},
+        {"LOCALTIMESTAMP", "now", type_oid::kTimestamp},
+        {"CURRENT_ROLE", "current_user", type_oid::kName},
+        {"CURRENT_USER", "current_user", type_oid::kName},
+        {"USER", "current_user", type_oid::kName},
+        {"SESSION_USER", "session_user", type_oid::kName},
+        {"CURRENT_CATALOG", "current_database", type_oid::kName},
+        {"CURRENT_SCHEMA", "current_schema", type_oid::kName},
+    };
+    const Form& form = kForms[static_cast<int>(function.value)];
+    const bool has_precision = form.type != type_oid::kDate && form.type != type_oid::kName;
+    const Type type{form.type, has_precision ? function.precision : -1};
+    if (!find_type(type.oid))
         return not_supported("the type time with time zone", function.location);
     ExprPtr call = TRY(call_builtin(context, form.function, {}, function.location));
-    ExprPtr value = TRY(context.coercer.coerce(std::move(call), form.cast, CastContext::kExplicit,
-                                               function.location));
-    static constexpr std::string_view kNames[] = {
-        "CURRENT_DATE",   "CURRENT_TIME",    "CURRENT_TIMESTAMP", "LOCALTIME",
-        "LOCALTIMESTAMP", "CURRENT_ROLE",    "CURRENT_USER",      "USER",
-        "SESSION_USER",   "CURRENT_CATALOG", "CURRENT_SCHEMA"};
-    std::string text(kNames[static_cast<int>(function.value)]);
+    ExprPtr value = TRY(
+        context.coercer.coerce(std::move(call), type, CastContext::kExplicit, function.location));
+    std::string text(form.keyword);
     if (function.precision >= 0) text += fmt::format("({})", function.precision);
     return context.recorder.verbatim(std::move(value), text);
 }
@@ -414,6 +387,12 @@ Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Sco
     Result<ExprPtr> bound = bind_expr_of_kind(context, expr, scope, place);
     if (bound.ok()) context.uses.note_collation_of((*bound)->type);
     return bound;
+}
+
+Result<ExprPtr> bind_boolean(BindContext& context, const ast::Expr& expr, const Scope& scope,
+                             ExprPlace place, std::string_view construct) {
+    ExprPtr bound = TRY(bind_expr(context, expr, scope, place));
+    return context.coercer.coerce_to_boolean(std::move(bound), construct);
 }
 
 }  // namespace aerolith

@@ -15,4 +15,8 @@ class Scope;
 Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Scope& scope,
                           ExprPlace place);
 
+/// Binds the argument of `construct`, such as WHERE, and coerces it to boolean.
+Result<ExprPtr> bind_boolean(BindContext& context, const ast::Expr& expr, const Scope& scope,
+                             ExprPlace place, std::string_view construct);
+
 }  // namespace aerolith

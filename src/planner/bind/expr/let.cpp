@@ -3,25 +3,12 @@
 #include "planner/logical/operators.h"
 
 namespace aerolith {
-namespace {
-
-bool may_differ_each_time(const Expr& expr) {
-    bool differs = volatility_of(expr) == Volatility::kVolatile;
-    walk(expr, [&](const Expr& node) {
-        if (node.kind == ExprKind::kSubquery)
-            differs = differs || !is_repeatable(*node.get<SubqueryCall>().plan);
-    });
-    return differs;
-}
-
-}  // namespace
 
 ExprPtr Let::share(ExprPtr operand) {
     // Equal calls of a set-returning function become one column later.
-    if (!may_differ_each_time(*operand) || contains_kind(*operand, ExprKind::kSetFunction))
-        return operand;
-    ExprPtr reference = make_expr(ExprKind::kLetValue, operand->type, {}, operand->location);
-    reference->payload = FieldRef{values_.size()};
+    if (is_repeatable(*operand) || contains_kind(*operand, ExprKind::kSetFunction)) return operand;
+    ExprPtr reference = make_expr(ExprKind::kLetValue, operand->type, {}, operand->location,
+                                  FieldRef{values_.size()});
     values_.push_back(std::move(operand));
     return reference;
 }

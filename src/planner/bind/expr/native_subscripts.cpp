@@ -32,10 +32,8 @@ Result<ExprPtr> bind_native_subscript(BindContext& context, ExprPtr whole,
         if (!routine->native || routine->native->name() != name ||
             signature.arguments[0] != type.oid)
             continue;
-        ExprPtr call =
-            make_expr(ExprKind::kFunction, {signature.result}, std::move(arguments), location);
-        call->payload = FunctionCall{.function = TRY(context.coercer.use_function(oid))};
-        return call;
+        return make_function_call({.function = TRY(context.coercer.use_function(oid))},
+                                  {signature.result}, std::move(arguments), location);
     }
     return error(SqlState::kUndefinedFunction,
                  "cannot subscript type {} because function {} was dropped", native.name, name);

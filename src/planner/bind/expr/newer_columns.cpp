@@ -94,10 +94,7 @@ Result<ExprPtr> bind_newer_column(BindContext& context, const ast::ColumnRef& re
         for (const Scope* level = &scope; level && !owner; level = level->parent) {
             for (const ScopeTable& entry : level->tables) {
                 if (!find_newer_column(entry, name)) continue;
-                if (std::exchange(owner, &entry))
-                    return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous",
-                                 name)
-                        .at(ref.location);
+                if (std::exchange(owner, &entry)) return ambiguous_column(name, ref.location);
             }
         }
     }

@@ -8,6 +8,7 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -18,10 +19,9 @@ namespace {
 Result<ExprPtr> record_row_comparison(BindContext& context, std::string_view name,
                                       const ast::RowExpr& left, const ast::RowExpr& right,
                                       const Scope& scope, ExprPlace place) {
-    std::vector<ExprPtr> lefts, rights, rows;
     const OperatorSpec* op = nullptr;
-    lefts = TRY(bind_row_fields(context, left.fields, scope, place));
-    rights = TRY(bind_row_fields(context, right.fields, scope, place));
+    std::vector<ExprPtr> lefts = TRY(bind_row_fields(context, left.fields, scope, place));
+    std::vector<ExprPtr> rights = TRY(bind_row_fields(context, right.fields, scope, place));
     for (std::size_t i = 0; i < lefts.size(); ++i) {
         ExprPtr pair = TRY(
             make_operator(name, std::move(lefts[i]), std::move(rights.at(i)), context.coercer, -1));
@@ -29,11 +29,10 @@ Result<ExprPtr> record_row_comparison(BindContext& context, std::string_view nam
         lefts[i] = std::move(pair->children[0]);
         rights[i] = std::move(pair->children[1]);
     }
-    rows.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(lefts)));
-    rows.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(rights)));
-    ExprPtr comparison = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(rows));
-    comparison->payload = FunctionCall{nullptr, op};
-    return comparison;
+    return make_function_call(
+        {nullptr, op}, {type_oid::kBool},
+        expr_list(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(lefts)),
+                  make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(rights))));
 }
 
 Result<ExprPtr> bind_row_comparison(BindContext& context, std::string_view name,
@@ -74,17 +73,13 @@ Result<ExprPtr> bind_between(BindContext& context, const ast::Operator& op, cons
     ExprPtr test = TRY(range(*op.list[0], *op.list[1]));
     TRY(context.set_calls.reject_boolean_calls_since(calls, negated ? "OR" : "AND"));
     if (!symmetric) return test;
-    std::vector<ExprPtr> two;
-    two.push_back(std::move(test));
-    two.push_back(TRY(range(*op.list[1], *op.list[0])));
-    return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool}, std::move(two),
-                     op.location);
+    ExprPtr reversed = TRY(range(*op.list[1], *op.list[0]));
+    return make_connective(negated ? ExprKind::kAnd : ExprKind::kOr,
+                           expr_list(std::move(test), std::move(reversed)), op.location);
 }
 
 ExprPtr boolean_of(ExprKind kind, ExprPtr operand, int location) {
-    std::vector<ExprPtr> child;
-    child.push_back(std::move(operand));
-    return make_expr(kind, {type_oid::kBool}, std::move(child), location);
+    return make_expr(kind, {type_oid::kBool}, expr_list(std::move(operand)), location);
 }
 
 /// IS [NOT] DISTINCT FROM. Two row constructors are compared field by field.
@@ -114,9 +109,7 @@ Result<ExprPtr> bind_distinct(BindContext& context, const ast::Operator& op, con
         tests.push_back(boolean_of(ExprKind::kDistinct, std::move(equal), op.location));
     }
     if (tests.empty()) tests.push_back(make_constant(Value::boolean(false), op.location));
-    ExprPtr any = tests.size() == 1
-                      ? std::move(tests[0])
-                      : make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(tests), op.location);
+    ExprPtr any = make_connective(ExprKind::kOr, std::move(tests), op.location);
     return negated ? boolean_of(ExprKind::kNot, std::move(any), op.location) : std::move(any);
 }
 
@@ -158,9 +151,8 @@ Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array
         array = TRY(context.coercer.coerce(std::move(array), {wanted}, CastContext::kImplicit));
     }
     children.push_back(std::move(array));
-    ExprPtr bound = make_expr(ExprKind::kAnyAll, {type_oid::kBool}, std::move(children), location);
-    bound->payload = AnyAllCall{resolved.function, resolved.op, all};
-    return bound;
+    return make_expr(ExprKind::kAnyAll, {type_oid::kBool}, std::move(children), location,
+                     AnyAllCall{resolved.function, resolved.op, all});
 }
 
 Result<ExprPtr> bind_in_list(BindContext& context, const ast::Operator& op, const Scope& scope,
@@ -177,9 +169,8 @@ Result<ExprPtr> bind_in_list(BindContext& context, const ast::Operator& op, cons
                 TRY(bind_row_comparison(context, name, op.left->as<ast::RowExpr>(),
                                         item->as<ast::RowExpr>(), scope, place, op.location)));
         }
-        if (parts.size() == 1) return std::move(parts.front());
-        return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool},
-                         std::move(parts), op.location);
+        return make_connective(negated ? ExprKind::kAnd : ExprKind::kOr, std::move(parts),
+                               op.location);
     }
     // Elements without columns become one array when they share a type with the operand, as in
     // PostgreSQL.
@@ -226,9 +217,7 @@ Result<ExprPtr> compare_with_list(BindContext& context, ExprPtr operand,
                 make_operator(name, operand->clone(), std::move(item), context.coercer, location)));
         }
     }
-    if (parts.size() == 1) return std::move(parts.front());
-    return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool}, std::move(parts),
-                     location);
+    return make_connective(negated ? ExprKind::kAnd : ExprKind::kOr, std::move(parts), location);
 }
 
 Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const Scope& scope,
@@ -239,8 +228,7 @@ Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const
     std::vector<ExprPtr> children;
     const SetCalls calls = context.set_calls;
     for (const ast::Expr* argument : expr.arguments) {
-        children.push_back(TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *argument, scope, place)), kNames[op])));
+        children.push_back(TRY(bind_boolean(context, *argument, scope, place, kNames[op])));
     }
     TRY(context.set_calls.reject_boolean_calls_since(calls, kNames[op]));
     return make_expr(kKinds[op], {type_oid::kBool}, std::move(children), expr.location);
@@ -295,12 +283,10 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
             make_operator("=", std::move(left), std::move(right), context.coercer, op.location));
         // The result is the first argument after coercion for the comparison, so 'a' compared with text is text.
         ExprPtr first = equality->children.front()->clone();
-        std::vector<ExprPtr> children;
-        Type type = first->type;
-        children.push_back(std::move(equality));
-        children.push_back(std::move(first));
-        return std::move(let).around(
-            make_expr(ExprKind::kNullIf, type, std::move(children), op.location));
+        const Type type = first->type;
+        return std::move(let).around(make_expr(ExprKind::kNullIf, type,
+                                               expr_list(std::move(equality), std::move(first)),
+                                               op.location));
     }
     const std::size_t known_routines = context.uses.routines().size();
     ExprPtr call = TRY(make_operator(full_name, std::move(left), std::move(right), context.coercer,

@@ -34,13 +34,6 @@ bool has_slice(ast::List<ast::IndirectionStep> steps) {
     return std::ranges::find(steps, Kind::kSlice, &ast::IndirectionStep::kind) != steps.end();
 }
 
-Error no_subscripts(Type type, int location) {
-    return error(SqlState::kDatatypeMismatch,
-                 "cannot subscript type {} because it does not support subscripting",
-                 format_type(type))
-        .at(location);
-}
-
 Result<ExprPtr> bind_steps(BindContext& context, ExprPtr value,
                            ast::List<ast::IndirectionStep> steps, const Scope& scope,
                            ExprPlace place, int location) {
@@ -100,9 +93,8 @@ Result<ExprPtr> assign_json_part(BindContext& context, ExprPtr whole,
     arguments.push_back(std::move(whole));
     arguments.push_back(TRY(convert_part(context, std::move(value), json, target)));
     arguments.push_back(TRY(json_subscripts(context, steps, scope, ExprPlace::kUpdateSource)));
-    ExprPtr call = make_expr(ExprKind::kFunction, json, std::move(arguments), steps[0].location);
-    call->payload = FunctionCall{.function = Registry::instance().scalar(json_function::kAssign)};
-    return call;
+    return make_function_call({.function = Registry::instance().scalar(json_function::kAssign)},
+                              json, std::move(arguments), steps[0].location);
 }
 
 /// Returns a copy of the row with one field replaced.
@@ -124,9 +116,7 @@ Result<ExprPtr> assign_field(BindContext& context, ExprPtr whole, Type type,
         fields.push_back(std::move(field));
         row.names.push_back(known[i].name);
     }
-    ExprPtr changed = make_expr(ExprKind::kRow, type, std::move(fields), target.location);
-    changed->payload = std::move(row);
-    return changed;
+    return make_expr(ExprKind::kRow, type, std::move(fields), target.location, std::move(row));
 }
 
 }  // namespace
@@ -255,10 +245,9 @@ Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
     if (geometric_element_type(type.oid) != kInvalidOid)
         return call_builtin(context, "aerolith_shape_assign", std::move(arguments),
                             target.location);
-    ExprPtr changed = make_expr(ExprKind::kFunction, type, std::move(arguments), target.location);
-    changed->payload = FunctionCall{
-        .function = Registry::instance().scalar(slice ? kArrayAssignSlice : kArrayAssign)};
-    return changed;
+    return make_function_call(
+        {.function = Registry::instance().scalar(slice ? kArrayAssignSlice : kArrayAssign)}, type,
+        std::move(arguments), target.location);
 }
 
 Result<ExprPtr> bind_part_assignment(BindContext& context, const ast::FunctionCall& call,

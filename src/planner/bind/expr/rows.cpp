@@ -6,6 +6,7 @@
 #include "planner/bind/expr/let.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -33,12 +34,10 @@ ExprPtr existence_of(BindContext& context, const ScopeTable& table) {
         return make_column(table.family->columns.back().id, {type_oid::kOid});  // tableoid
     const Type boolean{type_oid::kBool};
     if (ColumnId mark = table.existence_mark()) return make_column(mark, boolean);
-    auto marked = std::make_unique<LogicalProject>();
+    auto marked = make_above<LogicalProject>(std::move(*table.place));
     for (const ScopeColumn& column : table.columns)
-        marked->items.push_back(
-            {{column.id, column.name, column.type}, make_column(column.id, column.type)});
+        marked->items.push_back(pass_through({column.id, column.name, column.type}));
     marked->items.push_back({context.new_output("", boolean), make_constant(Value::boolean(true))});
-    marked->children.push_back(std::move(*table.place));
     *table.place = std::move(marked);
     return make_column(table.existence_mark(), boolean);
 }
@@ -49,12 +48,10 @@ Result<std::vector<ExprPtr>> bind_row_fields(BindContext& context, ast::ExprList
                                              const Scope& scope, ExprPlace place) {
     std::vector<ExprPtr> fields;
     for (const ast::Expr* field : row) {
-        ExprPtr star = TRY(bind_row_star(context, *field, scope, place));
-        if (!star) {
+        if (ExprPtr star = TRY(bind_row_star(context, *field, scope, place)))
+            std::ranges::move(star->children, std::back_inserter(fields));
+        else
             fields.push_back(TRY(bind_expr(context, *field, scope, place)));
-            continue;
-        }
-        for (ExprPtr& inner : star->children) fields.push_back(std::move(inner));
     }
     return fields;
 }
@@ -75,9 +72,8 @@ Result<ExprPtr> bind_row(BindContext& context, const ast::RowExpr& row, const Sc
         fields.push_back(TRY(context.coercer.resolve_unknown_literal(std::move(value))));
     }
     for (std::size_t i = 0; i < fields.size(); ++i) call.names.push_back(fmt::format("f{}", i + 1));
-    ExprPtr bound = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), row.location);
-    bound->payload = std::move(call);
-    return bound;
+    return make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), row.location,
+                     std::move(call));
 }
 
 ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, bool is_value) {
@@ -128,15 +124,11 @@ Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const
         std::string_view schema =
             ref->parts.size() >= 2 ? ref->parts[ref->parts.size() - 2] : std::string_view{};
         Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref->location));
-        if (!found.table) {
-            if (ExprPtr record = TRY(bind_record_variable(context, ref->parts, ref->location)))
-                return record;
-        }
-        if (!found.table)
-            return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"",
-                         alias)
-                .at(ref->location);
-        return whole_row(context, *found.table, ref->location, is_value);
+        if (found.table) return whole_row(context, *found.table, ref->location, is_value);
+        if (ExprPtr record = TRY(bind_record_variable(context, ref->parts, ref->location)))
+            return record;
+        return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"", alias)
+            .at(ref->location);
     }
     const auto* indirection = expr.try_as<ast::Indirection>();
     if (!indirection || indirection->steps.size() != 1 ||
@@ -168,17 +160,13 @@ ExprPtr expand_fields(BindContext& context, const Expr& record, int location) {
                              : field_of(record.clone(), i, known[i], location));
         call.names.push_back(name);
     }
-    ExprPtr all = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), location);
-    all->payload = std::move(call);
-    return all;
+    return make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), location,
+                     std::move(call));
 }
 
 ExprPtr field_of(ExprPtr record, std::size_t position, const RowField& field, int location) {
-    std::vector<ExprPtr> child;
-    child.push_back(std::move(record));
-    ExprPtr value = make_expr(ExprKind::kField, field.type, std::move(child), location);
-    value->payload = FieldRef{position, field.name, field.collation};
-    return value;
+    return make_expr(ExprKind::kField, field.type, expr_list(std::move(record)), location,
+                     FieldRef{position, field.name, field.collation});
 }
 
 Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view field,
@@ -214,26 +202,23 @@ Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view
 }
 
 Result<ExprPtr> bind_row_null_test(ExprPtr row, bool negated, int location) {
-    std::vector<ExprPtr> parts;
+    const auto test = [&](ExprPtr value) {
+        return make_expr(negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
+                         expr_list(std::move(value)), location);
+    };
     // A nested row counts as NULL only if the field itself is NULL. Splitting the test would wrongly recurse into its
     // fields.
     if (std::ranges::any_of(row->children, [](const ExprPtr& field) {
             return field->type.oid == type_oid::kRecord ||
                    type_info(base_type(field->type).oid).kind == 'c';
         })) {
-        parts.push_back(std::move(row));
-        return make_expr(negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
-                         std::move(parts), location);
+        return test(std::move(row));
     }
-    for (std::size_t i = 0; i < row->get<RowCall>().names.size(); ++i) {
-        std::vector<ExprPtr> child;
-        child.push_back(std::move(row->children[i]));
-        parts.push_back(make_expr(negated ? ExprKind::kIsNotNull : ExprKind::kIsNull,
-                                  {type_oid::kBool}, std::move(child), location));
-    }
+    std::vector<ExprPtr> parts;
+    for (std::size_t i = 0; i < row->get<RowCall>().names.size(); ++i)
+        parts.push_back(test(std::move(row->children[i])));
     if (parts.empty()) return make_constant(Value::boolean(true), location);
-    if (parts.size() == 1) return std::move(parts.front());
-    return make_expr(ExprKind::kAnd, {type_oid::kBool}, std::move(parts), location);
+    return make_connective(ExprKind::kAnd, std::move(parts), location);
 }
 
 Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::vector<ExprPtr> left,
@@ -251,9 +236,8 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
         std::vector<ExprPtr> parts;
         parts.reserve(left.size());
         for (std::size_t i = 0; i < left.size(); ++i) parts.push_back(TRY(compare(name, i)));
-        if (parts.size() == 1) return std::move(parts.front());
-        return make_expr(name == "=" ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool},
-                         std::move(parts), location);
+        return make_connective(name == "=" ? ExprKind::kAnd : ExprKind::kOr, std::move(parts),
+                               location);
     }
     std::string strictly(name);
     std::erase(strictly, '=');
@@ -280,24 +264,19 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
         steps.pop_back();
         ExprPtr differs = std::move(steps.back());
         steps.pop_back();
-        std::vector<ExprPtr> unknown, branches;
-        unknown.push_back(differs->clone());
-        branches.push_back(
-            make_expr(ExprKind::kIsNull, {type_oid::kBool}, std::move(unknown), location));
-        branches.push_back(make_constant(Value::null({type_oid::kBool})));
-        branches.push_back(std::move(differs));
-        branches.push_back(std::move(strict));
-        branches.push_back(std::move(result));
+        ExprPtr unknown =
+            make_expr(ExprKind::kIsNull, {type_oid::kBool}, expr_list(differs->clone()), location);
+        auto branches = expr_list(std::move(unknown), make_constant(Value::null({type_oid::kBool})),
+                                  std::move(differs), std::move(strict), std::move(result));
         result = std::move(lets[steps.size() / 2])
                      .around(make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches),
                                        location));
     }
     if (left.size() == 1 || !is_first_repeatable || name.starts_with('~')) return result;
     // Add the condition implied by the first pair, which an index scan can use.
-    std::vector<ExprPtr> both;
-    both.push_back(TRY(compare(name.starts_with('<') ? "<=" : ">=", 0)));
-    both.push_back(std::move(result));
-    return make_expr(ExprKind::kAnd, {type_oid::kBool}, std::move(both), location);
+    ExprPtr implied = TRY(compare(name.starts_with('<') ? "<=" : ">=", 0));
+    return make_connective(ExprKind::kAnd, expr_list(std::move(implied), std::move(result)),
+                           location);
 }
 
 }  // namespace aerolith

@@ -8,6 +8,7 @@
 #include "planner/bind/literal_parameters.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -105,10 +106,8 @@ Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
         parts.push_back(TRY(make_operator(
             link.operator_name.empty() ? "=" : operator_text(link.operator_name),
             std::move(tests[i]), std::move(results[i]), context.coercer, link.location)));
-    ExprPtr comparison = parts.size() == 1
-                             ? std::move(parts.front())
-                             : make_expr(name == "<>" ? ExprKind::kOr : ExprKind::kAnd,
-                                         {type_oid::kBool}, std::move(parts), link.location);
+    ExprPtr comparison = make_connective(name == "<>" ? ExprKind::kOr : ExprKind::kAnd,
+                                         std::move(parts), link.location);
     if (comparison->type.oid != type_oid::kBool) {
         return error(SqlState::kWrongObjectType,
                      "operator {} must return type boolean, not type {}", name,
@@ -129,12 +128,9 @@ Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
         op = pair->call().op;
         fields[i] = std::move(pair->children[0]);
     }
-    std::vector<ExprPtr> sides;
-    sides.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields)));
-    sides.push_back(std::move(query));
-    ExprPtr comparison = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(sides));
-    comparison->payload = FunctionCall{nullptr, op};
-    return comparison;
+    ExprPtr row = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields));
+    return make_function_call({nullptr, op}, {type_oid::kBool},
+                              expr_list(std::move(row), std::move(query)));
 }
 
 /// Removes the select list, ORDER BY and DISTINCT, which do not affect whether the query returns a row. As in
@@ -145,7 +141,7 @@ void simplify_for_exists(LogicalPtr& plan) {
         plan = LogicalPtr(std::move(plan->children[0]));
     if (plan->kind == LogicalKind::kCte) return simplify_for_exists(plan->children[1]);
     if (plan->kind != LogicalKind::kLimit) return;
-    auto& limit = static_cast<LogicalLimit&>(*plan);
+    auto& limit = plan->as<LogicalLimit>();
     if (limit.offset) return;
     limit.with_ties = false;
     limit.ties.clear();
@@ -188,9 +184,7 @@ Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, co
     }
     call.plan = std::shared_ptr<LogicalOp>(std::move(output.plan));
     call.record = output.record;
-    auto expr = std::make_unique<Expr>(ExprKind::kSubquery, type, link.location);
-    expr->payload = std::move(call);
-    return expr;
+    return make_expr(ExprKind::kSubquery, type, {}, link.location, std::move(call));
 }
 
 Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStatement& query,
@@ -212,17 +206,12 @@ Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStateme
     }
     ExprPtr row = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields));
     row->payload = std::move(call);
-    auto project = std::make_unique<LogicalProject>();
+    auto project = make_above<LogicalProject>(std::move(output.plan));
     OutputColumn column = context.new_output("row", row->type);
     project->items.push_back({column, std::move(row)});
-    project->children.push_back(std::move(output.plan));
-    SubqueryCall subquery;
-    subquery.columns.push_back(column.id);
-    subquery.record = output.record;
-    subquery.plan = std::shared_ptr<LogicalOp>(std::move(project));
-    auto expr = std::make_unique<Expr>(ExprKind::kSubquery, Type{type_oid::kRecord}, location);
-    expr->payload = std::move(subquery);
-    return expr;
+    SubqueryCall subquery{
+        SubqueryKind::kScalar, std::move(project), {column.id}, nullptr, output.record};
+    return make_expr(ExprKind::kSubquery, {type_oid::kRecord}, {}, location, std::move(subquery));
 }
 
 Result<ExprPtr> bind_row_sub_link_comparison(BindContext& context, std::string_view name,
@@ -239,12 +228,8 @@ Result<ExprPtr> bind_row_sub_link_comparison(BindContext& context, std::string_v
     // An ordering comparison shares its fields in Lets of its own, which cannot be nested in this one.
     Let let;
     if (name == "=" || name == "<>") row = let.share(std::move(row));
-    for (std::size_t i = 0; i < types.size(); ++i) {
-        std::vector<ExprPtr> child;
-        child.push_back(row->clone());
-        second.push_back(make_expr(ExprKind::kField, types[i], std::move(child), right.location));
-        second.back()->payload = FieldRef{i};
-    }
+    for (std::size_t i = 0; i < types.size(); ++i)
+        second.push_back(field_of(row->clone(), i, {"", types[i]}, right.location));
     return std::move(let).around(
         TRY(compare_rows(context, name, std::move(first), std::move(second), location)));
 }

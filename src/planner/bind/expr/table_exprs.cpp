@@ -9,6 +9,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -27,7 +28,7 @@ ExprPtr system_column_in_policy(BindContext& context, const SystemColumn& column
     if (column.number != kTableOidColumn ||
         !context.environment.catalog.children(table.oid).empty())
         return nullptr;
-    return make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table.oid)));
+    return make_oid_constant(table.oid);
 }
 
 }  // namespace
@@ -73,8 +74,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
         // Such an expression is bound again for each partition and child.
         if (table->oid != kInvalidOid &&
             (place == ExprPlace::kCheck || place == ExprPlace::kGenerated)) {
-            ExprPtr oid =
-                make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table->oid)));
+            ExprPtr oid = make_oid_constant(table->oid);
             scope.visible.push_back(
                 {"tableoid", context.recorder.verbatim(std::move(oid), "tableoid"), false});
         }
@@ -119,12 +119,11 @@ bool has_declared_default(const ColumnDescriptor& column, const Catalog& catalog
 
 Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& column) {
     if (column.default_value && column.default_value->kind == BoundTree::Kind::kIdentity) {
-        std::vector<ExprPtr> sequence;
-        sequence.push_back(make_constant(Value::of<std::int32_t>(
-            {type_oid::kRegclass},
-            static_cast<std::int32_t>(column.default_value->uses[0].object))));
-        ExprPtr next = make_expr(ExprKind::kFunction, {type_oid::kInt8}, std::move(sequence));
-        next->payload = FunctionCall{Registry::instance().scalar(kNextIdentityFunction)};
+        ExprPtr next = make_function_call(
+            {Registry::instance().scalar(kNextIdentityFunction)}, {type_oid::kInt8},
+            expr_list(make_constant(Value::of<std::int32_t>(
+                {type_oid::kRegclass},
+                static_cast<std::int32_t>(column.default_value->uses[0].object)))));
         return assign_to_column(context, std::move(next), column);
     }
     if (column.generated) return make_constant(Value::null(column.type));

@@ -3,6 +3,7 @@
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -31,8 +32,7 @@ Result<SetFunctionItem> bind_changed_rows_call(BindContext& context, const ast::
     SetFunctionItem call;
     call.function = Registry::instance().sets(kChangedRowsMethod).front();
     call.is_defined = true;
-    call.arguments.push_back(
-        make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table))));
+    call.arguments.push_back(make_oid_constant(table));
     ExprPtr handle =
         TRY(bind_expr(context, *ref.sample->arguments[0], Scope(), ExprPlace::kFunctionInFrom));
     call.arguments.push_back(TRY(

@@ -3,6 +3,7 @@
 #include "catalog/foreign_tables.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 
@@ -14,7 +15,7 @@ LogicalPtr with_declared_columns(BindContext& context, const RelationPtr& relati
     ScopeTable& entry = scope.tables.emplace_back();
     entry.alias = alias;
     entry.source = relation->oid;
-    auto project = std::make_unique<LogicalProject>();
+    auto project = make_above<LogicalProject>(std::move(rows));
     for (const ColumnDescriptor& column : relation->columns) {
         if (column.dropped) continue;
         outputs.push_back(context.new_output(column.name, column.type));
@@ -27,7 +28,6 @@ LogicalPtr with_declared_columns(BindContext& context, const RelationPtr& relati
         entry.columns.push_back({column.name, visible.id, column.type, 0});
         context.uses.remember_source(visible.id, relation->oid, column.number);
     }
-    project->children.push_back(std::move(rows));
     return project;
 }
 
@@ -57,8 +57,7 @@ Result<LogicalPtr> scan_foreign_table(BindContext& context, const RelationPtr& t
     call.function = &foreign_scan_routine().set;
     call.is_defined = true;
     for (const Oid argument : {table->oid, context.uses.access(table->oid).role})
-        call.arguments.push_back(
-            make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(argument))));
+        call.arguments.push_back(make_oid_constant(argument));
     return with_declared_columns(context, table, std::move(rows), call.columns, alias, scope);
 }
 

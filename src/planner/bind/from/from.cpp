@@ -14,6 +14,7 @@
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
 #include "planner/from_item.h"
+#include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
@@ -84,11 +85,9 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
         TRY(sample.repeatable
                 ? bind_system_column(context, table, system_column(kCtidColumn), sample.location)
                 : call_builtin(context, "random", {}, sample.location)));
-    auto filter = std::make_unique<LogicalFilter>();
-    filter->conditions.push_back(
-        TRY(call_builtin(context, "aerolith_is_sampled", std::move(arguments), sample.location)));
-    filter->children.push_back(std::move(scan));
-    return filter;
+    ExprPtr is_sampled =
+        TRY(call_builtin(context, "aerolith_is_sampled", std::move(arguments), sample.location));
+    return filter_above(std::move(scan), expr_list(std::move(is_sampled)));
 }
 
 }  // namespace

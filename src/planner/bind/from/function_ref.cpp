@@ -13,6 +13,7 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -126,8 +127,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
                 TRY(bind_expr(context, *argument.value, scope, ExprPlace::kFunctionInFrom)));
         ResolvedCall resolved = TRY(resolve_call(context, *function, arguments));
         // In FROM, a function that returns a single row is read as a set, so that its fields become columns.
-        const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
-        if (!routine && resolved.set) routine = resolved.set->routine;
+        const Routine* routine = resolved.routine();
         if (const SetFunction* rows =
                 resolved.kind == CallKind::kScalar ? as_rows(*resolved.scalar) : nullptr;
             rows && (resolved.result == type_oid::kRecord ||
@@ -241,7 +241,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
                                             entry.columns.size() - fields.size());
                 continue;
             }
-            columns.push_back({column, make_column(column.id, column.type)});
+            columns.push_back(pass_through(column));
             const auto position = static_cast<std::size_t>(&column - item.columns.data());
             if (position < declared.size() && declared[position].collation &&
                 !context.recorder.is_on()) {
@@ -265,7 +265,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     if (ref.with_ordinality) {
         op->ordinality = context.new_output("ordinality", {type_oid::kInt8});
         entry.columns.push_back({"ordinality", op->ordinality->id, {type_oid::kInt8}, 0});
-        columns.push_back({*op->ordinality, make_column(op->ordinality->id, {type_oid::kInt8})});
+        columns.push_back(pass_through(*op->ordinality));
     }
     TRY(add_table(std::move(entry), ref.alias, scope));
     context.recorder.record_table(ref, scope);
@@ -278,10 +278,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
                           : nullptr;
     if (!rows) rows = std::move(op);
     if (!has_rows) return rows;
-    auto project = std::make_unique<LogicalProject>();
-    project->items = std::move(columns);
-    project->children.push_back(std::move(rows));
-    return project;
+    return project_above(std::move(rows), std::move(columns));
 }
 
 }  // namespace aerolith

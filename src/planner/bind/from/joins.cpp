@@ -147,8 +147,7 @@ Result<ExprPtr> bind_on(BindContext& context, const ast::JoinRef& ref, std::size
                         scope.tables.end());
     for (std::size_t i = left_begin; i < scope.visible.size(); ++i)
         sides.visible.push_back(scope.visible[i].clone());
-    ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
-        TRY(bind_expr(context, *ref.on, sides, ExprPlace::kJoinOn)), "JOIN/ON"));
+    ExprPtr condition = TRY(bind_boolean(context, *ref.on, sides, ExprPlace::kJoinOn, "JOIN/ON"));
     if (QueryRecord* record = context.recorder.current())
         record->tables[&ref].on = condition->clone();
     return condition;
@@ -189,12 +188,10 @@ Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t
 }  // namespace
 
 LogicalPtr join_pair(JoinKind kind, LogicalPtr left, LogicalPtr right) {
-    auto join = std::make_unique<LogicalJoin>();
+    auto join = make_above<LogicalJoin>(std::move(left), std::move(right));
     join->join = kind;
-    std::set<ColumnId> free = free_columns(*right);
-    for (ColumnId id : output_columns(*left)) join->lateral = join->lateral || free.contains(id);
-    join->children.push_back(std::move(left));
-    join->children.push_back(std::move(right));
+    const std::set<ColumnId> free = free_columns(join->child(1));
+    for (ColumnId id : output_columns(join->child(0))) join->lateral |= free.contains(id);
     return join;
 }
 
@@ -211,21 +208,20 @@ Result<LogicalPtr> bind_join(BindContext& context, const ast::JoinRef& ref, Scop
     };
     std::size_t first_conflicting_table = scope.first_conflicting_table;
     if (!ref.alias.name.empty()) scope.first_conflicting_table = left_tables;
-    LogicalPtr left =
-        TRY(bind_side(*ref.left, kind == JoinKind::kRight || kind == JoinKind::kFull));
+    LogicalPtr left = TRY(bind_side(*ref.left, keeps_unmatched_right(kind)));
     std::size_t right_begin = scope.visible.size(), right_tables = scope.tables.size();
     LogicalPtr right =
         TRY(bind_side(*ref.right, kind == JoinKind::kLeft || kind == JoinKind::kFull));
     scope.first_conflicting_table = first_conflicting_table;
     std::size_t end = scope.visible.size();
     LogicalPtr joined = join_pair(kind, std::move(left), std::move(right));
-    auto& join = static_cast<LogicalJoin&>(*joined);
+    auto& join = joined->as<LogicalJoin>();
     for (std::size_t i = left_tables; i < scope.tables.size(); ++i) {
         for (LogicalPtr& side : join.children) {
             if (scope.tables[i].plan == side.get()) scope.tables[i].place = &side;
         }
     }
-    if (join.lateral && (kind == JoinKind::kRight || kind == JoinKind::kFull)) {
+    if (join.lateral && keeps_unmatched_right(kind)) {
         return error(SqlState::kInvalidColumnReference,
                      "invalid reference to FROM-clause entry for table \"{}\"",
                      lateral_source(join, std::span(scope.tables).subspan(left_tables)))

@@ -7,26 +7,21 @@
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
 
 using CheckKind = RowCheck::Kind;
 
-std::vector<ExprPtr>* recheck_of(LogicalModify& modify) {
-    switch (modify.kind) {
-        case LogicalKind::kUpdate:
-            return &static_cast<LogicalUpdate&>(modify).recheck;
-        case LogicalKind::kDelete:
-            return &static_cast<LogicalDelete&>(modify).recheck;
-        default:
-            return &static_cast<LogicalMerge&>(modify).recheck;
-    }
+std::vector<ExprPtr>& recheck_of(LogicalModify& modify) {
+    if (modify.kind == LogicalKind::kUpdate) return modify.as<LogicalUpdate>().recheck;
+    if (modify.kind == LogicalKind::kDelete) return modify.as<LogicalDelete>().recheck;
+    return modify.as<LogicalMerge>().recheck;
 }
 
 bool is_true(const ExprPtr& condition) {
-    return condition->is_constant() && !condition->is_null_constant() &&
-           condition->value().as<bool>();
+    return condition->is_non_null_constant() && condition->value().as<bool>();
 }
 
 /// Removes the privilege requirements that were added since `before` was copied.
@@ -127,10 +122,8 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
         checks.push_back({CheckKind::kPolicy, "", make_constant(Value::boolean(false))});
         return checks;
     }
-    ExprPtr any = permitted.size() == 1
-                      ? std::move(permitted.front())
-                      : make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(permitted));
-    checks.push_back({CheckKind::kPolicy, "", std::move(any)});
+    checks.push_back(
+        {CheckKind::kPolicy, "", make_connective(ExprKind::kOr, std::move(permitted))});
     for (const PolicyDescriptor* policy : policies.restrictive)
         if (tree_of(*policy))
             checks.push_back({CheckKind::kPolicy, policy->name,
@@ -154,11 +147,9 @@ Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_tar
     context_.masks.add_scan(table);
     if (!TRY(is_secured(*table.relation))) return {};
     if (table.scan) add_policy_columns(context_, *table.relation, table.scan->columns);
-    auto barrier = std::make_unique<LogicalFilter>();
-    barrier->is_barrier = true;
-    barrier->children.push_back(std::move(scan));
-    table.barrier = barrier.get();
-    scan = std::move(barrier);
+    scan = filter_above(std::move(scan), {});
+    table.barrier = &scan->as<LogicalFilter>();
+    table.barrier->is_barrier = true;
     // Whether the statement also reads its target is known only later, in secure_change().
     return is_target ? Status() : hide_rows(table, 'r');
 }
@@ -170,7 +161,7 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
         add_policy_columns(context_, *modify.table, modify.system);
     // The members have just been created, and are not shared with a copy of the plan yet.
     if (modify.kind == LogicalKind::kMerge)
-        for (const auto& member : static_cast<LogicalMerge&>(modify).members)
+        for (const auto& member : modify.as<LogicalMerge>().members)
             std::const_pointer_cast<LogicalMerge>(member)->system = modify.system;
     std::vector<ScanColumn> row = modify.row;
     row.insert(row.end(), modify.system.begin(), modify.system.end());
@@ -190,8 +181,8 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
     };
     const bool is_insert = modify.kind == LogicalKind::kInsert;
     const bool is_merge = modify.kind == LogicalKind::kMerge;
-    const bool resolves = is_insert && static_cast<LogicalInsert&>(modify).conflict.action ==
-                                           ConflictClause::Action::kUpdate;
+    const bool resolves =
+        is_insert && modify.as<LogicalInsert>().conflict.action == ConflictClause::Action::kUpdate;
     constexpr std::uint8_t kInsert = TriggerDescriptor::kInsert,
                            kUpdate = TriggerDescriptor::kUpdate,
                            kDelete = TriggerDescriptor::kDelete;
@@ -211,7 +202,7 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
     if (reads) TRY(hide_rows(*target, 'r'));
     if (!is_merge) TRY(hide_rows(*target, modify.kind == LogicalKind::kUpdate ? 'w' : 'd'));
     // Policies go first, so that the statement's own conditions never see a newer row version that is hidden.
-    std::vector<ExprPtr>& recheck = *recheck_of(modify);
+    std::vector<ExprPtr>& recheck = recheck_of(modify);
     for (const ExprPtr& condition : target->barrier->conditions)
         recheck.insert(recheck.begin(), condition->clone());
     return {};

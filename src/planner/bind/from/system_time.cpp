@@ -30,8 +30,7 @@ Result<SetFunctionItem> bind_versions_call(BindContext& context, const ast::Rela
     SetFunctionItem call;
     call.function = Registry::instance().sets("aerolith_ledger_versions").front();
     call.is_defined = true;
-    call.arguments.push_back(
-        make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table))));
+    call.arguments.push_back(make_oid_constant(table));
     call.arguments.push_back(make_constant(Value::boolean(ref.only)));
     std::vector<ExprPtr> times;
     for (const ast::Expr* syntax : ref.sample->arguments) {
@@ -75,15 +74,13 @@ std::vector<ScanColumn> add_version_columns(
 
 /// Moves the virtual columns of a projection into a second one, where their expressions see the collated columns.
 LogicalPtr with_virtual_values(BindContext& context, LogicalPtr stored) {
-    std::vector<ProjectItem>& items = static_cast<LogicalProject&>(*stored).items;
-    auto all = std::make_unique<LogicalProject>();
-    for (const ProjectItem& item : items)
-        all->items.push_back({item.column, make_column(item.column.id, item.column.type)});
+    std::vector<ProjectItem>& items = stored->as<LogicalProject>().items;
+    std::vector<ProjectItem> all;
+    for (const ProjectItem& item : items) all.push_back(pass_through(item.column));
     std::erase_if(items, [&](const ProjectItem& item) {
         return context.virtual_columns.contains(item.column.id);
     });
-    all->children.push_back(std::move(stored));
-    return all;
+    return project_above(std::move(stored), std::move(all));
 }
 
 /// Returns the attnums, of two bytes each, of the columns that decide which rows and values the role sees.
@@ -130,9 +127,9 @@ Result<LogicalPtr> bind_system_time(BindContext& context, const ast::RelationRef
     ScopeTable stored;
     stored.relation = table;
     stored.family = std::make_shared<ScopeTable::Family>();
-    stored.family->columns = add_version_columns(
-        context, *table, call, static_cast<LogicalProject&>(*plan), scope.tables.back(),
-        is_ledger ? kLedgerVersionColumns : changed_row_columns());
+    stored.family->columns =
+        add_version_columns(context, *table, call, plan->as<LogicalProject>(), scope.tables.back(),
+                            is_ledger ? kLedgerVersionColumns : changed_row_columns());
     if (context.uses.is_executable() && has_virtual_columns(*table)) {
         context.virtual_columns.add_row(*table, stored.stored_columns());
         plan = with_virtual_values(context, std::move(plan));

@@ -16,8 +16,7 @@ Result<ExprPtr> JsonBinder::bind_accessors(ExprPtr document,
         if (!syntax) return std::string(otherwise);
         ExprPtr index = TRY(
             coercer_.coerce(TRY(bind_expr(*syntax)), {type_oid::kInt4}, CastContext::kAssignment));
-        if (index->is_constant() && !index->is_null_constant())
-            return std::to_string(index->value().as<std::int32_t>());
+        if (index->is_non_null_constant()) return std::to_string(index->value().as<std::int32_t>());
         input.passed.push_back(std::move(index));
         return '$' + input.names.emplace_back(fmt::format("i{}", input.passed.size()));
     };

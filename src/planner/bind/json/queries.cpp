@@ -99,8 +99,8 @@ bool is_immutable(const std::vector<ExprPtr>& arguments, const JsonQueryOptions&
 
 /// Returns the error message if `value` is not allowed as a DEFAULT behavior; otherwise an empty string.
 std::string_view default_behavior_error(const Expr& value) {
-    if (value.kind == ExprKind::kColumn || contains_kind(value, ExprKind::kSubquery) ||
-        contains_kind(value, ExprKind::kAggregate) || contains_kind(value, ExprKind::kWindow))
+    if (value.kind == ExprKind::kColumn ||
+        find_kind(value, {ExprKind::kSubquery, ExprKind::kAggregate, ExprKind::kWindow}))
         return "can only specify a constant, non-aggregate function, or operator expression for "
                "DEFAULT";
     if (contains_kind(value, ExprKind::kColumn))
@@ -116,8 +116,7 @@ Result<ExprPtr> JsonBinder::bind_default(const ast::JsonBehavior& behavior, Type
     ExprPtr value = TRY(bind_expr(*behavior.value));
     if (const std::string_view fault = default_behavior_error(*value); !fault.empty())
         return Error(SqlState::kDatatypeMismatch, std::string(fault)).at(leftmost_location(*value));
-    if (value->type.oid == type.oid && value->kind == ExprKind::kFunction &&
-        value->call().function->spec->oid == kDomainValueFunction)
+    if (value->type.oid == type.oid && is_call_of(*value, kDomainValueFunction))
         value = std::move(value->children[0]);
     const Oid from = value->type.oid;
     if (from == type_oid::kJsonb) return value;
@@ -205,10 +204,9 @@ Result<ExprPtr> JsonBinder::bind_query(ast::JsonQuery query, Input input) {
 
     Oid function =
         form.function + (is_immutable(arguments, options, type) ? 0 : json_function::kStable);
-    ExprPtr call = make_expr(ExprKind::kFunction, type, std::move(arguments), query.location);
-    call->payload =
-        FunctionCall{.function = Registry::instance().scalar(function), .sql_syntax = true};
-    return call;
+    return make_function_call(
+        {.function = Registry::instance().scalar(function), .sql_syntax = true}, type,
+        std::move(arguments), query.location);
 }
 
 }  // namespace aerolith

@@ -68,10 +68,8 @@ class JsonConversions {
         const ScalarFunction* function = TRY(context_.coercer.use_function(cast->function));
         if (function->signature.arguments.size() > 1)
             return not_supported("converting to JSON by a cast function with several arguments");
-        ExprPtr call = make_expr(ExprKind::kFunction, json, expr_list(input(type)));
-        call->payload = FunctionCall{function};
-        ExprPtr is_present =
-            make_expr(ExprKind::kIsNotNull, {type_oid::kBool}, expr_list(input(type)));
+        ExprPtr call = make_function_call({function}, json, expr_list(input(type)));
+        ExprPtr is_present = make_predicate(ExprKind::kIsNotNull, input(type));
         return make_expr(
             ExprKind::kCase, json,
             expr_list(std::move(is_present), std::move(call), make_constant(Value::null(json))));
@@ -88,9 +86,8 @@ class JsonConversions {
         if (type_info(element->type.oid).array == kInvalidOid) {
             // The elements are of a domain over an array, and there is no array of json[].
             constexpr Oid kToJson = 3176;
-            element =
-                make_expr(ExprKind::kFunction, {type_oid::kJson}, expr_list(std::move(element)));
-            element->payload = FunctionCall{context_.environment.catalog.function(kToJson)};
+            element = make_function_call({context_.environment.catalog.function(kToJson)},
+                                         {type_oid::kJson}, expr_list(std::move(element)));
         }
         const Type type{type_info(element->type.oid).array};
         ExprPtr cast =
@@ -131,7 +128,7 @@ Status keep_distinct_keys(Expr& call) {
     auto* aggregate = std::get_if<AggregateCall>(&call.payload);
     if (!aggregate || !aggregate->distinct || aggregate->is_distinct_by_order) return {};
     for (const ExprPtr& argument : call.children) {
-        if (volatility_of(*argument) == Volatility::kVolatile)
+        if (is_volatile(*argument))
             return not_supported("DISTINCT over a volatile expression with a cast to json",
                                  call.location);
         aggregate->order.push_back({argument->clone()});

@@ -24,11 +24,11 @@ constexpr int kStoredValueLocation = INT32_MIN;
 std::set<const Expr*> unmasked_expressions(const LogicalOp& op) {
     std::set<const Expr*> found;
     if (op.kind == LogicalKind::kProject)
-        for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items)
+        for (const ProjectItem& item : op.as<LogicalProject>().items)
             if (item.expr->kind == ExprKind::kColumn && item.expr->column() == item.column.id)
                 found.insert(item.expr.get());
     if (!is_modify(op.kind)) return found;
-    const auto& change = static_cast<const LogicalModify&>(op);
+    const auto& change = op.as<LogicalModify>();
     for (const AssignmentTarget& column : change.generated) found.insert(column.expr.get());
     for (const RowCheck& check : change.checks)
         if (check.kind == RowCheck::Kind::kConstraint || check.kind == RowCheck::Kind::kNotNull ||
@@ -128,7 +128,7 @@ Status ColumnMasker::read_stored(ExprPtr& expr, const BoundTree& policy,
         const ScanColumn* found = nullptr;
         LogicalFilter holder;
         holder.conditions.push_back(std::move(condition));
-        for_each_column(holder, [&](ExprPtr& read) {
+        rewrite_nodes(holder, ExprKind::kColumn, [&](ExprPtr& read) {
             const auto column = std::ranges::find(row, read->column(), &ScanColumn::id);
             if (column == row.end() || !contains(column->id)) return;
             read->location = kStoredValueLocation;
@@ -183,7 +183,7 @@ Status ColumnMasker::apply_to_tree(LogicalOp& op) {
     TRY(check_stack_depth());
     for (const LogicalPtr& child : op.children) TRY(apply_to_tree(*child));
     if (op.kind == LogicalKind::kScan) {
-        auto& scan = static_cast<LogicalScan&>(op);
+        auto& scan = op.as<LogicalScan>();
         const AccessChecker authority(context_.environment.catalog,
                                       context_.environment.database_oid);
         const MaskedColumns masks = masked_columns(*scan.table, masked_readers_, authority);

@@ -46,7 +46,7 @@ bool is_unguessable(const Expr& value) {
                name == "uuid_generate_v4";
     const Expr& first = *value.children[0];
     if (name == "encode" || name == "md5") return is_unguessable(first);
-    return name == "gen_random_bytes" && first.is_constant() && !first.is_null_constant() &&
+    return name == "gen_random_bytes" && first.is_non_null_constant() &&
            first.value().as<std::int32_t>() >= kMinRandomBytes;
 }
 

@@ -12,7 +12,7 @@ namespace aerolith {
 namespace {
 
 bool is_mask_call(const Expr& node) {
-    return node.kind == ExprKind::kFunction && node.call().function->spec->oid == kMaskFunction;
+    return is_call_of(node, kMaskFunction);
 }
 
 Error misplaced_mask_call() {
@@ -32,7 +32,7 @@ Status check_mask_functions(const BoundTree& mask, const Catalog& catalog) {
 Status check_mask_value(const Expr& value) {
     std::string_view obstacle;
     // Each reference to the column evaluates the mask again.
-    if (volatility_of(value) == Volatility::kVolatile) obstacle = "a volatile function";
+    if (is_volatile(value)) obstacle = "a volatile function";
     walk(value, [&](const Expr& node) {
         if (node.kind == ExprKind::kSubquery) obstacle = "a subquery";
         if (node.kind == ExprKind::kRow && !node.get<RowCall>().alias.empty())
@@ -80,9 +80,7 @@ Result<bool> define_mask(const BoundTree& condition, const RelationDescriptor& t
     BindContext context(environment, parameters);
     const std::vector<ScanColumn> row = numbered_row(table);
     const ExprPtr root = TRY(bind_stored(context, condition, &table, row));
-    bool has_call = false;
-    walk(*root, [&](const Expr& node) { has_call |= is_mask_call(node); });
-    if (!has_call) return false;
+    if (!any_node(*root, is_mask_call)) return false;
     // Inlining could make the call of another function look like a mask.
     const auto syntax = TRY(decode_expression(condition.nodes));
     const auto* call = syntax->try_as<ast::FunctionCall>();

@@ -61,8 +61,7 @@ Status check_masked_assignments(const BindContext& context, const RelationDescri
     for (const AssignmentTarget& assignment : assignments) {
         const ScanColumn& old = *std::ranges::find(old_row, assignment.number, &ScanColumn::number);
         assigned.insert(old.name);
-        std::set<ColumnId> read;
-        collect_columns(*assignment.expr, read);
+        std::set<ColumnId> read = columns_read_by(*assignment.expr);
         if (context.masks.contains(old.id) && read.contains(old.id))
             return mask_forbids("update", table, old.number)
                 .detail(
@@ -83,10 +82,9 @@ unsigned events_on_stored_rows(const LogicalModify& change) {
     bool updates = change.kind == LogicalKind::kUpdate,
          deletes = change.kind == LogicalKind::kDelete;
     if (change.kind == LogicalKind::kInsert)
-        updates = static_cast<const LogicalInsert&>(change).conflict.action ==
-                  ConflictClause::Action::kUpdate;
+        updates = change.as<LogicalInsert>().conflict.action == ConflictClause::Action::kUpdate;
     if (change.kind == LogicalKind::kMerge)
-        for (const MergeAction& action : static_cast<const LogicalMerge&>(change).actions) {
+        for (const MergeAction& action : change.as<LogicalMerge>().actions) {
             updates |= action.kind == MergeAction::Kind::kUpdate;
             deletes |= action.kind == MergeAction::Kind::kDelete;
         }
@@ -161,8 +159,7 @@ Status check_masked_reference(const RelationDescriptor& table, const ConstraintD
 }  // namespace
 
 bool changes_stored_rows(const LogicalOp& plan) {
-    return (is_modify(plan.kind) &&
-            events_on_stored_rows(static_cast<const LogicalModify&>(plan))) ||
+    return (is_modify(plan.kind) && events_on_stored_rows(plan.as<LogicalModify>())) ||
            std::ranges::any_of(plan.children,
                                [](const LogicalPtr& child) { return changes_stored_rows(*child); });
 }
@@ -199,15 +196,14 @@ Status check_masked_change(const BindContext& context, const LogicalModify& chan
     const auto check = [&](const std::vector<AssignmentTarget>& assignments) {
         return check_masked_assignments(context, *change.table, assignments, old_row);
     };
-    if (change.kind == LogicalKind::kUpdate)
-        return check(static_cast<const LogicalUpdate&>(change).assignments);
+    if (change.kind == LogicalKind::kUpdate) return check(change.as<LogicalUpdate>().assignments);
     if (change.kind == LogicalKind::kInsert) {
-        const auto& insert = static_cast<const LogicalInsert&>(change);
+        const auto& insert = change.as<LogicalInsert>();
         TRY(check_masked_arbiters(context, insert));
         return check(insert.conflict.assignments);
     }
     if (change.kind == LogicalKind::kMerge)
-        for (const MergeAction& action : static_cast<const LogicalMerge&>(change).actions)
+        for (const MergeAction& action : change.as<LogicalMerge>().actions)
             if (action.kind == MergeAction::Kind::kUpdate) TRY(check(action.values));
     return {};
 }

@@ -5,9 +5,23 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/query/recursive.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
+
+Error not_a_recursive_union(const CteBinding& binding) {
+    return error(SqlState::kInvalidRecursion,
+                 "recursive query \"{}\" does not have the form non-recursive-term UNION [ALL] "
+                 "recursive-term",
+                 binding.name);
+}
+
+Error recursive_change(const CteBinding& binding) {
+    return error(SqlState::kInvalidRecursion,
+                 "recursive query \"{}\" must not contain data-modifying statements", binding.name)
+        .at(binding.syntax->location);
+}
 
 Error name_repeated(const ast::CommonTableExpr& syntax) {
     return error(SqlState::kDuplicateAlias, "WITH query name \"{}\" specified more than once",
@@ -63,11 +77,7 @@ Status CommonTables::bind_pending_cte(CteBinding& binding, int location) {
         const ScopedValue recursion(recursion_, RecursionContext::kAllowed);
         return bind_common_table(frame, binding);
     }
-    return error(SqlState::kInvalidRecursion,
-                 "recursive query \"{}\" does not have the form non-recursive-term UNION [ALL] "
-                 "recursive-term",
-                 binding.name)
-        .at(location);
+    return not_a_recursive_union(binding).at(location);
 }
 
 Status CommonTables::bind_common_table(WithFrame& frame, CteBinding& binding) {
@@ -88,12 +98,11 @@ Status CommonTables::bind_common_table(WithFrame& frame, CteBinding& binding) {
     for (std::size_t i = 0; i < syntax.columns.size(); ++i)
         binding.columns[i].name = syntax.columns[i].name;
     binding.state = CteBinding::State::kDone;
-    auto definition = std::make_unique<LogicalCte>();
+    auto definition = make_above<LogicalCte>(std::move(output.plan));
     definition->cte = binding.id;
     definition->name = binding.name;
     definition->materialized = syntax.materialize == ast::CteMaterialize::kAlways;
     for (const OutputColumn& column : output.columns) definition->columns.push_back(column.id);
-    definition->children.push_back(std::move(output.plan));
     frame.definitions.push_back(std::move(definition));
     return {};
 }
@@ -114,10 +123,7 @@ Result<SelectOutput> CommonTables::bind_cte_query(const WithFrame& frame, CteBin
     binding.state = CteBinding::State::kInitialTerm;
     BoundStatement bound = TRY(bind_change(context_, *syntax.query));
     if (binding.self_references > 0) {
-        return error(SqlState::kInvalidRecursion,
-                     "recursive query \"{}\" must not contain data-modifying statements",
-                     binding.name)
-            .at(syntax.location);
+        return recursive_change(binding);
     }
     SelectOutput output;
     for (const ResultField& field : bound.fields)
@@ -130,18 +136,11 @@ Result<SelectOutput> CommonTables::bind_cte_query(const WithFrame& frame, CteBin
 
 Status CommonTables::check_recursive_reference(CteBinding& binding, int location) const {
     if (binding.syntax->query->kind != ast::StatementKind::kSelect) {
-        return error(SqlState::kInvalidRecursion,
-                     "recursive query \"{}\" must not contain data-modifying statements",
-                     binding.name)
-            .at(binding.syntax->location);
+        return recursive_change(binding);
     }
     const auto& query = binding.syntax->query->as<ast::SelectStatement>();
     if (query.set_operation != ast::SetOperation::kUnion) {
-        return error(SqlState::kInvalidRecursion,
-                     "recursive query \"{}\" does not have the form non-recursive-term UNION [ALL] "
-                     "recursive-term",
-                     binding.name)
-            .at(binding.syntax->location);
+        return not_a_recursive_union(binding).at(binding.syntax->location);
     }
     for (const WithFrame* frame : known_.frames) {
         // Another query of the same clause is being bound on behalf of this one.
@@ -155,23 +154,9 @@ Status CommonTables::check_recursive_reference(CteBinding& binding, int location
                 .at(std::min(binding.syntax->location, other->syntax->location));
         }
     }
-    std::string_view place;
-    switch (recursion_) {
-        case RecursionContext::kSubquery:
-            place = "a subquery";
-            break;
-        case RecursionContext::kOuterJoin:
-            place = "an outer join";
-            break;
-        case RecursionContext::kIntersect:
-            place = "INTERSECT";
-            break;
-        case RecursionContext::kExcept:
-            place = "EXCEPT";
-            break;
-        case RecursionContext::kAllowed:
-            break;
-    }
+    static constexpr std::string_view kPlaces[] = {"", "a subquery", "an outer join", "INTERSECT",
+                                                   "EXCEPT"};
+    std::string_view place = kPlaces[static_cast<int>(recursion_)];
     if (binding.state == CteBinding::State::kInitialTerm) place = "its non-recursive term";
     if (binding.state == CteBinding::State::kInnerWith) place = "a subquery";
     if (!place.empty()) {

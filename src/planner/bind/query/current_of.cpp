@@ -6,6 +6,7 @@
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 
@@ -51,12 +52,10 @@ Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& curr
                 TRY(context.coercer.coerce(variable_value(*variable, current.location, true),
                                            {type_oid::kText}, CastContext::kExplicit));
     }
-    arguments.push_back(make_constant(
-        Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(target.source))));
+    arguments.push_back(make_oid_constant(target.source));
     const ResolvedCall call =
         TRY(resolve_function("aerolith", "current_of", arguments, false, context.coercer, -1));
-    ExprPtr place = make_expr(ExprKind::kFunction, {call.result}, std::move(arguments));
-    place->payload = FunctionCall{call.scalar};
+    ExprPtr place = make_function_call({call.scalar}, {call.result}, std::move(arguments));
     const auto unnoted = context.uses.pause_column_tracking();
     return make_operator(
         "pg_catalog.=", TRY(bind_system_column(context, target, system_column(kCtidColumn), -1)),
@@ -68,8 +67,7 @@ void retarget_current_of(LogicalOp& change, Oid table) {
         if (node->kind != ExprKind::kFunction) return;
         const ScalarFunction& function = *node->call().function;
         if (function.routine || !function.signature.name.ends_with("current_of")) return;
-        node->children[1] = make_constant(
-            Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(table)));
+        node->children[1] = make_oid_constant(table);
     };
     for (LogicalOp* op = &change; !op->children.empty(); op = &op->child())
         for_each_expr(*op, [&](ExprPtr& expr) { rewrite(expr, retarget); });

@@ -41,20 +41,15 @@ Result<GroupingSets> expand_cube(const ast::GroupItem& item, const GroupingSets&
 
 using Renaming = std::map<ColumnId, ColumnId>;
 
-void rename_columns(ExprPtr& expr, const Renaming& names);
-
-void rename_columns(LogicalOp& op, const Renaming& names) {
-    for_each_expr(op, [&](ExprPtr& expr) { rename_columns(expr, names); });
-    for (LogicalPtr& child : op.children) rename_columns(*child, names);
-}
-
 void rename_columns(ExprPtr& expr, const Renaming& names) {
-    rewrite(expr, [&](ExprPtr& node) {
-        if (node->kind == ExprKind::kSubquery)
-            rename_columns(*node->get<SubqueryCall>().plan, names);
-        if (node->kind != ExprKind::kColumn) return;
+    const auto rename = [&](ExprPtr& node) {
         if (auto found = names.find(node->column()); found != names.end())
             node->payload.emplace<ColumnId>(found->second);
+    };
+    rewrite(expr, [&](ExprPtr& node) {
+        if (node->kind == ExprKind::kColumn) rename(node);
+        if (node->kind == ExprKind::kSubquery)
+            rewrite_nodes(*node->get<SubqueryCall>().plan, ExprKind::kColumn, rename);
     });
 }
 
@@ -223,8 +218,7 @@ LogicalPtr plan_grouping_sets(BindContext& context, SelectLevel& level) {
             yield(make_constant(Value::int4(grouping_bits(grouping.groups, set))));
         aggregate->children.push_back(std::move(scan));
         project->children.push_back(std::move(aggregate));
-        all->inputs.emplace_back();
-        for (const ProjectItem& item : project->items) all->inputs.back().push_back(item.column.id);
+        all->inputs.push_back(output_columns(*project));
         all->children.push_back(std::move(project));
     }
     input->children.push_back(std::move(all));

@@ -5,9 +5,11 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/query/grouping_sets.h"
+#include "planner/bind/query/order_limit.h"
 #include "planner/bind/query/project_sets.h"
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/query/sort_items.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -60,10 +62,7 @@ const ScopeTable* table_of(const Scope& scope, ColumnId id) {
 }
 
 bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
-    for (const ProjectItem& group : groups) {
-        if (group.column.id == id) return true;
-    }
-    return false;
+    return std::ranges::any_of(groups, [&](const auto& group) { return group.column.id == id; });
 }
 
 bool system_key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
@@ -80,25 +79,18 @@ bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>
     if (!table.relation) return system_key_is_grouped(table, is_group);
     const IndexDescriptor* key = table.relation->primary_key();
     if (!key || table.relation->constraint_of(*key)->deferrable) return false;
-    for (const IndexColumn& part : key->columns) {
-        bool found = false;
-        for (const ScanColumn& column : table.stored_columns()) {
-            found = found || (column.number == part.number && is_group(column.id));
-        }
-        if (!found) return false;
-    }
-    return true;
+    return std::ranges::all_of(key->columns, [&](const IndexColumn& part) {
+        return std::ranges::any_of(table.stored_columns(), [&](const ScanColumn& column) {
+            return column.number == part.number && is_group(column.id);
+        });
+    });
 }
 
 /// Returns whether `expr` has the same value for all rows and parameter values.
 bool is_fixed(const Expr& expr) {
-    bool fixed = volatility_of(expr) == Volatility::kImmutable;
-    walk(expr, [&](const Expr& node) {
-        fixed = fixed && node.kind != ExprKind::kColumn && node.kind != ExprKind::kParameter &&
-                node.kind != ExprKind::kAggregate && node.kind != ExprKind::kSetFunction &&
-                node.kind != ExprKind::kGrouping;
-    });
-    return fixed;
+    using enum ExprKind;
+    return volatility_of(expr) == Volatility::kImmutable &&
+           !find_kind(expr, {kColumn, kParameter, kAggregate, kSetFunction, kGrouping});
 }
 
 Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level);
@@ -109,8 +101,7 @@ Status check_direct_arguments(BindContext& context, const Expr& aggregate, Selec
     if (!call.function->spec->ordered_set) return {};
     for (std::size_t i = 0; i + call.order.size() < aggregate.children.size(); ++i) {
         ExprPtr argument = aggregate.children[i]->clone();
-        std::set<ColumnId> columns;
-        collect_columns(*argument, columns);
+        std::set<ColumnId> columns = columns_read_by(*argument);
         if (Status grouped = replace_grouped(context, argument, level); !grouped.ok())
             return grouped.take_error().detail(
                 "Direct arguments of an ordered-set aggregate must use only grouped columns.");
@@ -222,7 +213,7 @@ Status rename_masked_groups(BindContext& context, SelectLevel& level) {
         TRY(level.each_output([&](ExprPtr& expr) {
             LogicalFilter holder;
             holder.conditions.push_back(std::move(expr));
-            for_each_column(holder, [&](ExprPtr& read) {
+            rewrite_nodes(holder, ExprKind::kColumn, [&](ExprPtr& read) {
                 if (read->column() == stored) read->payload.emplace<ColumnId>(group.column.id);
             });
             expr = std::move(holder.conditions[0]);
@@ -250,17 +241,8 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
                                     SelectLevel& level) {
     ExprPtr expr;
     std::size_t target = SIZE_MAX;
-    if (const auto* constant = syntax.try_as<ast::Constant>()) {
-        if (constant->type != ast::Constant::Type::kInteger)
-            return error(SqlState::kSyntaxError, "non-integer constant in GROUP BY")
-                .at(syntax.location);
-        if (constant->integer < 1 ||
-            static_cast<std::size_t>(constant->integer) > level.visible_targets) {
-            return error(SqlState::kInvalidColumnReference,
-                         "GROUP BY position {} is not in select list", constant->integer)
-                .at(syntax.location);
-        }
-        target = static_cast<std::size_t>(constant->integer) - 1;
+    if (const std::size_t ordinal = TRY(ordinal_of(syntax, level.visible_targets, "GROUP BY"))) {
+        target = ordinal - 1;
         expr = level.targets[target].expr->clone();
     } else if (const auto* ref = syntax.try_as<ast::ColumnRef>();
                ref && ref->parts.size() == 1 && !ref->star) {
@@ -277,13 +259,11 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
     if (!expr)
         expr = TRY(context.coercer.resolve_unknown(
             TRY(bind_expr(context, syntax, level.scope, ExprPlace::kGroupBy))));
-    std::set<ColumnId> columns;
-    collect_columns(*expr, columns);
+    std::set<ColumnId> columns = columns_read_by(*expr);
     const bool has_inner_aggregate = std::ranges::any_of(
         level.scope.inner_aggregates,
         [&](const AggregateItem& item) { return columns.contains(item.column.id); });
-    if (has_inner_aggregate || contains_kind(*expr, ExprKind::kAggregate) ||
-        contains_kind(*expr, ExprKind::kGrouping)) {
+    if (has_inner_aggregate || find_kind(*expr, {ExprKind::kAggregate, ExprKind::kGrouping})) {
         return error(SqlState::kGroupingError, "aggregate functions are not allowed in GROUP BY")
             .at(syntax.location);
     }
@@ -330,8 +310,7 @@ Status plan_aggregates(BindContext& context, SelectLevel& level) {
         level.groupings.push_back(std::move(grouping));
     }
     TRY(level.each_output([&](ExprPtr& expr) -> Status {
-        grouped = grouped || contains_kind(*expr, ExprKind::kAggregate) ||
-                  contains_kind(*expr, ExprKind::kGrouping);
+        grouped = grouped || find_kind(*expr, {ExprKind::kAggregate, ExprKind::kGrouping});
         return {};
     }));
     if (!grouped) return {};
@@ -345,18 +324,12 @@ Status plan_aggregates(BindContext& context, SelectLevel& level) {
     if (!level.grouping_sets.empty()) {
         level.plan = plan_grouping_sets(context, level);
     } else {
-        auto aggregate = std::make_unique<LogicalAggregate>();
-        aggregate->children.push_back(std::move(level.plan));
+        auto aggregate = make_above<LogicalAggregate>(std::move(level.plan));
         aggregate->groups = std::move(level.groups);
         aggregate->aggregates = std::move(level.aggregates);
         level.plan = std::move(aggregate);
     }
-    if (level.having) {
-        auto filter = std::make_unique<LogicalFilter>();
-        split_conjunction(std::move(level.having), filter->conditions);
-        filter->children.push_back(std::move(level.plan));
-        level.plan = std::move(filter);
-    }
+    if (level.having) level.plan = filter_by(std::move(level.plan), std::move(level.having));
     return {};
 }
 

@@ -1,13 +1,47 @@
 #include "planner/bind/query/locking.h"
 
 #include "catalog/column_masks.h"
+#include "catalog/lockable_catalogs.h"
+#include "catalog/virtual_table.h"
+#include "functions/misc/lock_catalog_row.h"
+#include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/query/catalog_locking.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/query/select_level.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
+
+ExprPtr catalog_lock_call(const VirtualTable& catalog, const ScopeColumn& object,
+                          const ast::LockingClause& clause) {
+    return make_function_call(
+        {Registry::instance().scalar(kLockCatalogRowFunction)}, {type_oid::kBool},
+        expr_list(make_constant(Value::text(catalog.name)), make_column(object.id, object.type),
+                  make_constant(Value::int4(static_cast<int>(clause.strength))),
+                  make_constant(Value::int4(static_cast<int>(clause.wait)))));
+}
+
+/// `lock` is computed in a projection. As a condition, it could run before the query's own, and so lock all rows.
+LogicalPtr keep_locked_rows(BindContext& context, ExprPtr lock, LogicalPtr rows) {
+    const OutputColumn locked = context.new_output("locked", lock->type);
+    return filter_by(with_column(std::move(rows), {locked, std::move(lock)}), make_column(locked));
+}
+
+/// Adds operators on top of `plan` that lock the rows of the system catalogs in `scope`, as `scope.locking` specifies.
+/// Only the catalogs of kLockableCatalogs are locked.
+void bind_catalog_locking(BindContext& context, const Scope& scope, LogicalPtr& plan) {
+    for (const ScopeTable& table : scope.tables) {
+        const VirtualTable* catalog = table.relation ? nullptr : VirtualTables::find(table.source);
+        if (!catalog || !find_lockable_catalog(catalog->name)) continue;
+        for (const ast::LockingClause& clause : locks_on(table.alias, scope)) {
+            context.uses.access(catalog->oid).needed |= privilege::kUpdate;
+            plan = keep_locked_rows(context,
+                                    catalog_lock_call(*catalog, table.columns.front(), clause),
+                                    std::move(plan));
+        }
+    }
+}
 
 std::string_view clause_name(const ast::LockingClause& clause) {
     static constexpr std::string_view kNames[] = {"FOR KEY SHARE", "FOR SHARE", "FOR NO KEY UPDATE",
@@ -148,18 +182,14 @@ Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan) {
     }
     if (!lock->marks.empty()) {
         lock->recheck = conditions_to_recheck(*plan);
-        lock->children.push_back(std::move(plan));
-        plan = std::move(lock);
+        put_on_top(std::move(lock), plan);
     }
     bind_catalog_locking(context, scope, plan);
     return {};
 }
 
 RowMark mark_target(BindContext& context, const ScopeTable& entry, RowLockStrength strength) {
-    RowMark mark;
-    mark.table = entry.relation;
-    mark.alias = entry.alias;
-    mark.strength = strength;
+    RowMark mark{.table = entry.relation, .alias = entry.alias, .strength = strength};
     complete_mark(mark, entry);
     mark.row_key = row_key_of(context, *entry.scan);
     return mark;

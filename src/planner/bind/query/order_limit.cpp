@@ -7,9 +7,7 @@
 #include "planner/bind/query/sort_items.h"
 
 namespace aerolith {
-namespace {
 
-/// Returns the 1-based position in ORDER BY 2, or 0 if `expr` is not a constant.
 Result<std::size_t> ordinal_of(const ast::Expr& expr, std::size_t count, std::string_view clause) {
     const auto* constant = expr.try_as<ast::Constant>();
     if (!constant) return std::size_t{0};
@@ -24,8 +22,6 @@ Result<std::size_t> ordinal_of(const ast::Expr& expr, std::size_t count, std::st
     }
     return static_cast<std::size_t>(constant->integer);
 }
-
-}  // namespace
 
 Result<ExprPtr> bind_order_item(BindContext& context, const ast::Expr& syntax, SelectLevel& level,
                                 ExprPlace place, std::string_view clause) {
@@ -86,10 +82,7 @@ void plan_sort(std::vector<SortKey> keys, LogicalPtr& plan) {
 
 std::vector<SortKey> keys_of_ties(const ast::SelectStatement& select,
                                   const std::vector<SortKey>& order) {
-    std::vector<SortKey> ties;
-    if (!select.with_ties) return ties;
-    for (const SortKey& key : order) ties.push_back(key.clone());
-    return ties;
+    return select.with_ties ? clone_all(order) : std::vector<SortKey>();
 }
 
 Status apply_limit(BindContext& context, const ast::SelectStatement& select, LogicalPtr& plan,
@@ -100,8 +93,7 @@ Status apply_limit(BindContext& context, const ast::SelectStatement& select, Log
                           ExprPlace place) -> Result<ExprPtr> {
         if (!syntax) return ExprPtr{};
         ExprPtr count = TRY(bind_expr(context, *syntax, scope, place));
-        std::set<ColumnId> read;
-        collect_columns(*count, read);
+        std::set<ColumnId> read = columns_read_by(*count);
         if (std::ranges::any_of(read, [&](ColumnId id) { return scope.owns(id); })) {
             return error(SqlState::kInvalidColumnReference,
                          "argument of {} must not contain variables", construct)
@@ -110,7 +102,7 @@ Status apply_limit(BindContext& context, const ast::SelectStatement& select, Log
         if (select.with_ties && place == ExprPlace::kLimit && count->is_null_constant())
             return Error(SqlState::kInvalidRowCountInLimitClause,
                          "row count cannot be null in FETCH FIRST ... WITH TIES clause");
-        count = TRY(context.coercer.coerce_to_bigint(std::move(count), construct));
+        count = TRY(context.coercer.coerce_clause(std::move(count), type_oid::kInt8, construct));
         return count->is_null_constant() ? ExprPtr{} : std::move(count);
     };
     limit->limit = TRY(bind_count(select.limit, "LIMIT", ExprPlace::kLimit));

@@ -11,6 +11,9 @@ class BindContext;
 class Scope;
 struct SelectLevel;
 
+/// Returns the 1-based position in ORDER BY 2, or 0 if `expr` is not a constant.
+Result<std::size_t> ordinal_of(const ast::Expr& expr, std::size_t count, std::string_view clause);
+
 /// Binds an item of ORDER BY or DISTINCT ON and returns a reference to its target. The item is a position, an output
 /// column name or an expression; an expression that is not in the select list is added as a hidden target.
 Result<ExprPtr> bind_order_item(BindContext& context, const ast::Expr& syntax, SelectLevel& level,

@@ -15,6 +15,7 @@
 #include "planner/bind/query/project_sets.h"
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/query/sort_items.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -27,6 +28,7 @@ void add_missing_keys(const std::vector<ExprPtr>& keys, std::vector<SortKey>& or
         if (!found) order.push_back({key->clone(), false, false});
     }
 }
+
 /// Marks the subqueries that are grouping keys, whether GROUP BY named them by text, alias or position.
 void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope& scope) {
     for (const ProjectItem& group : groups) {
@@ -52,18 +54,16 @@ Status bind_clauses(BindContext& context, const ast::SelectStatement& select, Se
                                          resolve_unknown));
     level.visible_targets = level.targets.size();
     if (select.where) {
-        ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *select.where, level.scope, ExprPlace::kWhere)), "WHERE"));
+        ExprPtr condition =
+            TRY(bind_boolean(context, *select.where, level.scope, ExprPlace::kWhere, "WHERE"));
         if (QueryRecord* record = context.recorder.current()) record->where = condition->clone();
-        auto filter = std::make_unique<LogicalFilter>();
-        split_conjunction(std::move(condition), filter->conditions);
-        put_on_top(std::move(filter), level.plan);
+        level.plan = filter_by(std::move(level.plan), std::move(condition));
     }
     TRY(bind_groups(context, select, level));
     note_grouped_subqueries(level.groups, level.scope);
     if (select.having) {
-        level.having = TRY(context.coercer.coerce_to_boolean(
-            TRY(bind_expr(context, *select.having, level.scope, ExprPlace::kHaving)), "HAVING"));
+        level.having =
+            TRY(bind_boolean(context, *select.having, level.scope, ExprPlace::kHaving, "HAVING"));
         level.has_group_by = true;
     }
     level.order = TRY(bind_order_by(context, select.order_by, level));
@@ -104,14 +104,7 @@ std::vector<OutputColumn> visible_columns(BindContext& context, const SelectLeve
 /// select list is computed.
 Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select,
                         SelectLevel& level) {
-    for (SortKey& key : level.order) {
-        rewrite(key.expr, [&](ExprPtr& node) {
-            if (node->kind != ExprKind::kColumn) return;
-            const ColumnId id = node->column();
-            for (const ProjectItem& item : level.targets)
-                if (item.column.id == id) node = item.expr->clone();
-        });
-    }
+    for (SortKey& key : level.order) substitute_items(key.expr, level.targets);
     std::vector<SortKey> ties = keys_of_ties(select, level.order);
     plan_sort(std::exchange(level.order, {}), level.plan);
     TRY(check_nullable_locks(select, level));
@@ -123,16 +116,14 @@ Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select
 
 /// Computes the select list, including hidden targets.
 Status plan_targets(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
-    plan_set_functions(context, level);
+    plan_set_functions(context, level.targets, level.plan);
     if (select.distinct && select.distinct_on.empty()) {
         for (const ProjectItem& item : std::span(level.targets).first(level.visible_targets))
             TRY(check_comparable_type(item.expr->type.oid, item.expr->location));
     }
     for (const ExprPtr& key : level.distinct_on)
         TRY(check_comparable_type(key->type.oid, key->location));
-    auto project = std::make_unique<LogicalProject>();
-    project->items = std::move(level.targets);
-    put_on_top(std::move(project), level.plan);
+    level.plan = project_above(std::move(level.plan), std::move(level.targets));
     return {};
 }
 
@@ -163,13 +154,6 @@ void plan_distinct(const std::vector<OutputColumn>& columns, const std::vector<S
     for (const OutputColumn& column : columns)
         distinct->keys.push_back(equality_key(make_column(column.id, column.type), order));
     put_on_top(std::move(distinct), plan);
-}
-
-void keep_only(const std::vector<OutputColumn>& columns, LogicalPtr& plan) {
-    auto narrow = std::make_unique<LogicalProject>();
-    for (const OutputColumn& column : columns)
-        narrow->items.push_back({column, make_column(column.id, column.type)});
-    put_on_top(std::move(narrow), plan);
 }
 
 }  // namespace
@@ -232,7 +216,7 @@ Result<SelectOutput> bind_plain_select(BindContext& context, const ast::SelectSt
         plan_sort(std::move(level.order), level.plan);
     }
     TRY(apply_limit(context, select, level.plan, std::move(ties), level.scope));
-    if (has_hidden) keep_only(columns, level.plan);
+    if (has_hidden) level.plan = project_above(std::move(level.plan), pass_through(columns));
     return SelectOutput{std::move(level.plan), std::move(columns)};
 }
 

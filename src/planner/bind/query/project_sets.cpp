@@ -3,6 +3,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -39,10 +40,8 @@ ExprPtr set_function_value(BindContext& context, SetFunctionItem& function, cons
         fields.push_back(make_column(function.columns.back().id, type, call.location));
         row.names.emplace_back(name);
     }
-    ExprPtr value =
-        make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), call.location);
-    value->payload = std::move(row);
-    return value;
+    return make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), call.location,
+                     std::move(row));
 }
 
 }  // namespace
@@ -65,10 +64,8 @@ void plan_set_calls(BindContext& context, std::span<ExprPtr* const> exprs,
                 *call = value->second->clone();
                 continue;
             }
-            SetFunctionItem function;
-            function.function = (*call)->get<const SetFunction*>();
-            for (const ExprPtr& argument : (*call)->children)
-                function.arguments.push_back(argument->clone());
+            SetFunctionItem function{(*call)->get<const SetFunction*>(),
+                                     clone_all((*call)->children)};
             ExprPtr value = set_function_value(context, function, **call);
             values.emplace_back(std::exchange(*call, value->clone()), value->clone());
             functions->items.push_back(std::move(function));
@@ -76,8 +73,7 @@ void plan_set_calls(BindContext& context, std::span<ExprPtr* const> exprs,
         for (ExprPtr* call : others) {
             if (auto value = known(**call); value != values.end()) *call = value->second->clone();
         }
-        functions->children.push_back(std::move(plan));
-        plan = std::move(functions);
+        put_on_top(std::move(functions), plan);
     }
 }
 
@@ -122,28 +118,21 @@ std::vector<ProjectItem> postpone_set_calls(BindContext& context, SelectLevel& l
             leave_rest(leave_rest, item.expr);
         else
             level.targets.push_back(
-                {item.column,
-                 std::exchange(item.expr, make_column(item.column.id, item.column.type))});
+                {item.column, std::exchange(item.expr, make_column(item.column))});
     }
     return later;
 }
 
 void project_sets(BindContext& context, std::vector<ProjectItem> targets, LogicalPtr& plan) {
+    plan_set_functions(context, targets, plan);
+    plan = project_above(std::move(plan), std::move(targets));
+}
+
+void plan_set_functions(BindContext& context, std::vector<ProjectItem>& targets, LogicalPtr& plan) {
     std::vector<ExprPtr*> exprs;
     exprs.reserve(targets.size());
     for (ProjectItem& item : targets) exprs.push_back(&item.expr);
     plan_set_calls(context, exprs, {}, plan);
-    auto project = std::make_unique<LogicalProject>();
-    project->items = std::move(targets);
-    project->children.push_back(std::move(plan));
-    plan = std::move(project);
-}
-
-void plan_set_functions(BindContext& context, SelectLevel& level) {
-    std::vector<ExprPtr*> exprs;
-    exprs.reserve(level.targets.size());
-    for (ProjectItem& item : level.targets) exprs.push_back(&item.expr);
-    plan_set_calls(context, exprs, {}, level.plan);
 }
 
 }  // namespace aerolith

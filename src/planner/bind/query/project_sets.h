@@ -21,7 +21,7 @@ LogicalPtr plan_set_row(BindContext& context, LogicalValues& values);
 std::vector<ProjectItem> postpone_set_calls(BindContext& context, SelectLevel& level);
 /// Adds a projection of `targets` on top of `plan`, evaluating their set-returning calls first.
 void project_sets(BindContext& context, std::vector<ProjectItem> targets, LogicalPtr& plan);
-/// Adds operators to `level.plan` that evaluate the set-returning calls in the select list. See plan_set_calls().
-void plan_set_functions(BindContext& context, SelectLevel& level);
+/// Adds operators on top of `plan` that evaluate the set-returning calls in `targets`. See plan_set_calls().
+void plan_set_functions(BindContext& context, std::vector<ProjectItem>& targets, LogicalPtr& plan);
 
 }  // namespace aerolith

@@ -41,13 +41,9 @@ Result<SelectOutput> bind_values(BindContext& context, const ast::SelectStatemen
             context.new_output(fmt::format("column{}", column + 1), {type, typmod}));
     }
     if (QueryRecord* record = context.recorder.current()) {
-        for (const auto& row : values->rows) {
-            record->values.emplace_back();
-            for (const ExprPtr& expr : row) record->values.back().push_back(expr->clone());
-        }
+        for (const auto& row : values->rows) record->values.push_back(clone_all(row));
     }
-    SelectOutput output;
-    output.columns = values->columns;
+    SelectOutput output{.columns = values->columns};
     output.plan = std::move(values);
     TRY(apply_order_and_limit(context, select, output, outer));
     return output;
@@ -56,7 +52,7 @@ Result<SelectOutput> bind_values(BindContext& context, const ast::SelectStatemen
 /// An aggregate of an outer query is computed where the WITH queries on top of `plan` do not exist.
 Status check_outer_aggregates(const LogicalOp& plan, const Scope* outer) {
     for (const LogicalOp* op = &plan; op->kind == LogicalKind::kCte; op = &op->child(1)) {
-        const auto& with = static_cast<const LogicalCte&>(*op);
+        const auto& with = op->as<LogicalCte>();
         bool is_read = false;
         const auto visit = [&](const Expr& node) {
             if (node.kind == ExprKind::kSubquery)

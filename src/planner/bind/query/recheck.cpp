@@ -13,7 +13,7 @@ void collect(const LogicalOp& op, std::vector<ExprPtr>& out) {
         case LogicalKind::kSort:
             return collect(op.child(), out);
         case LogicalKind::kJoin: {
-            const JoinKind join = static_cast<const LogicalJoin&>(op).join;
+            const JoinKind join = op.as<LogicalJoin>().join;
 
             if (join == JoinKind::kInner || join == JoinKind::kLeft) collect(op.child(0), out);
             if (join == JoinKind::kInner || join == JoinKind::kRight) collect(op.child(1), out);

@@ -71,7 +71,7 @@ Result<SelectOutput> bind_recursive_union(BindContext& context, const ast::Selec
             .hint("Cast the output of the non-recursive term to the correct type.")
             .at(target_location(select, i));
     }
-    auto& both = static_cast<LogicalSetOperation&>(*output.plan);
+    auto& both = output.plan->as<LogicalSetOperation>();
     auto recursive = std::make_unique<LogicalRecursive>();
     recursive->cte = binding.id;
     recursive->name = binding.name;

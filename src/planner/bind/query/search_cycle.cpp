@@ -7,6 +7,7 @@
 #include "planner/bind/query/query.h"
 #include "planner/bind/query/set_operation.h"
 #include "planner/bind/query/sort_items.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -156,20 +157,15 @@ Status SearchCycle::extend(SelectOutput& term, std::span<const OutputColumn> bef
         values.push_back(TRY(compute(longer_path, key->clone(), path)));
     }
     if (cycle_ && !is_first) {
-        auto open = std::make_unique<LogicalFilter>();
-        open->conditions.push_back(TRY(compute("before <> marked", nullptr, path - 1)));
-        open->children.push_back(std::move(term.plan));
-        term.plan = std::move(open);
+        ExprPtr is_open = TRY(compute("before <> marked", nullptr, path - 1));
+        term.plan = filter_above(std::move(term.plan), expr_list(std::move(is_open)));
     }
-    auto project = std::make_unique<LogicalProject>();
-    for (const OutputColumn& column : term.columns)
-        project->items.push_back({column, make_column(column.id, column.type)});
+    std::vector<ProjectItem> items = pass_through(term.columns);
     for (std::size_t i = 0; i < values.size(); ++i) {
         term.columns.push_back(context_.new_output(added_[i], values[i]->type));
-        project->items.push_back({term.columns.back(), std::move(values[i])});
+        items.push_back({term.columns.back(), std::move(values[i])});
     }
-    project->children.push_back(std::move(term.plan));
-    term.plan = std::move(project);
+    term.plan = project_above(std::move(term.plan), std::move(items));
     return {};
 }
 

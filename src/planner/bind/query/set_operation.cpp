@@ -5,17 +5,9 @@
 #include "planner/bind/query/order_limit.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/query/sort_items.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
-namespace {
-
-/// A branch with its columns coerced. The plan has an extra projection only if one is needed.
-struct ConvertedInput {
-    LogicalPtr plan;
-    std::vector<ColumnId> columns;
-};
-
-}  // namespace
 
 Result<SelectOutput> bind_set_operation(BindContext& context, const ast::SelectStatement& select,
                                         const Scope* outer) {
@@ -66,7 +58,7 @@ Status convert_unknown_column(BindContext& context, SelectOutput& side, std::siz
         top = top->children.back().get();
     if (top->kind != LogicalKind::kProject)
         return not_supported("an untyped literal in this branch of a set operation");
-    for (ProjectItem& item : static_cast<LogicalProject&>(*top).items) {
+    for (ProjectItem& item : top->as<LogicalProject>().items) {
         if (item.column.id != column.id) continue;
         item.expr = TRY(context.coercer.coerce_to_common(std::move(item.expr), type, construct));
         item.column.type = column.type = item.expr->type;
@@ -106,12 +98,13 @@ Result<SelectOutput> combine_set_operation(BindContext& context, const ast::Sele
                                    ? left.columns[i].type.typmod
                                    : -1});
     }
-    auto convert = [&](SelectOutput& side) -> Result<ConvertedInput> {
-        ConvertedInput input;
-        auto project = std::make_unique<LogicalProject>();
+    // Coerces the columns of each branch. Its plan gets an extra projection only if one is needed.
+    for (SelectOutput* side : {&left, &right}) {
+        std::vector<ColumnId>& inputs = op->inputs.emplace_back();
+        std::vector<ProjectItem> items;
         bool needed = false;
         for (std::size_t i = 0; i < types.size(); ++i) {
-            const OutputColumn& column = side.columns[i];
+            const OutputColumn& column = side->columns[i];
             ExprPtr expr = make_column(column.id, column.type);
             OutputColumn converted = column;
             if (column.type.oid != types[i].oid) {
@@ -119,21 +112,12 @@ Result<SelectOutput> combine_set_operation(BindContext& context, const ast::Sele
                 expr = TRY(context.coercer.coerce_to_common(std::move(expr), types[i].oid, name));
                 converted = context.new_output(column.name, types[i]);
             }
-            input.columns.push_back(converted.id);
-            project->items.push_back({converted, std::move(expr)});
+            inputs.push_back(converted.id);
+            items.push_back({converted, std::move(expr)});
         }
-        if (!needed) {
-            input.plan = std::move(side.plan);
-            return input;
-        }
-        project->children.push_back(std::move(side.plan));
-        input.plan = std::move(project);
-        return input;
-    };
-    ConvertedInput a = TRY(convert(left)), b = TRY(convert(right));
-    op->inputs = {a.columns, b.columns};
-    op->children.push_back(std::move(a.plan));
-    op->children.push_back(std::move(b.plan));
+        if (needed) side->plan = project_above(std::move(side->plan), std::move(items));
+        op->children.push_back(std::move(side->plan));
+    }
     SelectOutput output;
     for (std::size_t i = 0; i < types.size(); ++i)
         op->columns.push_back(context.new_output(left.columns[i].name, types[i]));

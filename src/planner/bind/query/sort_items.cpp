@@ -16,11 +16,8 @@ namespace {
 constexpr int kLessStrategy = 1, kGreaterStrategy = 5;
 
 ExprPtr generated_call(Oid function, Type result, ExprPtr first, ExprPtr second) {
-    ExprPtr call =
-        make_expr(ExprKind::kFunction, result, expr_list(std::move(first), std::move(second)));
-    call->payload =
-        FunctionCall{.function = Registry::instance().scalar(function), .implicit = true};
-    return call;
+    return make_function_call({.function = Registry::instance().scalar(function), .implicit = true},
+                              result, expr_list(std::move(first), std::move(second)));
 }
 
 /// Returns a key that ascends in the order of the operator `name`.

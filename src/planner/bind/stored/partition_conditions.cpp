@@ -35,16 +35,7 @@ ExprPtr combined(ExprKind kind, std::vector<ExprPtr> operands) {
 }
 
 ExprPtr combined(ExprKind kind, ExprPtr left, ExprPtr right) {
-    std::vector<ExprPtr> operands;
-    operands.push_back(std::move(left));
-    operands.push_back(std::move(right));
-    return combined(kind, std::move(operands));
-}
-
-ExprPtr unary_test(ExprKind kind, ExprPtr operand) {
-    std::vector<ExprPtr> operands;
-    operands.push_back(std::move(operand));
-    return make_expr(kind, {type_oid::kBool}, std::move(operands));
+    return combined(kind, expr_list(std::move(left), std::move(right)));
 }
 
 class PartitionConditions {
@@ -116,7 +107,7 @@ class PartitionConditions {
                 !other->partition_bound->is_default && !other->detach_pending)
                 others.push_back(TRY(within(*other->partition_bound)));
         if (others.empty()) return ExprPtr();
-        return unary_test(ExprKind::kNot, combined(ExprKind::kOr, std::move(others)));
+        return make_predicate(ExprKind::kNot, combined(ExprKind::kOr, std::move(others)));
     }
 
     ExprPtr constant(std::size_t at, const BoundValue& value) const {
@@ -133,8 +124,7 @@ class PartitionConditions {
         std::vector<ExprPtr> operands = expr_list(keys_[at]->clone(), constant(at, value));
         if (context_.recorder.is_on())
             return call_class_operator(column.user_class, op, std::move(operands));
-        operands.push_back(make_constant(
-            Value::of({type_oid::kOid}, static_cast<std::int32_t>(column.user_class))));
+        operands.push_back(make_oid_constant(column.user_class));
         operands.push_back(make_constant(Value::text(class_collation(column, parent_))));
         ExprPtr order =
             TRY(call_builtin(context_, "aerolith_compare_by_class", std::move(operands), -1));
@@ -157,9 +147,7 @@ class PartitionConditions {
         for (ExprPtr& operand : operands)
             if (type_info(chosen->type).kind != 'p')
                 operand = TRY(context_.coercer.coerce_argument(std::move(operand), chosen->type));
-        ExprPtr call = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(operands));
-        call->payload = FunctionCall{function, op};
-        return call;
+        return make_function_call({function, op}, {type_oid::kBool}, std::move(operands));
     }
 
     Result<ExprPtr> compare(std::size_t at, std::string_view op, const BoundValue& value) {
@@ -182,7 +170,7 @@ class PartitionConditions {
                 TRY(compare_with_list(context_, keys_[0]->clone(), std::move(listed), {}, "=", -1));
         return combined(
             has_null ? ExprKind::kOr : ExprKind::kAnd,
-            unary_test(has_null ? ExprKind::kIsNull : ExprKind::kIsNotNull, keys_[0]->clone()),
+            make_predicate(has_null ? ExprKind::kIsNull : ExprKind::kIsNotNull, keys_[0]->clone()),
             std::move(among));
     }
 
@@ -212,7 +200,7 @@ class PartitionConditions {
         std::vector<ExprPtr> terms;
         terms.reserve(keys_.size() + 2);
         for (const ExprPtr& key : keys_)
-            terms.push_back(unary_test(ExprKind::kIsNotNull, key->clone()));
+            terms.push_back(make_predicate(ExprKind::kIsNotNull, key->clone()));
         std::size_t at = 0;
         for (; at + 1 < keys_.size(); ++at) {
             const BoundValue &low = bound.values[at], &high = bound.upper[at];
@@ -227,8 +215,7 @@ class PartitionConditions {
 
     Result<ExprPtr> in_hash(const PartitionBound& bound) {
         std::vector<ExprPtr> arguments;
-        arguments.push_back(
-            make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(parent_.oid))));
+        arguments.push_back(make_oid_constant(parent_.oid));
         arguments.push_back(make_constant(Value::int4(bound.modulus)));
         arguments.push_back(make_constant(Value::int4(bound.remainder)));
         for (const ExprPtr& key : keys_) arguments.push_back(key->clone());

@@ -87,8 +87,7 @@ class ChangeRecorder {
         if (syntax->is<ast::CurrentOf>())
             return not_supported("WHERE CURRENT OF in a rule or a SQL-standard function body",
                                  syntax->location);
-        return context_.coercer.coerce_to_boolean(
-            TRY(bind_expr(context_, *syntax, scope, ExprPlace::kWhere)), "WHERE");
+        return bind_boolean(context_, *syntax, scope, ExprPlace::kWhere, "WHERE");
     }
 
     Status record_rows(const ast::RelationRef& target, ast::List<const ast::TableRef*> from,

@@ -7,6 +7,7 @@
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/statement.h"
 #include "planner/bind/stored/row_system_columns.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -119,7 +120,7 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
         if (node->kind != ExprKind::kColumn) return;
         const SystemColumn* system = row_system_column(node->column());
         if (system && system->number == kTableOidColumn) {
-            node = make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table.oid)));
+            node = make_oid_constant(table.oid);
             return;
         }
         const auto column = std::ranges::find(row, node->column() % kNewRowOffset, &ScanColumn::id);
@@ -131,9 +132,8 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
         node->payload = ParameterRef{static_cast<std::uint32_t>(position)};
     });
     const OutputColumn result = context.new_output("?column?", condition->type);
-    auto project = std::make_unique<LogicalProject>();
+    auto project = make_above<LogicalProject>(std::make_unique<LogicalEmpty>());
     project->items.push_back({result, std::move(condition)});
-    project->children.push_back(std::make_unique<LogicalEmpty>());
     BoundStatement bound;
     bound.plan = std::move(project);
     bound.fields = context.uses.fields_of({result});

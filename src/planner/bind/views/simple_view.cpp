@@ -68,8 +68,7 @@ class BaseRow {
     /// Returns whether a subquery contains an aggregate that belongs to the view's own query.
     bool has_inner_aggregates() const { return !scope_.inner_aggregates.empty(); }
     bool reads_system_column(const Expr& expr) const {
-        std::set<ColumnId> read;
-        collect_columns(expr, read);
+        std::set<ColumnId> read = columns_read_by(expr);
         return std::ranges::any_of(system,
                                    [&](const ScanColumn& c) { return read.contains(c.id); });
     }

@@ -112,8 +112,7 @@ Status ViewChange::descend() {
     TRY(check_views_allowed(context_, *view_));
     simple_ = TRY(SimpleView::of(*view_, context_.environment));
     note_written(context_, change_);
-    if (conflict_)
-        TRY(bind_conflict_target(context_, *conflict_, static_cast<LogicalInsert&>(change_)));
+    if (conflict_) TRY(bind_conflict_target(context_, *conflict_, change_.as<LogicalInsert>()));
     // A conflict reveals the values of these columns.
     for (const ast::IndexElement& arbiter : arbiters_)
         if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
@@ -128,10 +127,9 @@ Status ViewChange::descend() {
 
     const std::vector<ScanColumn> row =
         std::exchange(change_.row, row_columns(context_, *simple_.base));
-    if (event_ == TriggerDescriptor::kInsert)
-        TRY(move_values(static_cast<LogicalInsert&>(change_)));
+    if (event_ == TriggerDescriptor::kInsert) TRY(move_values(change_.as<LogicalInsert>()));
     if (event_ == TriggerDescriptor::kUpdate)
-        TRY(move_assignments(static_cast<LogicalUpdate&>(change_).assignments));
+        TRY(move_assignments(change_.as<LogicalUpdate>().assignments));
     for (std::int16_t& column : change_.given) column = simple_.source_of(column);
     // The columns that the view reads need SELECT only if the statement reads its target.
     std::set<std::int16_t> selected = context_.uses.access(simple_.base->oid).selected;
@@ -263,7 +261,7 @@ Status ViewChange::check_condition_readable(LogicalOp& filter,
                 privilege::kSelect) != 0;
     };
     bool is_readable = true;
-    for_each_column(filter, [&](ExprPtr& read) {
+    rewrite_nodes(filter, ExprKind::kColumn, [&](ExprPtr& read) {
         const auto column = std::ranges::find(row, read->column(), &ScanColumn::id);
         if (column == row.end() || column->number <= 0) return;
         is_readable &= may_select(view_->owner, column->number) ||
@@ -317,8 +315,9 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
         else
             status = value.take_error();
     };
-    for_each_column(change_, replace);
-    if (conflict_) for_each_column(*static_cast<LogicalInsert&>(change_).conflict.target, replace);
+    rewrite_nodes(change_, ExprKind::kColumn, replace);
+    if (conflict_)
+        rewrite_nodes(*change_.as<LogicalInsert>().conflict.target, ExprKind::kColumn, replace);
     return status;
 }
 

@@ -30,7 +30,7 @@ Status ViewChange::check_mergeable(const RelationDescriptor& relation) {
 }
 
 Status ViewChange::rewrite_merge(const MergeCompletion& complete) {
-    auto& merge = static_cast<LogicalMerge&>(change_);
+    auto& merge = change_.as<LogicalMerge>();
     reads_target_ |=
         std::ranges::count(merge.actions, MergeAction::Kind::kNothing, &MergeAction::kind) > 0;
     if (merge.table->kind != RelationKind::kView) return complete(*target_, reads_target_);

@@ -80,9 +80,7 @@ ExprPtr call_xml_function(Oid oid, std::vector<ExprPtr> arguments, int location)
     const ScalarFunction* function = Registry::instance().scalar(oid);
     const Type type =
         oid == xml_function::kNotNull ? arguments[0]->type : Type{function->signature.result};
-    ExprPtr call = make_expr(ExprKind::kFunction, type, std::move(arguments), location);
-    call->payload = FunctionCall{function};
-    return call;
+    return make_function_call({function}, type, std::move(arguments), location);
 }
 
 /// Adds the arguments of `syntax` to `call`, and returns the function to call.
