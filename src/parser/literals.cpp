@@ -113,22 +113,9 @@ Status append_byte_escapes(std::string_view quoted, std::size_t& at, std::string
 }  // namespace
 
 char simple_escape(char c) {
-    switch (c) {
-        case 'b':
-            return '\b';
-        case 'f':
-            return '\f';
-        case 'n':
-            return '\n';
-        case 'r':
-            return '\r';
-        case 't':
-            return '\t';
-        case 'v':
-            return '\v';
-        default:
-            return c;
-    }
+    constexpr std::string_view kLetters = "bfnrtv", kMeanings = "\b\f\n\r\t\v";
+    const std::size_t at = kLetters.find(c);
+    return at == kLetters.npos ? c : kMeanings[at];
 }
 
 std::string_view truncate_identifier(std::string_view name) {

@@ -16,15 +16,7 @@ namespace aerolith {
 
 namespace parser_detail {
 
-using antlr_glue::LexerTables;
 using antlr_glue::PredictionTables;
-
-inline LexerTables& lexer_tables() {
-    static LexerTables tables([](antlr4::CharStream* input) -> std::unique_ptr<antlr4::Lexer> {
-        return std::make_unique<sql::SqlLexer>(input);
-    });
-    return tables;
-}
 
 /// The generated parser, with ANTLR's simulator replaced by one that uses PredictionTables.
 class SqlParserWithTables : public sql::SqlParser {
@@ -51,7 +43,7 @@ using antlr_glue::UnexpectedToken;
 
 class Parser::Impl {
   public:
-    Impl() : tokenizer_(parser_detail::lexer_tables(), stream_.tokens), parser_(&stream_) {}
+    Impl() : tokenizer_(antlr_glue::sql_lexer_tables(), stream_.tokens), parser_(&stream_) {}
 
     Result<std::vector<RawStatement>> parse(std::string_view sql, bool escapes) {
         return guarded(
@@ -100,7 +92,7 @@ class Parser::Impl {
         } catch (ParseFailure& failure) {
             return std::move(failure.error);
         } catch (const UnexpectedToken& unexpected) {
-            return unexpected_token(sql, unexpected.index);
+            return tokenizer_.unexpected(unexpected.index);
         }
     }
 
@@ -137,18 +129,6 @@ class Parser::Impl {
                               static_cast<int>(last.end() - first.begin), shape, literals});
         }
         return result;
-    }
-
-    Error unexpected_token(std::string_view sql, std::uint32_t index) {
-        const SqlToken& token = stream_.tokens[index];
-        if (token.type == sql::BAD) return tokenizer_.take_error();
-        if (token.type == SqlToken::kEnd) {
-            return error(SqlState::kSyntaxError, "syntax error at end of input")
-                .at(static_cast<int>(token.begin));
-        }
-        return error(SqlState::kSyntaxError, "syntax error at or near \"{}\"",
-                     sql.substr(token.begin, token.length))
-            .at(static_cast<int>(token.begin));
     }
 
     SqlTokenStream stream_;
@@ -211,7 +191,10 @@ void Parser::warm_up() {
 }
 
 antlr_glue::LexerTables& antlr_glue::sql_lexer_tables() {
-    return parser_detail::lexer_tables();
+    static LexerTables tables([](antlr4::CharStream* input) -> std::unique_ptr<antlr4::Lexer> {
+        return std::make_unique<sql::SqlLexer>(input);
+    });
+    return tables;
 }
 
 }  // namespace aerolith

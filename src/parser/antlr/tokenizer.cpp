@@ -32,28 +32,13 @@ std::uint32_t operator_type(std::string_view op) {
         if (op == "=>") return sql::EQ_GT;
         return sql::OP;
     }
-    switch (op.front()) {
-        case '+':
-            return sql::PLUS;
-        case '-':
-            return sql::MINUS;
-        case '*':
-            return sql::STAR;
-        case '/':
-            return sql::SLASH;
-        case '%':
-            return sql::PERCENT;
-        case '^':
-            return sql::CARET;
-        case '=':
-            return sql::EQ;
-        case '<':
-            return sql::LT;
-        case '>':
-            return sql::GT;
-        default:
-            return sql::OP;
-    }
+    constexpr std::pair<char, std::uint32_t> kTypes[] = {
+        {'+', sql::PLUS},  {'-', sql::MINUS},   {'*', sql::STAR},
+        {'/', sql::SLASH}, {'%', sql::PERCENT}, {'^', sql::CARET},
+        {'=', sql::EQ},    {'<', sql::LT},      {'>', sql::GT}};
+    for (const auto& [symbol, type] : kTypes)
+        if (symbol == op.front()) return type;
+    return sql::OP;
 }
 
 /// Returns true for keywords that start special syntax when a parenthesis follows, and may be names otherwise.
@@ -86,7 +71,25 @@ bool is_system_time_clause(std::string_view text, const SqlToken* words) {
             (words[1].type == sql::K_AS && words[2].type == sql::K_OF));
 }
 
+Error error_near(std::string_view what, std::string_view text, std::size_t begin, std::size_t end) {
+    if (begin == text.size())
+        return error(SqlState::kSyntaxError, "{} at end of input", what)
+            .at(static_cast<int>(begin));
+    return error(SqlState::kSyntaxError, "{} at or near \"{}\"", what,
+                 text.substr(begin, end - begin))
+        .at(static_cast<int>(begin));
+}
+
 }  // namespace
+
+Error syntax_error_at(std::string_view text, const SqlToken& token) {
+    return error_near("syntax error", text, token.begin, token.end());
+}
+
+Error Tokenizer::unexpected(std::uint32_t index) {
+    if (tokens_[index].type == sql::BAD) return std::move(*error_);
+    return syntax_error_at(text_, tokens_[index]);
+}
 
 void Tokenizer::run(std::string_view text, bool escapes) {
     text_ = text;
@@ -458,13 +461,7 @@ void Tokenizer::join_uescape(std::size_t index) {
 }
 
 void Tokenizer::fail(std::string_view what, std::size_t begin, std::size_t end) const {
-    if (begin == text_.size()) {
-        throw ParseFailure{
-            error(SqlState::kSyntaxError, "{} at end of input", what).at(static_cast<int>(begin))};
-    }
-    throw ParseFailure{error(SqlState::kSyntaxError, "{} at or near \"{}\"", what,
-                             text_.substr(begin, end - begin))
-                           .at(static_cast<int>(begin))};
+    throw ParseFailure{error_near(what, text_, begin, end)};
 }
 
 }  // namespace aerolith::antlr_glue

@@ -20,6 +20,9 @@ struct ParseFailure {
     Error error;
 };
 
+/// Returns the error `syntax error at or near "<token>"` (or `at end of input`), positioned at `token`.
+Error syntax_error_at(std::string_view text, const SqlToken& token);
+
 /// Splits SQL text into tokens. Handles the cases that the generated lexer cannot: continued strings, dollar quoting,
 /// nested comments, PostgreSQL's operator rules, and keywords whose meaning depends on the next token.
 class Tokenizer {
@@ -33,8 +36,8 @@ class Tokenizer {
     void run(std::string_view text, bool escapes = false);
     /// Returns and clears the warnings of run(): one for the first backslash escape in each plain string literal.
     std::vector<Error> take_warnings() { return std::exchange(warnings_, {}); }
-    /// Returns the lexical error for which run() emitted a token of type BAD. REQUIRES: there is such a token.
-    Error take_error() { return std::move(*error_); }
+    /// Returns the error for a token that the grammar does not accept. For a BAD token, this is the lexical error.
+    Error unexpected(std::uint32_t index);
 
   private:
     std::size_t one_token(std::size_t at);

@@ -73,7 +73,6 @@ struct AlterTableCommand {
     const ColumnDefinition* definition = nullptr;
     const Constraint* constraint = nullptr;
     const Expr* expr = nullptr;
-    std::string_view expr_text;  ///< Source text of the SET DEFAULT or USING expression.
     List<Option> options;
     const RoleSpec* owner = nullptr;
     RelationName relation;

@@ -51,8 +51,6 @@ struct Constraint {
     bool is_virtual = false;  ///< True for a generated column that is not declared STORED.
 
     const Expr* expr = nullptr;  ///< Expression of DEFAULT, CHECK or GENERATED ... STORED.
-    /// Source text of `expr`. Stored defaults and checks are re-parsed from this text.
-    std::string_view expr_text;
 
     /// For identity columns: true for ALWAYS, false for BY DEFAULT.
     bool generated_always = false;

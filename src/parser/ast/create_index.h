@@ -19,7 +19,6 @@ struct CreateIndexStatement : StatementOf<StatementKind::kCreateIndex> {
     List<Option> options;
     std::string_view tablespace;
     const Expr* where = nullptr;
-    std::string_view where_text;  ///< Source text of `where`.
 };
 
 }  // namespace aerolith::ast

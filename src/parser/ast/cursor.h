@@ -9,8 +9,6 @@ struct DeclareCursorStatement : StatementOf<StatementKind::kDeclareCursor> {
     bool binary = false;
     bool scroll = false;
     bool no_scroll = false;
-    bool insensitive = false;
-    bool asensitive = false;
     bool hold = false;
     const SelectStatement* query = nullptr;
 };

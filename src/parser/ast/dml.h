@@ -22,7 +22,6 @@ struct Assignment {
 struct IndexElement {
     std::string_view column;     ///< Empty if the key is an expression.
     const Expr* expr = nullptr;  ///< Null if the key is a column.
-    std::string_view expr_text;  ///< Source text of `expr`.
     ObjectName collation;
     ObjectName operator_class;
     List<Option> class_options;

@@ -33,28 +33,10 @@ enum class ExprKind : std::uint8_t {
     kXml,
 };
 
-/// Base class of all expression nodes. Check `kind` or is<T>() before downcasting with as<T>(), or use try_as<T>(),
-/// which returns nullptr for another kind.
-struct Expr {
-    ExprKind kind;
-    int location = -1;
-
-    template <class T>
-    bool is() const {
-        return kind == T::kKind;
-    }
-    template <class T>
-    const T& as() const {
-        ASSERT(kind == T::kKind);
-        return static_cast<const T&>(*this);
-    }
-    template <class T>
-    const T* try_as() const {
-        return kind == T::kKind ? static_cast<const T*>(this) : nullptr;
-    }
-
+/// Base class of all expression nodes.
+struct Expr : TaggedNode<ExprKind> {
   protected:
-    explicit Expr(ExprKind k) : kind(k) {}
+    explicit Expr(ExprKind k) : TaggedNode{k} {}
 };
 
 template <ExprKind K>

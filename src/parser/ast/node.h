@@ -4,6 +4,8 @@
 #include <span>
 #include <string_view>
 
+#include "common/assert.h"
+
 // The abstract syntax tree. Its shape follows PostgreSQL's raw parse tree rather than our grammar.
 //
 // Every node is allocated in the arena of its statement (RawStatement in parser.h) and is freed with the arena. Nodes
@@ -13,6 +15,28 @@ namespace aerolith::ast {
 
 template <class T>
 using List = std::span<const T>;
+
+/// Base class of a family of nodes that an enumeration tells apart. Check `kind` or is<T>() before downcasting with
+/// as<T>(), or use try_as<T>(), which returns nullptr for another kind.
+template <class Kind>
+struct TaggedNode {
+    Kind kind;
+    int location = -1;
+
+    template <class T>
+    bool is() const {
+        return kind == T::kKind;
+    }
+    template <class T>
+    const T& as() const {
+        ASSERT(kind == T::kKind);
+        return static_cast<const T&>(*this);
+    }
+    template <class T>
+    const T* try_as() const {
+        return kind == T::kKind ? static_cast<const T*>(this) : nullptr;
+    }
+};
 
 /// A possibly qualified name of a function, type, operator or similar object. The components are already case-folded
 /// and truncated to 63 bytes.

@@ -22,28 +22,12 @@ struct Alias {
     List<Identifier> columns;
 };
 
-/// Base class of the items of a FROM clause. Check `kind` before downcasting with as<T>().
-struct TableRef {
-    TableRefKind kind;
+/// Base class of the items of a FROM clause.
+struct TableRef : TaggedNode<TableRefKind> {
     Alias alias;
-    int location = -1;
-
-    template <class T>
-    bool is() const {
-        return kind == T::kKind;
-    }
-    template <class T>
-    const T& as() const {
-        ASSERT(kind == T::kKind);
-        return static_cast<const T&>(*this);
-    }
-    template <class T>
-    const T* try_as() const {
-        return kind == T::kKind ? static_cast<const T*>(this) : nullptr;
-    }
 
   protected:
-    explicit TableRef(TableRefKind k) : kind(k) {}
+    explicit TableRef(TableRefKind k) : TaggedNode{k} {}
 };
 
 template <TableRefKind K>

@@ -21,7 +21,6 @@ struct CreateTriggerStatement : StatementOf<StatementKind::kCreateTrigger> {
     RelationName table;
     bool each_row = false;
     const Expr* when = nullptr;
-    std::string_view when_text;  ///< Source text of `when`.
     ObjectName function;
     List<std::string_view> arguments;
     std::string_view old_table, new_table;  ///< The transition table names from REFERENCING.

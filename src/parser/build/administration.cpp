@@ -11,8 +11,7 @@ const ast::Statement* alter_node(BuildContext& b, Cursor c) {
     auto* alter = b.make<ast::AdministrationStatement>(location);
     c.accept(sql::K_NODE);
     alter->target_location = b.place(c.token());
-    alter->node = integer_value(b, c.token());
-    c.skip();
+    alter->node = integer_next(b, c);
     if (c.is(sql::K_SET) || c.is(sql::K_RESET)) {
         alter->verb = c.is(sql::K_SET) ? Verb::kSetLabels : Verb::kResetLabels;
         c.skip();
@@ -38,23 +37,18 @@ const ast::Statement* alter_shard(BuildContext& b, Cursor c) {
     const int location = b.verb_place(c);
     using Verb = ast::AdministrationVerb;
     auto* alter = b.make<ast::AdministrationStatement>(location);
-    auto number = [&] {
-        const std::int64_t value = integer_value(b, c.token());
-        c.skip();
-        return value;
-    };
     c.accept(sql::K_SHARD);
     alter->target_location = b.place(c.token());
-    alter->shard = number();
+    alter->shard = integer_next(b, c);
     if (c.accept(sql::K_MOVE)) {
         alter->verb = Verb::kMoveReplica;
         c.accept(sql::K_REPLICA);
         c.accept(sql::K_FROM);
         c.accept(sql::K_NODE);
-        alter->node = number();
+        alter->node = integer_next(b, c);
         c.accept(sql::K_TO);
         c.accept(sql::K_NODE);
-        alter->to_node = number();
+        alter->to_node = integer_next(b, c);
         return alter;
     }
     alter->verb = Verb::kLead;
@@ -62,7 +56,7 @@ const ast::Statement* alter_shard(BuildContext& b, Cursor c) {
     c.skip();
     c.accept(sql::K_TO);
     c.accept(sql::K_NODE);
-    alter->node = number();
+    alter->node = integer_next(b, c);
     return alter;
 }
 

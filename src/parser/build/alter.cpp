@@ -28,19 +28,23 @@ const ast::SetStatement* set_or_reset(BuildContext& b, Cursor& c) {
     return set;
 }
 
+const ast::Statement* rename_role(BuildContext& b, const ast::RoleSpec& role, Cursor& c,
+                                  int location) {
+    const ast::ObjectReference object{.name = plain_name(b, role.name, role.location)};
+    return alter_object(b, ast::ObjectType::kRole, object, c, location);
+}
+
 }  // namespace
 
 const ast::Statement* alter_extension(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     c.accept(sql::K_EXTENSION);
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = plain_name(b, ident(b, c), object.location);
+    const ast::ObjectReference object = plain_reference(b, c);
     if (c.is(sql::K_SET)) return alter_object(b, ast::ObjectType::kExtension, object, c, location);
     auto* alter = b.make<ast::AlterExtensionStatement>(location);
     alter->name = object.name.base();
     if (c.accept(sql::K_UPDATE)) {
-        if (c.accept(sql::K_TO)) alter->version = extension_version(b, c);
+        if (c.accept(sql::K_TO)) alter->version = string_or_ident(b, c);
         return alter;
     }
     using Action = ast::AlterExtensionStatement::Action;
@@ -70,61 +74,23 @@ const ast::Statement* alter_sequence(BuildContext& b, Cursor c) {
 const ast::Statement* alter_schema(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
     c.accept(sql::K_SCHEMA);
-    ast::ObjectReference schema;
-    schema.location = b.place(c.token());
-    schema.name = plain_name(b, ident(b, c), schema.location);
-    if (c.accept(sql::K_RENAME)) {
-        auto* rename = b.make<ast::RenameStatement>(location);
-        rename->object_type = ast::ObjectType::kSchema;
-        rename->object = schema;
-        c.accept(sql::K_TO);
-        rename->new_name = ident(b, c);
-        return rename;
-    }
-    auto* owner = b.make<ast::AlterOwnerStatement>(location);
-    owner->object_type = ast::ObjectType::kSchema;
-    owner->object = schema;
-    c.accept(sql::K_OWNER);
-    c.accept(sql::K_TO);
-    owner->owner = b.keep(role_spec(b, c.enter()));
-    return owner;
+    const ast::ObjectReference schema = plain_reference(b, c);
+    return alter_object(b, ast::ObjectType::kSchema, schema, c, location);
 }
 
 const ast::Statement* alter_large_object(BuildContext& b, Cursor c) {
-    auto* owner = b.make<ast::AlterOwnerStatement>(b.place(c.token()));
-    owner->object_type = object_type(c);
-    owner->object.location = b.place(c.token());
-    owner->object.name =
-        plain_name(b, b.arena().copy(number_text(b, c.token())), owner->object.location);
-    c.skip();
-    c.accept(sql::K_OWNER);
-    c.accept(sql::K_TO);
-    owner->owner = b.keep(role_spec(b, c.enter()));
-    return owner;
+    const int location = b.place(c.token());
+    const ast::ObjectType type = object_type(c);
+    const ast::ObjectReference object = number_reference(b, c);
+    return alter_object(b, type, object, c, location);
 }
 
 const ast::Statement* alter_database(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
     c.accept(sql::K_DATABASE);
-    ast::ObjectReference database;
-    database.location = b.place(c.token());
-    database.name = plain_name(b, ident(b, c), database.location);
-    if (c.accept(sql::K_RENAME)) {
-        auto* rename = b.make<ast::RenameStatement>(location);
-        rename->object_type = ast::ObjectType::kDatabase;
-        rename->object = database;
-        c.accept(sql::K_TO);
-        rename->new_name = ident(b, c);
-        return rename;
-    }
-    if (c.accept(sql::K_OWNER)) {
-        auto* owner = b.make<ast::AlterOwnerStatement>(location);
-        owner->object_type = ast::ObjectType::kDatabase;
-        owner->object = database;
-        c.accept(sql::K_TO);
-        owner->owner = b.keep(role_spec(b, c.enter()));
-        return owner;
-    }
+    const ast::ObjectReference database = plain_reference(b, c);
+    if (c.is(sql::K_RENAME) || c.is(sql::K_OWNER))
+        return alter_object(b, ast::ObjectType::kDatabase, database, c, location);
     auto* alter = b.make<ast::AlterDatabaseStatement>(location);
     alter->name = database.name.base();
     if (c.is_rule(sql::RuleResetStatement)) {
@@ -142,11 +108,8 @@ const ast::Statement* alter_database(BuildContext& b, Cursor c) {
             setting_clause(b, c.enter(), *set);
             alter->set = set;
         } else {
-            ast::Option option = word_option("tablespace", b.place(c.token()));
-            c.skip();
-            option.type = ast::Option::Type::kString;
-            option.text = ident(b, c);
-            options.push_back(option);
+            const int keyword = b.place(c.take_token());
+            options.push_back(string_option("tablespace", ident(b, c), keyword));
         }
     }
     c.accept(sql::K_WITH);
@@ -156,20 +119,12 @@ const ast::Statement* alter_database(BuildContext& b, Cursor c) {
 }
 
 const ast::Statement* alter_role(BuildContext& b, Cursor c) {
-    int location = b.place(c.token());
-    c.skip();
+    int location = b.place(c.take_token());
     std::uint32_t all_token = c.token();
     bool all = c.accept(sql::K_ALL);
     ast::RoleSpec role;
     if (!all) role = role_spec(b, c.enter());
-    if (c.accept(sql::K_RENAME)) {
-        auto* rename = b.make<ast::RenameStatement>(location);
-        rename->object_type = ast::ObjectType::kRole;
-        rename->object.name = plain_name(b, role.name, role.location);
-        c.accept(sql::K_TO);
-        rename->new_name = ident(b, c);
-        return rename;
-    }
+    if (c.is(sql::K_RENAME)) return rename_role(b, role, c, location);
     if (c.is(sql::K_IN) || c.is(sql::K_SET) || c.is_rule(sql::RuleResetStatement)) {
         auto* alter = b.make<ast::AlterRoleSetStatement>(location);
         alter->all_roles = all;
@@ -193,14 +148,7 @@ const ast::Statement* alter_group(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
     c.accept(sql::K_GROUP);
     ast::RoleSpec role = role_spec(b, c.enter());
-    if (c.accept(sql::K_RENAME)) {
-        auto* rename = b.make<ast::RenameStatement>(location);
-        rename->object_type = ast::ObjectType::kRole;
-        rename->object.name = plain_name(b, role.name, role.location);
-        c.accept(sql::K_TO);
-        rename->new_name = ident(b, c);
-        return rename;
-    }
+    if (c.is(sql::K_RENAME)) return rename_role(b, role, c, location);
     auto* alter = b.make<ast::AlterRoleStatement>(location);
     alter->role = role;
     alter->action = c.is(sql::K_ADD) ? 1 : -1;

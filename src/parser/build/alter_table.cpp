@@ -32,12 +32,9 @@ ast::List<ast::Option> column_options_with_comment(BuildContext& b, Cursor& c) {
     if (commented.empty()) return plain;
     std::vector<ast::Option> options(plain.begin(), plain.end());
     if (options.back().name == kOptionCommentCarrier && b.raw(last) == "0") options.pop_back();
-    for (const auto& [name, value] : commented) {
-        ast::Option& option =
-            options.emplace_back(word_option(b.arena().copy(name), b.place(last)));
-        option.type = ast::Option::Type::kString;
-        option.text = b.arena().copy(value);
-    }
+    for (const auto& [name, value] : commented)
+        options.push_back(
+            string_option(b.arena().copy(name), b.arena().copy(value), b.place(last)));
     return b.list(options);
 }
 
@@ -98,10 +95,7 @@ void set_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
     bool is_set = c.accept(sql::K_SET);
     if (is_set && c.accept(sql::K_DEFAULT)) {
         command.kind = Kind::kSetDefault;
-        std::uint32_t first = c.token();
-        std::uint32_t next = c.end_token();
         command.expr = expr_next(b, c);
-        command.expr_text = b.text_between(first, next);
     } else if (is_set && c.accept(sql::K_EXPRESSION)) {
         command.kind = Kind::kSetExpression;
         command.expr = expr(b, c.skipped(sql::K_AS).skipped(sql::LP).peek());
@@ -131,9 +125,8 @@ void set_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
                     option = sequence_option(b, c.enter());
                 } else {
                     c.accept(sql::K_GENERATED);
-                    option.name = "generated";
-                    option.type = ast::Option::Type::kString;
-                    option.text = c.is(sql::K_ALWAYS) ? "always" : "default";
+                    option = string_option("generated", c.is(sql::K_ALWAYS) ? "always" : "default",
+                                           option.location);
                     if (!c.accept(sql::K_ALWAYS)) {
                         c.skip();
                         c.skip();
@@ -147,10 +140,7 @@ void set_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
 }
 
 void alter_column(BuildContext& b, Cursor c, ast::AlterTableCommand& command) {
-    Cursor ahead = c;
-    ahead.skip();
-    bool is_type = c.is(sql::K_TYPE) || (c.is(sql::K_SET) && ahead.is(sql::K_DATA));
-    if (is_type) {
+    if (c.is(sql::K_TYPE) || (c.is(sql::K_SET) && c.skipped(sql::K_SET).is(sql::K_DATA))) {
         command.kind = Kind::kAlterColumnType;
         while (!c.is_rule(sql::RuleTypeName)) c.skip();
         ast::ColumnDefinition definition;
@@ -159,12 +149,7 @@ void alter_column(BuildContext& b, Cursor c, ast::AlterTableCommand& command) {
         definition.type = type_name(b, c.enter());
         if (c.accept(sql::K_COLLATE)) definition.collation = object_name(b, c.enter());
         command.definition = b.keep(definition);
-        if (c.accept(sql::K_USING)) {
-            std::uint32_t first = c.token();
-            std::uint32_t next = c.end_token();
-            command.expr = expr_next(b, c);
-            command.expr_text = b.text_between(first, next);
-        }
+        if (c.accept(sql::K_USING)) command.expr = expr_next(b, c);
     } else if (c.accept(sql::K_DROP)) {
         command.kind = c.is(sql::K_DEFAULT)      ? Kind::kDropDefault
                        : c.is(sql::K_NOT)        ? Kind::kDropNotNull
@@ -185,8 +170,7 @@ void alter_column(BuildContext& b, Cursor c, ast::AlterTableCommand& command) {
     } else if (c.is_rule(sql::RuleForeignOptions)) {
         command.kind = Kind::kForeignOptions;
         command.options = foreign_options(b, c, true);
-    } else if (c.is(sql::K_RESET)) {
-        c.skip();
+    } else if (c.accept(sql::K_RESET)) {
         command.kind = Kind::kResetColumnOptions;
         command.options = storage_options(b, c.enter());
     } else {
@@ -308,8 +292,7 @@ ast::AlterTableCommand alter_action(BuildContext& b, Cursor c) {
         command.options = foreign_options(b, c, true);
         return command;
     }
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     switch (word) {
         case sql::K_ADD:
             add_action(b, c, command);

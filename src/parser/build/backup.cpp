@@ -15,12 +15,7 @@ ast::TableAs table_as(BuildContext& b, Cursor c) {
 
 void backup_scope(BuildContext& b, Cursor c, ast::BackupStatement& statement) {
     if (c.accept(sql::K_DATABASE)) statement.databases = identifiers(b, c.enter());
-    if (!c.accept(sql::K_TABLE)) return;
-    std::vector<ast::TableAs> tables;
-    do {
-        tables.push_back(table_as(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    statement.tables = b.list(tables);
+    if (c.accept(sql::K_TABLE)) statement.tables = comma_list(b, c, table_as);
 }
 
 }  // namespace
@@ -38,8 +33,7 @@ const ast::Statement* backup(BuildContext& b, Cursor c) {
         else
             c.skip();
     }
-    statement->repository = string_value(b, c.token());
-    c.skip();
+    statement->repository = string_next(b, c);
     statement->options = with_options(b, c);
     return statement;
 }

@@ -9,11 +9,7 @@ void refuse(Error error) {
 }
 
 void BuildContext::syntax_error(std::uint32_t token) const {
-    if (type(token) == SqlToken::kEnd) {
-        refuse(error(SqlState::kSyntaxError, "syntax error at end of input").at(place(token)));
-    }
-    refuse(error(SqlState::kSyntaxError, "syntax error at or near \"{}\"", raw(token))
-               .at(place(token)));
+    refuse(antlr_glue::syntax_error_at(text_, tokens_[token]));
 }
 
 std::string_view BuildContext::text_between(std::uint32_t begin, std::uint32_t end) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -99,5 +100,33 @@ class BuildContext {
     StackGuard guard_;
     bool escapes_;
 };
+
+/// Reads one or more comma-separated rules, and builds an item from each.
+template <class T>
+ast::List<T> comma_list(BuildContext& b, Cursor& c, T (*build_item)(BuildContext&, Cursor)) {
+    std::vector<T> items;
+    do {
+        items.push_back(build_item(b, c.enter()));
+    } while (c.accept(sql::COMMA));
+    return b.list(items);
+}
+
+/// Reads any number of `rule`, with or without commas, and builds an item from each.
+template <class T>
+ast::List<T> rule_list(BuildContext& b, Cursor& c, std::uint32_t rule,
+                       T (*build_item)(BuildContext&, Cursor)) {
+    std::vector<T> items;
+    for (; c.is_rule(rule); c.accept(sql::COMMA)) items.push_back(build_item(b, c.enter()));
+    return b.list(items);
+}
+
+/// Returns the value that `table` lists for the token type `word`, or nullopt if there is none.
+template <class T, std::size_t size>
+std::optional<T> keyword_value(const std::pair<std::uint32_t, T> (&table)[size],
+                               std::uint32_t word) {
+    for (const auto& [keyword, value] : table)
+        if (keyword == word) return value;
+    return std::nullopt;
+}
 
 }  // namespace aerolith::build

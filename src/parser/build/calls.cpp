@@ -84,23 +84,16 @@ void frame(BuildContext& b, Cursor c, ast::WindowDefinition& window) {
 const ast::Expr* call(BuildContext& b, ast::ObjectName name, Cursor c, int location) {
     ast::FunctionCall* call = plain_call(b, name, c.enter(), location);
     if (c.is(sql::K_WITHIN)) {
-        int within = b.place(c.token());
-        c.skip();
+        int within = b.place(c.take_token());
         c.accept(sql::K_GROUP);
         c.accept(sql::LP);
-        if (!call->order_by.empty()) {
-            refuse(error(SqlState::kSyntaxError,
-                         "cannot use multiple ORDER BY clauses with WITHIN GROUP")
-                       .at(within));
-        }
-        if (call->distinct) {
+        const auto reject = [&](std::string_view what) {
             refuse(
-                error(SqlState::kSyntaxError, "cannot use DISTINCT with WITHIN GROUP").at(within));
-        }
-        if (call->variadic) {
-            refuse(
-                error(SqlState::kSyntaxError, "cannot use VARIADIC with WITHIN GROUP").at(within));
-        }
+                error(SqlState::kSyntaxError, "cannot use {} with WITHIN GROUP", what).at(within));
+        };
+        if (!call->order_by.empty()) reject("multiple ORDER BY clauses");
+        if (call->distinct) reject("DISTINCT");
+        if (call->variadic) reject("VARIADIC");
         call->order_by = sort_clause(b, c.enter());
         call->within_group = true;
         c.accept(sql::RP);
@@ -170,11 +163,7 @@ ast::FunctionArgument argument(BuildContext& b, Cursor c, bool& variadic) {
 ast::List<ast::SortItem> sort_clause(BuildContext& b, Cursor c) {
     c.accept(sql::K_ORDER);
     c.accept(sql::K_BY);
-    std::vector<ast::SortItem> items;
-    do {
-        items.push_back(sort_item(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    return b.list(items);
+    return comma_list(b, c, sort_item);
 }
 
 ast::WindowDefinition window(BuildContext& b, Cursor c, int location) {

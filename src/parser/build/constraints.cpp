@@ -14,9 +14,7 @@ namespace {
 // NULLS NOT DISTINCT, columns, INCLUDE, WITH, USING INDEX [TABLESPACE].
 void index_parameters(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
     if (c.is_rule(sql::RuleNullsNotDistinct)) {
-        Cursor nulls = c.enter();
-        nulls.accept(sql::K_NULLS);
-        constraint.nulls_not_distinct = nulls.is(sql::K_NOT);
+        constraint.nulls_not_distinct = c.enter().skipped(sql::K_NULLS).is(sql::K_NOT);
     }
     if (c.is_rule(sql::RuleKeyColumns)) {
         Cursor key = c.enter().skipped(sql::LP);
@@ -40,15 +38,6 @@ void index_parameters(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
         c.accept(sql::K_INDEX);
         constraint.index_name = ident(b, c);
     }
-}
-
-// Builds a parenthesized expression and also records its source text.
-void checked_expr(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
-    c.accept(sql::LP);
-    std::uint32_t first = c.token();
-    constraint.expr = expr_next(b, c);
-    constraint.expr_text = b.text_between(first, c.token());
-    c.accept(sql::RP);
 }
 
 ast::ReferentialAction referential_action(Cursor& c) {
@@ -112,8 +101,7 @@ void foreign_key(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
 
 void column_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
     using Kind = ast::ConstraintKind;
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     switch (word) {
         case sql::K_NOT:
             constraint.kind = Kind::kNotNull;
@@ -132,17 +120,14 @@ void column_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constra
             break;
         case sql::K_CHECK:
             constraint.kind = Kind::kCheck;
-            checked_expr(b, c, constraint);
+            constraint.expr = enclosed_expr(b, c);
             constraint.no_inherit = c.is(sql::K_NO);
             break;
         case sql::K_DEFAULT: {
             constraint.kind = Kind::kDefault;
-            std::uint32_t first = c.token();
-            std::uint32_t next = c.end_token();  // always exists: at worst it is the end of input
             Cursor value = c.enter();
             constraint.expr = climb(b, value, 0, true);
             if (!value.done()) b.syntax_error(value.token());
-            constraint.expr_text = b.text_between(first, next);
             break;
         }
         case sql::K_GENERATED: {
@@ -155,7 +140,7 @@ void column_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constra
                 if (c.accept(sql::LP)) constraint.sequence_options = sequence_options(b, c);
             } else {
                 constraint.kind = Kind::kGenerated;
-                checked_expr(b, c, constraint);
+                constraint.expr = enclosed_expr(b, c);
                 constraint.is_virtual = !c.is(sql::K_STORED);
                 if (!constraint.generated_always) {
                     refuse(error(SqlState::kSyntaxError,
@@ -171,14 +156,19 @@ void column_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constra
     }
 }
 
+ast::ExclusionElement exclusion_element(BuildContext& b, Cursor c) {
+    const ast::IndexElement element = index_element(b, c.enter());
+    c.accept(sql::K_WITH);
+    return {element, operator_or_qualified(b, c)};
+}
+
 void table_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
     using Kind = ast::ConstraintKind;
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     switch (word) {
         case sql::K_CHECK:
             constraint.kind = Kind::kCheck;
-            checked_expr(b, c, constraint);
+            constraint.expr = enclosed_expr(b, c);
             return;
         case sql::K_UNIQUE:
         case sql::K_PRIMARY:
@@ -195,23 +185,10 @@ void table_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constrai
             constraint.kind = Kind::kExclusion;
             if (c.accept(sql::K_USING)) constraint.access_method = ident(b, c);
             c.accept(sql::LP);
-            {
-                std::vector<ast::ExclusionElement> exclusions;
-                do {
-                    Cursor e = c.enter();
-                    ast::IndexElement element = index_element(b, e.enter());
-                    e.accept(sql::K_WITH);
-                    exclusions.push_back({element, operator_or_qualified(b, e)});
-                } while (c.accept(sql::COMMA));
-                constraint.exclusions = b.list(exclusions);
-            }
+            constraint.exclusions = comma_list(b, c, exclusion_element);
             c.accept(sql::RP);
             index_parameters(b, c, constraint);
-            if (c.accept(sql::K_WHERE)) {
-                c.accept(sql::LP);
-                constraint.where = expr_next(b, c);
-                c.accept(sql::RP);
-            }
+            if (c.accept(sql::K_WHERE)) constraint.where = enclosed_expr(b, c);
             return;
         default:
             c.accept(sql::K_KEY);

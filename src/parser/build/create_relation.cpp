@@ -43,71 +43,45 @@ ast::RoleOption role_word(std::string_view text, int location) {
                   {"bypassrls", "bypassrls", true},
                   {"nobypassrls", "bypassrls", false},
                   {"noinherit", "inherit", false}};
-    for (const auto& known : kWords) {
-        if (known.word != text) continue;
-        ast::RoleOption result;
-        result.option = word_option(known.name, location);
-        result.option.type = ast::Option::Type::kBoolean;
-        result.option.integer = known.value;
-        return result;
-    }
+    for (const auto& known : kWords)
+        if (known.word == text) return {boolean_option(known.name, known.value, location)};
     refuse(error(SqlState::kSyntaxError, "unrecognized role option \"{}\"", text).at(location));
 }
 
 ast::RoleOption role_option(BuildContext& b, Cursor c) {
-    using Type = ast::Option::Type;
-    ast::RoleOption result;
-    ast::Option& option = result.option;
-    option.location = b.place(c.token());
+    const int location = b.place(c.token());
     if (c.is(sql::K_UNENCRYPTED)) {
         refuse(error(SqlState::kFeatureNotSupported, "UNENCRYPTED PASSWORD is no longer supported")
                    .hint("Remove UNENCRYPTED to store the password in encrypted form instead.")
-                   .at(option.location));
+                   .at(location));
     }
     c.accept(sql::K_ENCRYPTED);
     std::uint32_t word = c.symbol();
     std::string_view text = ident(b, c);
     switch (word) {
         case sql::K_PASSWORD:
-            option.name = "password";
-            if (c.is(sql::STRING)) {
-                option.type = Type::kString;
-                option.text = string_value(b, c.token());
-            }
-            return result;
+            if (!c.is(sql::STRING)) return {word_option("password", location)};
+            return {string_option("password", string_next(b, c), location)};
         case sql::K_INHERIT:
-            option.name = "inherit";
-            option.type = Type::kBoolean;
-            option.integer = 1;
-            return result;
+            return {boolean_option("inherit", true, location)};
         case sql::K_CONNECTION:
             c.skip();
-            option.name = "connectionlimit";
-            option.type = Type::kInteger;
-            option.integer = signed_integer(b, c.enter());
-            return result;
+            return {integer_option("connectionlimit", signed_integer(b, c.enter()), location)};
         case sql::K_VALID:
             c.skip();
-            option.name = "validUntil";
-            option.type = Type::kString;
-            option.text = string_value(b, c.token());
-            return result;
+            return {string_option("validUntil", string_next(b, c), location)};
         case sql::K_SYSID:
-            option.name = "sysid";
-            option.type = Type::kInteger;
-            option.integer = integer_value(b, c.token());
-            return result;
+            return {integer_option("sysid", integer_next(b, c), location)};
         case sql::IDENT:
-            break;
+            return role_word(text, location);
         default:
-            if (word == sql::K_IN) c.skip();
-            option.name = word == sql::K_IN      ? "addroleto"
-                          : word == sql::K_ADMIN ? "adminmembers"
-                                                 : "rolemembers";
-            result.roles = role_list(b, c.enter());
-            return result;
+            break;
     }
-    return role_word(text, option.location);
+    if (word == sql::K_IN) c.skip();
+    const std::string_view name = word == sql::K_IN      ? "addroleto"
+                                  : word == sql::K_ADMIN ? "adminmembers"
+                                                         : "rolemembers";
+    return {word_option(name, location), role_list(b, c.enter())};
 }
 
 }  // namespace
@@ -124,30 +98,14 @@ const ast::Statement* create_index(BuildContext& b, Cursor c) {
     index->relation = table->name;
     index->only = table->only;
     if (c.accept(sql::K_USING)) index->access_method = ident(b, c);
-    auto elements = [&] {
-        std::vector<ast::IndexElement> items;
-        c.accept(sql::LP);
-        do {
-            items.push_back(index_element(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-        c.accept(sql::RP);
-        return b.list(items);
-    };
-    index->elements = elements();
-    if (c.accept(sql::K_INCLUDE)) index->including = elements();
+    index->elements = index_elements(b, c);
+    if (c.accept(sql::K_INCLUDE)) index->including = index_elements(b, c);
     if (c.is_rule(sql::RuleNullsNotDistinct)) {
-        Cursor nulls = c.enter();
-        nulls.accept(sql::K_NULLS);
-        index->nulls_not_distinct = nulls.is(sql::K_NOT);
+        index->nulls_not_distinct = c.enter().skipped(sql::K_NULLS).is(sql::K_NOT);
     }
     index->options = with_options(b, c);
     if (c.accept(sql::K_TABLESPACE)) index->tablespace = ident(b, c);
-    if (c.accept(sql::K_WHERE)) {
-        std::uint32_t first = c.token();
-        std::uint32_t next = c.end_token();
-        index->where = expr_next(b, c);
-        index->where_text = b.text_between(first, next);
-    }
+    if (c.accept(sql::K_WHERE)) index->where = expr_next(b, c);
     return index;
 }
 
@@ -161,10 +119,8 @@ const ast::Statement* create_view(BuildContext& b, Cursor c) {
     if (c.is_rule(sql::RuleColumnList)) view->columns = identifiers(b, c.enter());
     view->options = with_options(b, c);
     c.accept(sql::K_AS);
-    std::uint32_t first = c.token();
-    std::uint32_t next = c.end_token();
+    view->query_text = b.text_between(c.token(), c.end_token());
     view->query = query(b, c.enter());
-    view->query_text = b.text_between(first, next);
     if (c.accept(sql::K_WITH)) {
         view->check_option =
             c.is(sql::K_LOCAL) ? ast::ViewCheckOption::kLocal : ast::ViewCheckOption::kCascaded;
@@ -204,9 +160,7 @@ const ast::Statement* create_sequence(BuildContext& b, Cursor c) {
 }
 
 ast::List<ast::Option> sequence_options(BuildContext& b, Cursor& c) {
-    std::vector<ast::Option> options;
-    while (c.is_rule(sql::RuleSequenceOption)) options.push_back(sequence_option(b, c.enter()));
-    return b.list(options);
+    return rule_list(b, c, sql::RuleSequenceOption, sequence_option);
 }
 
 ast::Option sequence_option(BuildContext& b, Cursor c) {
@@ -271,7 +225,7 @@ const ast::Statement* create_extension(BuildContext& b, Cursor c) {
         else if (c.accept(sql::K_CASCADE))
             extension->cascade = true;
         else if (c.accept(sql::K_VERSION))
-            extension->version = extension_version(b, c);
+            extension->version = string_or_ident(b, c);
     }
     return extension;
 }
@@ -281,14 +235,11 @@ const ast::Statement* create_database(BuildContext& b, Cursor c) {
     c.accept(sql::K_DATABASE);
     database->name = ident(b, c);
     c.accept(sql::K_WITH);
-    std::vector<ast::Option> options;
-    while (!c.done()) options.push_back(database_option(b, c.enter()));
-    database->options = b.list(options);
+    database->options = rule_list(b, c, sql::RuleDatabaseOption, database_option);
     return database;
 }
 
 ast::Option database_option(BuildContext& b, Cursor c) {
-    using Type = ast::Option::Type;
     ast::Option option = word_option({}, b.place(c.token()));
     bool connection = c.is(sql::K_CONNECTION);
     option.name = ident(b, c);
@@ -298,12 +249,9 @@ ast::Option database_option(BuildContext& b, Cursor c) {
     }
     c.accept(sql::EQ);
     if (c.is(sql::K_DEFAULT)) return option;
-    if (c.is_rule(sql::RuleSignedNumber)) {
-        number_option(b, c.enter(), option);
-    } else {
-        option.type = Type::kString;
-        option.text = c.is(sql::STRING) ? string_value(b, c.token()) : identifier(b, c.token());
-    }
+    if (!c.is_rule(sql::RuleSignedNumber))
+        return string_option(option.name, string_or_ident(b, c), option.location);
+    number_option(b, c.enter(), option);
     return option;
 }
 
@@ -331,9 +279,7 @@ const ast::Statement* create_role(BuildContext& b, Cursor c) {
 }
 
 ast::List<ast::RoleOption> role_options(BuildContext& b, Cursor& c) {
-    std::vector<ast::RoleOption> options;
-    while (c.is_rule(sql::RuleRoleOption)) options.push_back(role_option(b, c.enter()));
-    return b.list(options);
+    return rule_list(b, c, sql::RuleRoleOption, role_option);
 }
 
 }  // namespace aerolith::build

@@ -67,45 +67,18 @@ const ast::Statement* create_table_as(BuildContext& b, Cursor& c,
 }
 
 void like_clause(BuildContext& b, Cursor c, ast::TableElement& element) {
+    constexpr std::pair<std::uint32_t, int> kOptions[] = {
+        {sql::K_COMMENTS, ast::kLikeComments},       {sql::K_COMPRESSION, ast::kLikeCompression},
+        {sql::K_CONSTRAINTS, ast::kLikeConstraints}, {sql::K_DEFAULTS, ast::kLikeDefaults},
+        {sql::K_GENERATED, ast::kLikeGenerated},     {sql::K_IDENTITY, ast::kLikeIdentity},
+        {sql::K_INDEXES, ast::kLikeIndexes},         {sql::K_STATISTICS, ast::kLikeStatistics},
+        {sql::K_STORAGE, ast::kLikeStorage}};
     c.accept(sql::K_LIKE);
     element.like = relation_name(b, c.enter());
     while (!c.done()) {
         bool including = c.is(sql::K_INCLUDING);
         c.skip();
-        std::uint16_t bits = 0;
-        switch (b.type(c.token())) {
-            case sql::K_COMMENTS:
-                bits = ast::kLikeComments;
-                break;
-            case sql::K_COMPRESSION:
-                bits = ast::kLikeCompression;
-                break;
-            case sql::K_CONSTRAINTS:
-                bits = ast::kLikeConstraints;
-                break;
-            case sql::K_DEFAULTS:
-                bits = ast::kLikeDefaults;
-                break;
-            case sql::K_GENERATED:
-                bits = ast::kLikeGenerated;
-                break;
-            case sql::K_IDENTITY:
-                bits = ast::kLikeIdentity;
-                break;
-            case sql::K_INDEXES:
-                bits = ast::kLikeIndexes;
-                break;
-            case sql::K_STATISTICS:
-                bits = ast::kLikeStatistics;
-                break;
-            case sql::K_STORAGE:
-                bits = ast::kLikeStorage;
-                break;
-            default:
-                bits = ast::kLikeAll;
-                break;
-        }
-        c.skip();
+        const int bits = keyword_value(kOptions, b.type(c.take_token())).value_or(ast::kLikeAll);
         int options = element.like_options;
         element.like_options =
             static_cast<std::uint16_t>(including ? options | bits : options & ~bits);
@@ -205,17 +178,11 @@ const ast::Statement* create_table(BuildContext& b, Cursor c) {
 
 bool with_data(Cursor& c) {
     if (!c.is_rule(sql::RuleWithData)) return true;
-    Cursor with = c.enter();
-    with.accept(sql::K_WITH);
-    return !with.is(sql::K_NO);
+    return !c.enter().skipped(sql::K_WITH).is(sql::K_NO);
 }
 
 ast::List<ast::TableElement> table_elements(BuildContext& b, Cursor c) {
-    std::vector<ast::TableElement> elements;
-    do {
-        elements.push_back(table_element(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    return b.list(elements);
+    return comma_list(b, c, table_element);
 }
 
 ast::ColumnDefinition column_definition(BuildContext& b, Cursor c) {
@@ -261,8 +228,7 @@ const ast::PartitionBound* partition_bound(BuildContext& b, Cursor c) {
                        .at(location));
         }
         (word == "modulus" ? bound->modulus : bound->remainder) =
-            static_cast<int>(integer_value(b, c.token()));
-        c.skip();
+            static_cast<int>(integer_next(b, c));
     } while (c.accept(sql::COMMA));
     return bound;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <span>
+#include <utility>
 
 #include "parser/antlr/token.h"
 #include "sql_symbols.h"
@@ -36,6 +37,12 @@ class Cursor {
     /// Returns the index of the token that follows the next child.
     std::uint32_t end_token() const { return nodes_[nodes_[at_].end].token; }
     void skip() { at_ = nodes_[at_].end; }
+
+    /// Skips the next child and returns the index of its first token.
+    std::uint32_t take_token() { return nodes_[std::exchange(at_, nodes_[at_].end)].token; }
+
+    /// Skips the next child and returns its symbol().
+    std::uint32_t take_symbol() { return nodes_[std::exchange(at_, nodes_[at_].end)].symbol; }
     /// Skips the next child, which must be a rule, and returns a cursor over that child's children.
     Cursor enter() {
         Cursor child(nodes_, at_);

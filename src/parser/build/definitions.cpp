@@ -35,7 +35,7 @@ ast::Option definition_item(BuildContext& b, Cursor c) {
         option.names = b.list(parts);
     } else {
         option.type = ast::Option::Type::kString;
-        option.text = c.is(sql::STRING) ? string_value(b, c.token()) : identifier(b, c.token());
+        option.text = string_or_ident(b, c);
     }
     return option;
 }
@@ -115,16 +115,6 @@ const ast::Statement* create_transform(BuildContext& b, Cursor c) {
     return create;
 }
 
-const ast::Statement* drop_transform(BuildContext& b, Cursor c) {
-    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
-    c.accept(sql::K_TRANSFORM);
-    drop->object_type = ast::ObjectType::kTransform;
-    drop->if_exists = flag(c, sql::RuleIfExists);
-    drop->objects = b.one(transform_reference(b, c));
-    drop->behavior = drop_behavior(c);
-    return drop;
-}
-
 const ast::Statement* alter_operator(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     c.accept(sql::K_OPERATOR);
@@ -145,8 +135,7 @@ const ast::Statement* create_conversion(BuildContext& b, Cursor c) {
     create->name = object_name(b, c.enter());
     for (std::string_view* encoding : {&create->source, &create->target}) {
         c.skip();  // FOR, TO
-        *encoding = string_value(b, c.token());
-        c.skip();
+        *encoding = string_next(b, c);
     }
     c.accept(sql::K_FROM);
     create->function = object_name(b, c.enter());
@@ -174,19 +163,6 @@ const ast::Statement* alter_conversion(BuildContext& b, Cursor c) {
     return alter_object(b, type, conversion, c, location);
 }
 
-const ast::Statement* drop_operators_or_cast(BuildContext& b, Cursor c) {
-    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
-    drop->object_type = object_type(c);
-    drop->if_exists = flag(c, sql::RuleIfExists);
-    std::vector<ast::ObjectReference> objects;
-    do {
-        objects.push_back(reference_by_types(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    drop->objects = b.list(objects);
-    drop->behavior = drop_behavior(c);
-    return drop;
-}
-
 ast::ObjectReference reference_by_types(BuildContext& b, Cursor c) {
     ast::ObjectReference object;
     object.location = b.place(c.token());
@@ -206,12 +182,8 @@ ast::ObjectReference reference_by_types(BuildContext& b, Cursor c) {
 }
 
 ast::List<ast::Option> definition(BuildContext& b, Cursor c) {
-    std::vector<ast::Option> options;
-    while (!c.is(sql::RP)) {
-        c.skip();
-        options.push_back(definition_item(b, c.enter()));
-    }
-    return b.list(options);
+    c.accept(sql::LP);
+    return comma_list(b, c, definition_item);
 }
 
 }  // namespace aerolith::build

@@ -25,9 +25,7 @@ void insert_source(BuildContext& b, Cursor& c, ast::InsertStatement& insert) {
         if (c.is_rule(sql::RuleQuery)) {
             insert.source = query(b, c.enter());
             c.accept(sql::RP);
-            if (!c.is_rule(sql::RuleQueryTail)) return;
-            Cursor rest = c.enter();
-            insert.source = tail(b, const_cast<ast::SelectStatement*>(insert.source), rest);
+            insert.source = optional_tail(b, insert.source, c);
             return;
         }
         insert.columns = target_columns(b, c);
@@ -48,13 +46,8 @@ const ast::OnConflict* on_conflict(BuildContext& b, Cursor c) {
     auto* conflict = b.make<ast::OnConflict>(b.place(c.token()));
     c.accept(sql::K_ON);
     c.accept(sql::K_CONFLICT);
-    if (c.accept(sql::LP)) {
-        std::vector<ast::IndexElement> elements;
-        do {
-            elements.push_back(index_element(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-        conflict->arbiter = b.list(elements);
-        c.accept(sql::RP);
+    if (c.is(sql::LP)) {
+        conflict->arbiter = index_elements(b, c);
         if (c.accept(sql::K_WHERE)) conflict->arbiter_where = expr_next(b, c);
     } else if (c.accept(sql::K_ON)) {
         c.accept(sql::K_CONSTRAINT);
@@ -107,13 +100,9 @@ void assignment(BuildContext& b, Cursor c, std::vector<ast::Assignment>& out) {
         auto* values = b.make<ast::RowExpr>(location);
         values->explicit_row = row.accept(sql::K_ROW);
         row.accept(sql::LP);
-        std::vector<const ast::Expr*> fields;
-        do {
-            fields.push_back(value_item(b, row.enter()));
-        } while (row.accept(sql::COMMA));
-        values->fields = b.list(fields);
-        bool single = fields.size() == 1 && !values->explicit_row;
-        source = single ? fields[0] : values;
+        values->fields = comma_list(b, row, value_item);
+        bool single = values->fields.size() == 1 && !values->explicit_row;
+        source = single ? values->fields[0] : values;
     }
     for (std::size_t i = 0; i < targets.size(); ++i) {
         auto* value = b.make<ast::MultiAssign>(location);
@@ -168,12 +157,9 @@ ast::Overriding overriding(Cursor& c) {
 
 /// Builds a list of target columns. `c` is positioned after the opening parenthesis.
 ast::List<ast::AssignmentTarget> target_columns(BuildContext& b, Cursor& c) {
-    std::vector<ast::AssignmentTarget> columns;
-    do {
-        columns.push_back(assignment_target(b, c.enter()));
-    } while (c.accept(sql::COMMA));
+    const ast::List<ast::AssignmentTarget> columns = comma_list(b, c, assignment_target);
     c.accept(sql::RP);
-    return b.list(columns);
+    return columns;
 }
 
 // A column, a call, or an expression in parentheses.
@@ -183,7 +169,6 @@ ast::IndexElement index_element(BuildContext& b, Cursor c) {
     std::uint32_t first = c.token();
     bool enclosed = c.peek().is_rule(sql::RuleParenthesis);
     const bool has_own_syntax = c.peek().is_rule(sql::RuleSqlFunction);
-    std::uint32_t behind = c.end_token();
     const ast::Expr* value = primary(b, c.enter());
     const auto* column = value->try_as<ast::ColumnRef>();
     if (!enclosed && column != nullptr && column->parts.size() == 1 && !column->star) {
@@ -196,7 +181,6 @@ ast::IndexElement index_element(BuildContext& b, Cursor c) {
                                          value->is<ast::JsonQuery>();
         if (!enclosed && !call_like) b.syntax_error(column != nullptr ? first + 1 : first);
         element.expr = value;
-        element.expr_text = b.text_between(first, behind);
     }
     if (c.accept(sql::K_COLLATE)) element.collation = object_name(b, c.enter());
     if (c.is_rule(sql::RuleOperatorClass)) element.operator_class = object_name(b, c.enter());
@@ -209,13 +193,18 @@ ast::IndexElement index_element(BuildContext& b, Cursor c) {
     return element;
 }
 
+ast::List<ast::IndexElement> index_elements(BuildContext& b, Cursor& c) {
+    c.accept(sql::LP);
+    const ast::List<ast::IndexElement> elements = comma_list(b, c, index_element);
+    c.accept(sql::RP);
+    return elements;
+}
+
 const ast::Statement* update(BuildContext& b, Cursor c, const ast::WithClause* with) {
     auto* update = b.make<ast::UpdateStatement>(b.place(c.token()));
     update->with = with;
     c.accept(sql::K_UPDATE);
-    ast::RelationRef* target_table = relation(b, c.enter());
-    target_table->alias.name = dml_alias(b, c);
-    update->relation = target_table;
+    update->relation = target_table(b, c);
     c.accept(sql::K_SET);
     update->assignments = assignments(b, c);
     if (c.accept(sql::K_FROM)) update->from = from_list(b, c);
@@ -229,20 +218,20 @@ const ast::Statement* remove(BuildContext& b, Cursor c, const ast::WithClause* w
     remove->with = with;
     c.accept(sql::K_DELETE);
     c.accept(sql::K_FROM);
-    ast::RelationRef* target_table = relation(b, c.enter());
-    target_table->alias.name = dml_alias(b, c);
-    remove->relation = target_table;
+    remove->relation = target_table(b, c);
     if (c.accept(sql::K_USING)) remove->using_tables = from_list(b, c);
     if (c.is_rule(sql::RuleWhereOrCurrent)) remove->where = where_or_current(b, c.enter());
     remove->returning = returning_clause(b, c);
     return remove;
 }
 
-std::string_view dml_alias(BuildContext& b, Cursor& c) {
-    if (!c.is_rule(sql::RuleDmlAlias)) return {};
-    Cursor alias = c.enter();
-    alias.accept(sql::K_AS);
-    return ident(b, alias);
+const ast::RelationRef* target_table(BuildContext& b, Cursor& c) {
+    ast::RelationRef* table = relation(b, c.enter());
+    if (c.is_rule(sql::RuleDmlAlias)) {
+        Cursor alias = c.enter().skipped(sql::K_AS);
+        table->alias.name = ident(b, alias);
+    }
+    return table;
 }
 
 ast::List<ast::Assignment> assignments(BuildContext& b, Cursor& c) {

@@ -86,9 +86,7 @@ const ast::Statement* create_foreign_server(BuildContext& b, Cursor c) {
     server->name = ident(b, c);
     const auto text_behind = [&](std::uint32_t keyword) -> std::optional<std::string_view> {
         if (!c.accept(keyword) || c.accept(sql::K_NULL)) return std::nullopt;
-        const std::string_view text = string_value(b, c.token());
-        c.skip();
-        return text;
+        return string_next(b, c);
     };
     server->type = text_behind(sql::K_TYPE);
     server->version = text_behind(sql::K_VERSION);

@@ -68,11 +68,7 @@ const ast::TableRef* parenthesised_table(BuildContext& b, Cursor& c, int locatio
         const auto* inner_query = inner->try_as<ast::SubqueryRef>();
         bool bare = inner_query != nullptr && inner->alias.name.empty() && !inner_query->lateral;
         if (bare) {
-            subquery = inner_query->query;
-            if (c.is_rule(sql::RuleQueryTail)) {
-                Cursor rest = c.enter();
-                subquery = tail(b, const_cast<ast::SelectStatement*>(subquery), rest);
-            }
+            subquery = optional_tail(b, inner_query->query, c);
         } else if (!inner->is<ast::JoinRef>() || c.is_rule(sql::RuleQueryTail)) {
             b.syntax_error(c.token());
         } else {
@@ -114,10 +110,7 @@ void sample(BuildContext& b, Cursor& c, ast::RelationRef& ref) {
     s.accept(sql::LP);
     sample->arguments = expr_list(b, s.enter());
     s.accept(sql::RP);
-    if (s.accept(sql::K_REPEATABLE)) {
-        s.accept(sql::LP);
-        sample->repeatable = expr_next(b, s);
-    }
+    if (s.accept(sql::K_REPEATABLE)) sample->repeatable = enclosed_expr(b, s);
     ref.sample = sample;
 }
 
@@ -261,11 +254,7 @@ const ast::TableRef* join(BuildContext& b, Cursor c, const ast::TableRef* left) 
 }  // namespace
 
 ast::List<const ast::TableRef*> from_list(BuildContext& b, Cursor& c) {
-    std::vector<const ast::TableRef*> refs;
-    do {
-        refs.push_back(table_ref(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    return b.list(refs);
+    return comma_list(b, c, table_ref);
 }
 
 const ast::TableRef* table_ref(BuildContext& b, Cursor c) {

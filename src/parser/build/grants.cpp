@@ -11,29 +11,24 @@ namespace {
 
 using ast::ObjectType;
 
-ast::List<ast::Privilege> privileges(BuildContext& b, Cursor c) {
-    std::vector<ast::Privilege> result;
-    if (c.is(sql::K_ALL)) {
+ast::Privilege one_privilege(BuildContext& b, Cursor c) {
+    ast::Privilege privilege;
+    privilege.location = b.place(c.token());
+    if (c.accept(sql::K_ALTER)) {
+        privilege.name = "alter system";
         c.skip();
-        c.accept(sql::K_PRIVILEGES);
-        if (c.done()) return {};
-        result.push_back({"all", identifiers(b, c.enter()), -1});
-        return b.list(result);
+    } else {
+        privilege.name = ident(b, c);
     }
-    do {
-        Cursor p = c.enter();
-        ast::Privilege privilege;
-        privilege.location = b.place(p.token());
-        if (p.accept(sql::K_ALTER)) {
-            privilege.name = "alter system";
-            p.skip();
-        } else {
-            privilege.name = ident(b, p);
-        }
-        if (p.is_rule(sql::RuleColumnList)) privilege.columns = identifiers(b, p.enter());
-        result.push_back(privilege);
-    } while (c.accept(sql::COMMA));
-    return b.list(result);
+    if (c.is_rule(sql::RuleColumnList)) privilege.columns = identifiers(b, c.enter());
+    return privilege;
+}
+
+ast::List<ast::Privilege> privileges(BuildContext& b, Cursor c) {
+    if (!c.accept(sql::K_ALL)) return comma_list(b, c, one_privilege);
+    c.accept(sql::K_PRIVILEGES);
+    if (c.done()) return {};
+    return b.one(ast::Privilege{"all", identifiers(b, c.enter()), -1});
 }
 
 ast::List<ast::RoleSpec> grantees(BuildContext& b, Cursor c) {
@@ -82,15 +77,8 @@ void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
     }
     std::vector<ast::ObjectReference> objects;
     do {
-        if (c.is_rule(sql::RuleFunctionReference)) {
-            objects.push_back(function_reference(b, c.enter()));
-        } else {
-            int location = b.place(c.token());
-            objects.push_back(
-                {.name = plain_name(b, b.arena().copy(number_text(b, c.token())), location),
-                 .location = location});
-            c.skip();
-        }
+        objects.push_back(c.is_rule(sql::RuleFunctionReference) ? function_reference(b, c.enter())
+                                                                : number_reference(b, c));
     } while (c.accept(sql::COMMA));
     grant.objects = b.list(objects);
 }
@@ -99,8 +87,7 @@ void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
 
 const ast::Statement* grant(BuildContext& b, Cursor c) {
     const bool is_grant = c.is(sql::K_GRANT);
-    int location = b.place(c.token());
-    c.skip();
+    int location = b.place(c.take_token());
     std::vector<std::uint32_t> options;
     if (!c.is_rule()) {
         options.push_back(c.token());
@@ -169,27 +156,15 @@ const ast::Statement* default_privileges(BuildContext& b, Cursor c) {
     }
     grant->privileges = privileges(b, c.enter());
     c.accept(sql::K_ON);
-    switch (b.type(c.token())) {
-        case sql::K_TABLES:
-            grant->object_type = ObjectType::kTable;
-            break;
-        case sql::K_SEQUENCES:
-            grant->object_type = ObjectType::kSequence;
-            break;
-        case sql::K_TYPES:
-            grant->object_type = ObjectType::kType;
-            break;
-        case sql::K_LARGE:
-            if (identifier(b, c.token() + 1) != "objects") b.syntax_error(c.token() + 1);
-            grant->object_type = ObjectType::kLargeObject;
-            break;
-        case sql::K_SCHEMAS:
-            grant->object_type = ObjectType::kSchema;
-            break;
-        default:
-            grant->object_type = ObjectType::kFunction;
-            break;
-    }
+    constexpr std::pair<std::uint32_t, ObjectType> kTypes[] = {
+        {sql::K_TABLES, ObjectType::kTable},
+        {sql::K_SEQUENCES, ObjectType::kSequence},
+        {sql::K_TYPES, ObjectType::kType},
+        {sql::K_LARGE, ObjectType::kLargeObject},
+        {sql::K_SCHEMAS, ObjectType::kSchema}};
+    grant->object_type = keyword_value(kTypes, b.type(c.token())).value_or(ObjectType::kFunction);
+    if (grant->object_type == ObjectType::kLargeObject && identifier(b, c.token() + 1) != "objects")
+        b.syntax_error(c.token() + 1);
     c.skip();
     c.skip();
     grant->grantees = grantees(b, c.enter());

@@ -172,9 +172,7 @@ ast::JsonBehavior json_behavior(BuildContext& b, Cursor c, bool& on_empty) {
         {sql::K_UNKNOWN, Kind::kUnknown}, {sql::K_EMPTY, Kind::kEmptyArray},
         {sql::K_DEFAULT, Kind::kDefault}};
     ast::JsonBehavior behavior{.location = b.place(c.token())};
-    for (auto [word, kind] : kKinds)
-        if (c.is(word)) behavior.kind = kind;
-    c.skip();
+    behavior.kind = keyword_value(kKinds, c.take_symbol()).value_or(Kind::kNone);
     if (behavior.kind == Kind::kDefault) behavior.value = expr_next(b, c);
     if (c.accept(sql::K_OBJECT)) behavior.kind = Kind::kEmptyObject;
     c.accept(sql::K_ARRAY);
@@ -205,8 +203,7 @@ const ast::Expr* json_query(BuildContext& b, Cursor& c, std::uint32_t word, int 
 
 const ast::Expr* json_function(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     c.accept(sql::LP);
     switch (word) {
         case sql::K_JSON_EXISTS:

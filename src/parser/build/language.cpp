@@ -31,9 +31,7 @@ const ast::Statement* create_language(BuildContext& b, Cursor c) {
 const ast::Statement* alter_language(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     while (!c.accept(sql::K_LANGUAGE)) c.skip();
-    ast::ObjectReference language;
-    language.location = b.place(c.token());
-    language.name = plain_name(b, ident(b, c), language.location);
+    const ast::ObjectReference language = plain_reference(b, c);
     return alter_object(b, ast::ObjectType::kLanguage, language, c, location);
 }
 

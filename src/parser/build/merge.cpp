@@ -56,16 +56,12 @@ const ast::Statement* merge(BuildContext& b, Cursor c, const ast::WithClause* wi
     merge->with = with;
     c.accept(sql::K_MERGE);
     c.accept(sql::K_INTO);
-    ast::RelationRef* target_table = relation(b, c.enter());
-    target_table->alias.name = dml_alias(b, c);
-    merge->relation = target_table;
+    merge->relation = target_table(b, c);
     c.accept(sql::K_USING);
     merge->source = table_ref(b, c.enter());
     c.accept(sql::K_ON);
     merge->condition = expr_next(b, c);
-    std::vector<ast::MergeWhen> clauses;
-    while (c.is_rule(sql::RuleMergeWhen)) clauses.push_back(merge_when(b, c.enter()));
-    merge->when = b.list(clauses);
+    merge->when = rule_list(b, c, sql::RuleMergeWhen, merge_when);
     merge->returning = returning_clause(b, c);
     return merge;
 }

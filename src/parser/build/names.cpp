@@ -1,5 +1,6 @@
 #include "parser/build/names.h"
 
+#include <fmt/ranges.h>
 #include <charconv>
 
 #include "common/number_spelling.h"
@@ -67,9 +68,19 @@ std::string_view string_value(BuildContext& b, std::uint32_t token) {
 }
 
 std::string_view ident(BuildContext& b, Cursor& c) {
-    std::uint32_t token = c.token();
-    c.skip();
-    return identifier(b, token);
+    return identifier(b, c.take_token());
+}
+
+std::string_view string_next(BuildContext& b, Cursor& c) {
+    return string_value(b, c.take_token());
+}
+
+std::string_view string_or_ident(BuildContext& b, Cursor& c) {
+    return b.type(c.token()) == sql::STRING ? string_next(b, c) : ident(b, c);
+}
+
+std::int64_t integer_next(BuildContext& b, Cursor& c) {
+    return integer_value(b, c.take_token());
 }
 
 ast::Identifier identifier_at(BuildContext& b, Cursor& c) {
@@ -100,19 +111,13 @@ ast::RelationName relation_name(const ast::ObjectName& name) {
         default:
             break;
     }
-    std::string text(parts[0]);
-    for (std::string_view part : parts.subspan(1)) text.append(".").append(part);
-    refuse(
-        error(SqlState::kSyntaxError, "improper qualified name (too many dotted names): {}", text)
-            .at(name.location));
+    refuse(error(SqlState::kSyntaxError, "improper qualified name (too many dotted names): {}",
+                 fmt::join(parts, "."))
+               .at(name.location));
 }
 
 ast::List<ast::RelationName> relation_names(BuildContext& b, Cursor c) {
-    std::vector<ast::RelationName> names;
-    do {
-        names.push_back(relation_name(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    return b.list(names);
+    return comma_list<ast::RelationName>(b, c, relation_name);
 }
 
 // Accepts a colIdList, or a columnList including its parentheses.
@@ -199,11 +204,7 @@ ast::RoleSpec role_spec(BuildContext& b, Cursor c) {
 }
 
 ast::List<ast::RoleSpec> role_list(BuildContext& b, Cursor c) {
-    std::vector<ast::RoleSpec> roles;
-    do {
-        roles.push_back(role_spec(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    return b.list(roles);
+    return comma_list(b, c, role_spec);
 }
 
 ast::DropBehavior drop_behavior(Cursor& c) {

@@ -13,6 +13,12 @@ std::string_view identifier(BuildContext& b, std::uint32_t token);
 std::string_view string_value(BuildContext& b, std::uint32_t token);
 /// Reads the next child as an identifier.
 std::string_view ident(BuildContext& b, Cursor& c);
+/// Reads the next child, a string literal, and returns its value.
+std::string_view string_next(BuildContext& b, Cursor& c);
+/// Reads the next child as a string literal if it is one, and otherwise as an identifier.
+std::string_view string_or_ident(BuildContext& b, Cursor& c);
+/// Reads the next child, an INTEGER token, and returns its value.
+std::int64_t integer_next(BuildContext& b, Cursor& c);
 /// Reads the next child as an identifier, and keeps its location.
 ast::Identifier identifier_at(BuildContext& b, Cursor& c);
 /// Reads any `.name` components, and appends them to `parts`.

@@ -1,5 +1,7 @@
 #include "parser/build/objects.h"
 
+#include <tuple>
+
 #include "parser/ast/comment.h"
 #include "parser/ast/database.h"
 #include "parser/ast/drop.h"
@@ -19,60 +21,69 @@ namespace {
 
 using ast::ObjectType;
 
-void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
-    ast::ObjectReference& object = comment.object;
-    if (c.is(sql::K_TRANSFORM)) {
-        c.skip();
-        comment.object_type = ObjectType::kTransform;
-        object = transform_reference(b, c);
-        return;
-    }
-    if (c.accept(sql::K_CONSTRAINT)) {
-        object.location = b.place(c.token());
-        object.name = plain_name(b, ident(b, c), object.location);
-        c.accept(sql::K_ON);
-        comment.object_type =
-            c.accept(sql::K_DOMAIN) ? ObjectType::kDomainConstraint : ObjectType::kTableConstraint;
-        object.on = relation_name(b, c.enter());
-        return;
-    }
-    comment.object_type = object_type(c);
-    object.location = b.place(c.token());
-    switch (comment.object_type) {
+/// The object types that one keyword names.
+constexpr std::pair<std::uint32_t, ObjectType> kOneWordTypes[] = {
+    {sql::K_AGGREGATE, ObjectType::kAggregate},
+    {sql::K_CAST, ObjectType::kCast},
+    {sql::K_COLLATION, ObjectType::kCollation},
+    {sql::K_COLUMN, ObjectType::kColumn},
+    {sql::K_CONVERSION, ObjectType::kConversion},
+    {sql::K_DATABASE, ObjectType::kDatabase},
+    {sql::K_DOMAIN, ObjectType::kDomain},
+    {sql::K_EXTENSION, ObjectType::kExtension},
+    {sql::K_FUNCTION, ObjectType::kFunction},
+    {sql::K_INDEX, ObjectType::kIndex},
+    {sql::K_LANGUAGE, ObjectType::kLanguage},
+    {sql::K_PARAMETER, ObjectType::kParameter},
+    {sql::K_POLICY, ObjectType::kPolicy},
+    {sql::K_PROCEDURE, ObjectType::kProcedure},
+    {sql::K_PUBLICATION, ObjectType::kPublication},
+    {sql::K_ROLE, ObjectType::kRole},
+    {sql::K_ROUTINE, ObjectType::kRoutine},
+    {sql::K_RULE, ObjectType::kRule},
+    {sql::K_SCHEMA, ObjectType::kSchema},
+    {sql::K_SEQUENCE, ObjectType::kSequence},
+    {sql::K_SERVER, ObjectType::kForeignServer},
+    {sql::K_STATISTICS, ObjectType::kStatistics},
+    {sql::K_SUBSCRIPTION, ObjectType::kSubscription},
+    {sql::K_TABLE, ObjectType::kTable},
+    {sql::K_TABLESPACE, ObjectType::kTablespace},
+    {sql::K_TRANSFORM, ObjectType::kTransform},
+    {sql::K_TRIGGER, ObjectType::kTrigger},
+    {sql::K_TYPE, ObjectType::kType},
+    {sql::K_VIEW, ObjectType::kView},
+};
+
+/// Reads the reference to one object, in the syntax of its type.
+ast::ObjectReference object_reference(BuildContext& b, Cursor& c, ObjectType type) {
+    switch (type) {
         case ObjectType::kTrigger:
         case ObjectType::kPolicy:
         case ObjectType::kRule:
-            object.name = plain_name(b, ident(b, c), object.location);
-            c.accept(sql::K_ON);
-            object.on = relation_name(b, c.enter());
-            return;
+            return reference_on_relation(b, c);
         case ObjectType::kFunction:
         case ObjectType::kProcedure:
         case ObjectType::kRoutine:
         case ObjectType::kAggregate:
-            object = function_reference(b, c.enter());
-            return;
+            return function_reference(b, c.enter());
         case ObjectType::kOperator:
         case ObjectType::kCast:
-            object = reference_by_types(b, c.enter());
-            return;
+            return reference_by_types(b, c.enter());
         case ObjectType::kType:
         case ObjectType::kDomain: {
-            const ast::TypeName* type = type_name(b, c.enter());
-            object.name = type->name;
-            object.argument_types = b.one(type);
-            return;
+            const int location = b.place(c.token());
+            const ast::TypeName* named = type_name(b, c.enter());
+            return {.name = named->name, .argument_types = b.one(named), .location = location};
         }
         case ObjectType::kOperatorClass:
         case ObjectType::kOperatorFamily:
-            object = reference_with_method(b, c);
-            return;
+            return reference_with_method(b, c);
+        case ObjectType::kTransform:
+            return transform_reference(b, c);
         case ObjectType::kLargeObject:
-            object.name = plain_name(b, b.arena().copy(number_text(b, c.token())), object.location);
-            return;
+            return number_reference(b, c);
         default:
-            object.name = object_name(b, c.enter());
-            return;
+            return qualified_reference(b, c);
     }
 }
 
@@ -80,102 +91,41 @@ void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
 
 // Consumes the keywords that name an object type, such as MATERIALIZED VIEW.
 ObjectType object_type(Cursor& c) {
-    std::uint32_t word = c.symbol();
-    c.skip();
-    auto second = [&] {
-        std::uint32_t next = c.symbol();
-        c.skip();
-        return next;
-    };
+    const std::uint32_t word = c.take_symbol();
+    if (const auto type = keyword_value(kOneWordTypes, word)) return *type;
     switch (word) {
-        case sql::K_TABLE:
-            return ObjectType::kTable;
-        case sql::K_VIEW:
-            return ObjectType::kView;
-        case sql::K_INDEX:
-            return ObjectType::kIndex;
-        case sql::K_SEQUENCE:
-            return ObjectType::kSequence;
         case sql::K_MATERIALIZED:
-            second();
+            c.skip();
             return ObjectType::kMaterializedView;
-        case sql::K_COLUMN:
-            return ObjectType::kColumn;
-        case sql::K_SCHEMA:
-            return ObjectType::kSchema;
-        case sql::K_DATABASE:
-            return ObjectType::kDatabase;
-        case sql::K_ROLE:
-            return ObjectType::kRole;
-        case sql::K_TABLESPACE:
-            return ObjectType::kTablespace;
-        case sql::K_TYPE:
-            return ObjectType::kType;
-        case sql::K_DOMAIN:
-            return ObjectType::kDomain;
-        case sql::K_EXTENSION:
-            return ObjectType::kExtension;
-        case sql::K_COLLATION:
-            return ObjectType::kCollation;
-        case sql::K_CONVERSION:
-            return ObjectType::kConversion;
-        case sql::K_STATISTICS:
-            return ObjectType::kStatistics;
-        case sql::K_LANGUAGE:
-            return ObjectType::kLanguage;
         case sql::K_PROCEDURAL:
-            second();
+            c.skip();
             return ObjectType::kLanguage;
         case sql::K_EVENT:
-            second();
+            c.skip();
             return ObjectType::kEventTrigger;
         case sql::K_ACCESS:
-            second();
+            c.skip();
             return ObjectType::kAccessMethod;
-        case sql::K_PUBLICATION:
-            return ObjectType::kPublication;
-        case sql::K_SUBSCRIPTION:
-            return ObjectType::kSubscription;
-        case sql::K_SERVER:
-            return ObjectType::kForeignServer;
-        case sql::K_PARAMETER:
-            return ObjectType::kParameter;
-        case sql::K_FUNCTION:
-            return ObjectType::kFunction;
-        case sql::K_PROCEDURE:
-            return ObjectType::kProcedure;
-        case sql::K_ROUTINE:
-            return ObjectType::kRoutine;
-        case sql::K_AGGREGATE:
-            return ObjectType::kAggregate;
         case sql::K_OPERATOR:
             return c.accept(sql::K_CLASS)    ? ObjectType::kOperatorClass
                    : c.accept(sql::K_FAMILY) ? ObjectType::kOperatorFamily
                                              : ObjectType::kOperator;
-        case sql::K_CAST:
-            return ObjectType::kCast;
-        case sql::K_TRIGGER:
-            return ObjectType::kTrigger;
-        case sql::K_POLICY:
-            return ObjectType::kPolicy;
-        case sql::K_RULE:
-            return ObjectType::kRule;
         case sql::K_LARGE:
-            second();
+            c.skip();
             return ObjectType::kLargeObject;
         case sql::K_FOREIGN:
-            switch (second()) {
+            switch (c.take_symbol()) {
                 case sql::K_TABLE:
                     return ObjectType::kForeignTable;
                 case sql::K_SERVER:
                     return ObjectType::kForeignServer;
                 default:
-                    second();
+                    c.skip();
                     return ObjectType::kForeignDataWrapper;
             }
         default:  // TEXT SEARCH
-            second();
-            switch (second()) {
+            c.skip();
+            switch (c.take_symbol()) {
                 case sql::K_PARSER:
                     return ObjectType::kTextSearchParser;
                 case sql::K_DICTIONARY:
@@ -191,25 +141,36 @@ ObjectType object_type(Cursor& c) {
 ast::List<ast::ObjectReference> references(BuildContext& b, Cursor c) {
     std::vector<ast::ObjectReference> items;
     do {
-        ast::ObjectReference item;
-        item.name = object_name(b, c.enter());
-        item.location = item.name.location;
-        items.push_back(item);
+        items.push_back(qualified_reference(b, c));
     } while (c.accept(sql::COMMA));
     return b.list(items);
 }
 
 ast::ObjectReference plain_reference(BuildContext& b, Cursor& c) {
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = plain_name(b, ident(b, c), object.location);
+    const auto [name, location] = identifier_at(b, c);
+    return {.name = plain_name(b, name, location), .location = location};
+}
+
+ast::ObjectReference qualified_reference(BuildContext& b, Cursor& c) {
+    const ast::ObjectName name = object_name(b, c.enter());
+    return {.name = name, .location = name.location};
+}
+
+ast::ObjectReference number_reference(BuildContext& b, Cursor& c) {
+    const int location = b.place(c.token());
+    const std::string_view number = b.arena().copy(number_text(b, c.take_token()));
+    return {.name = plain_name(b, number, location), .location = location};
+}
+
+ast::ObjectReference reference_on_relation(BuildContext& b, Cursor& c) {
+    ast::ObjectReference object = plain_reference(b, c);
+    c.accept(sql::K_ON);
+    object.on = relation_name(b, c.enter());
     return object;
 }
 
 ast::ObjectReference reference_with_method(BuildContext& b, Cursor& c) {
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = object_name(b, c.enter());
+    ast::ObjectReference object = qualified_reference(b, c);
     c.accept(sql::K_USING);
     object.method = ident(b, c);
     return object;
@@ -220,45 +181,23 @@ const ast::Statement* drop_objects(BuildContext& b, Cursor c) {
     drop->object_type = object_type(c);
     drop->concurrently = c.accept(sql::K_CONCURRENTLY);
     drop->if_exists = flag(c, sql::RuleIfExists);
-    drop->objects = references(b, c.enter());
-    drop->behavior = drop_behavior(c);
-    return drop;
-}
-
-const ast::Statement* drop_on_relation(BuildContext& b, Cursor c) {
-    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
-    drop->object_type = object_type(c);
-    drop->if_exists = flag(c, sql::RuleIfExists);
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = plain_name(b, ident(b, c), object.location);
-    c.accept(sql::K_ON);
-    object.on = relation_name(b, c.enter());
-    drop->objects = b.one(object);
-    drop->behavior = drop_behavior(c);
-    return drop;
-}
-
-const ast::Statement* drop_functions(BuildContext& b, Cursor c) {
-    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
-    drop->object_type = object_type(c);
-    drop->if_exists = flag(c, sql::RuleIfExists);
-    std::vector<ast::ObjectReference> functions;
-    do {
-        functions.push_back(function_reference(b, c.enter()));
-        bool complete =
-            functions.back().arguments_given || drop->object_type != ObjectType::kAggregate;
-        if (!complete) b.syntax_error(c.token());
-    } while (c.accept(sql::COMMA));
-    drop->objects = b.list(functions);
+    if (c.is_rule(sql::RuleNameList)) {
+        drop->objects = references(b, c.enter());
+    } else {
+        std::vector<ast::ObjectReference> objects;
+        do {
+            objects.push_back(object_reference(b, c, drop->object_type));
+            if (drop->object_type == ObjectType::kAggregate && !objects.back().arguments_given)
+                b.syntax_error(c.token());
+        } while (c.accept(sql::COMMA));
+        drop->objects = b.list(objects);
+    }
     drop->behavior = drop_behavior(c);
     return drop;
 }
 
 ast::ObjectReference function_reference(BuildContext& b, Cursor c) {
-    ast::ObjectReference function;
-    function.location = b.place(c.token());
-    function.name = object_name(b, c.enter());
+    ast::ObjectReference function = qualified_reference(b, c);
     if (c.done()) return function;
     function.arguments_given = true;
     std::vector<const ast::TypeName*> types;
@@ -305,11 +244,7 @@ const ast::Statement* truncate(BuildContext& b, Cursor c) {
     auto* truncate = b.make<ast::TruncateStatement>(b.place(c.token()));
     c.accept(sql::K_TRUNCATE);
     c.accept(sql::K_TABLE);
-    std::vector<const ast::RelationRef*> relations;
-    do {
-        relations.push_back(relation(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    truncate->relations = b.list(relations);
+    truncate->relations = comma_list(b, c, relation);
     truncate->restart_identity = c.accept(sql::K_RESTART);
     c.accept(sql::K_CONTINUE);
     c.accept(sql::K_IDENTITY);
@@ -321,7 +256,7 @@ const ast::Statement* comment(BuildContext& b, Cursor c) {
     auto* comment = b.make<ast::CommentStatement>(b.place(c.token()));
     c.accept(sql::K_COMMENT);
     c.accept(sql::K_ON);
-    comment_target(b, c.enter(), *comment);
+    std::tie(comment->object_type, comment->object) = any_object(b, c.enter());
     c.accept(sql::K_IS);
     comment->is_null = c.is(sql::K_NULL);
     if (!comment->is_null) comment->text = string_value(b, c.token());
@@ -329,23 +264,22 @@ const ast::Statement* comment(BuildContext& b, Cursor c) {
 }
 
 std::pair<ast::ObjectType, ast::ObjectReference> any_object(BuildContext& b, Cursor c) {
-    auto* target = b.make<ast::CommentStatement>(b.place(c.token()));
-    comment_target(b, c, *target);
-    return {target->object_type, target->object};
-}
-
-std::string_view extension_version(BuildContext& b, Cursor& c) {
-    if (!c.is(sql::STRING)) return ident(b, c);
-    const std::string_view version = string_value(b, c.token());
-    c.skip();
-    return version;
+    if (!c.accept(sql::K_CONSTRAINT)) {
+        const ObjectType type = object_type(c);
+        return {type, object_reference(b, c, type)};
+    }
+    ast::ObjectReference constraint = plain_reference(b, c);
+    c.accept(sql::K_ON);
+    const bool is_on_domain = c.accept(sql::K_DOMAIN);
+    constraint.on = relation_name(b, c.enter());
+    return {is_on_domain ? ObjectType::kDomainConstraint : ObjectType::kTableConstraint,
+            constraint};
 }
 
 const ast::Statement* security_label(BuildContext& b, Cursor c) {
     auto* label = b.make<ast::SecurityLabelStatement>(b.place(c.token()));
     c = c.skipped(sql::K_SECURITY).skipped(sql::K_LABEL);
-    if (c.accept(sql::K_FOR))
-        label->provider = c.is(sql::STRING) ? string_value(b, c.token()) : ident(b, c);
+    if (c.accept(sql::K_FOR)) label->provider = string_or_ident(b, c);
     return label;
 }
 

@@ -14,8 +14,7 @@ ast::FamilyItem family_item(BuildContext& b, Cursor c) {
     ast::FamilyItem item;
     item.is_function = c.is(sql::K_FUNCTION);
     c.skip();
-    item.number = integer_value(b, c.token());
-    c.skip();
+    item.number = integer_next(b, c);
     if (c.is_rule(sql::RuleAnyOperator)) item.object.name = operator_name(b, c.enter());
     if (c.is_rule(sql::RuleOperandTypes)) {
         std::vector<const ast::TypeName*> types;
@@ -82,15 +81,6 @@ const ast::Statement* alter_operator_class(BuildContext& b, Cursor c) {
     c.skip();
     alter->items = family_items(b, c, nullptr);
     return alter;
-}
-
-const ast::Statement* drop_operator_class(BuildContext& b, Cursor c) {
-    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
-    drop->object_type = object_type(c);
-    drop->if_exists = flag(c, sql::RuleIfExists);
-    drop->objects = b.one(reference_with_method(b, c));
-    drop->behavior = drop_behavior(c);
-    return drop;
 }
 
 }  // namespace aerolith::build

@@ -4,6 +4,7 @@
 // them (PostgreSQL manual, 4.1.6) by precedence climbing.
 
 #include "parser/build/json.h"
+#include "parser/build/json_table.h"
 #include "parser/build/names.h"
 #include "parser/build/primary.h"
 #include "parser/build/xml.h"
@@ -99,8 +100,7 @@ const ast::Expr* operand(BuildContext& b, Cursor& c, bool restricted) {
             c.skip();
             return negate(b, climb(b, c, kSign, restricted), location);
         case sql::OP: {
-            ast::ObjectName name = plain_name(b, b.arena().copy(b.raw(c.token())), location);
-            c.skip();
+            ast::ObjectName name = plain_name(b, b.arena().copy(b.raw(c.take_token())), location);
             return make_operator(b, ast::OperatorKind::kPlain, name, nullptr,
                                  climb(b, c, kOther + 1, restricted), location);
         }
@@ -120,11 +120,10 @@ const ast::Expr* quantified(BuildContext& b, Cursor& c, const ast::Expr* left, a
     std::uint32_t token = c.token();
     Cursor inner = only_parenthesis(b, c.enter(), token);
     if (const ast::SelectStatement* query = query_in_parenthesis(b, inner)) {
-        auto* link = b.make<ast::SubLink>(location);
-        link->sub_kind = all ? ast::SubLinkKind::kAll : ast::SubLinkKind::kAny;
+        auto* link =
+            make_sublink(b, all ? ast::SubLinkKind::kAll : ast::SubLinkKind::kAny, query, location);
         link->test = left;
         link->operator_name = name;
-        link->query = query;
         return link;
     }
     inner.accept(sql::LP);
@@ -142,9 +141,8 @@ const ast::Expr* symbol_operator(BuildContext& b, Cursor& c, const ast::Expr* le
     if (c.is_rule()) {
         name = operator_or_qualified(b, c);
     } else {
-        std::string_view symbol = b.raw(c.token());
+        std::string_view symbol = b.raw(c.take_token());
         name = plain_name(b, symbol == "!=" ? "<>" : b.arena().copy(symbol), location);
-        c.skip();
     }
     if (c.is(sql::K_ANY) || c.is(sql::K_ALL) || c.is(sql::K_SOME))
         return quantified(b, c, left, name, location);
@@ -171,8 +169,7 @@ const ast::Expr* bool_chain(BuildContext& b, Cursor& c, const ast::Expr* left, a
 }
 
 const ast::Expr* overlaps(BuildContext& b, Cursor& c, const ast::Expr* left) {
-    int location = b.place(c.token());
-    c.skip();
+    int location = b.place(c.take_token());
     const ast::Expr* right = climb(b, c, kPattern + 1, false);
     std::vector<const ast::Expr*> arguments;
     for (const ast::Expr* side : {left, right}) {
@@ -189,8 +186,7 @@ const ast::Expr* overlaps(BuildContext& b, Cursor& c, const ast::Expr* left) {
 }
 
 const ast::Expr* at_time_zone(BuildContext& b, Cursor& c, const ast::Expr* left) {
-    int location = b.place(c.token());
-    c.skip();
+    int location = b.place(c.take_token());
     if (c.accept(sql::K_LOCAL)) return make_call(b, "timezone", {left}, location);
     c.accept(sql::K_TIME);
     c.accept(sql::K_ZONE);
@@ -200,8 +196,7 @@ const ast::Expr* at_time_zone(BuildContext& b, Cursor& c, const ast::Expr* left)
 const ast::Expr* is_test(BuildContext& b, Cursor& c, const ast::Expr* left, bool restricted,
                          bool& ends_in_operand) {
     int location = b.place(c.token());
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     bool negated = word == sql::K_NOTNULL || (word == sql::K_IS && c.accept(sql::K_NOT));
     if (word != sql::K_IS || c.accept(sql::K_NULL)) {
         auto* test = b.make<ast::NullTest>(location);
@@ -236,10 +231,8 @@ const ast::Expr* is_test(BuildContext& b, Cursor& c, const ast::Expr* left, bool
     }
     std::vector<const ast::Expr*> arguments{left};
     if (!c.is(sql::K_NORMALIZED)) {
-        auto* form = b.make<ast::Constant>(b.place(c.token()));
-        form->type = ast::Constant::Type::kString;
-        form->text = b.arena().copy(upper(ident(b, c)));
-        arguments.push_back(form);
+        const int form_location = b.place(c.token());
+        arguments.push_back(text_constant(b, upper(ident(b, c)), form_location));
     }
     c.accept(sql::K_NORMALIZED);
     const ast::Expr* test = make_call(b, "is_normalized", b.list(arguments), location);
@@ -252,24 +245,16 @@ const ast::Expr* in_list(BuildContext& b, Cursor& c, const ast::Expr* left, bool
     if (!c.is_rule(sql::RulePrimary)) b.syntax_error(token);
     Cursor inner = only_parenthesis(b, c.enter(), token);
     if (const ast::SelectStatement* query = query_in_parenthesis(b, inner)) {
-        auto* link = b.make<ast::SubLink>(location);
-        link->sub_kind = ast::SubLinkKind::kAny;
+        auto* link = make_sublink(b, ast::SubLinkKind::kAny, query, location);
         link->test = left;
-        link->query = query;
         return negated ? make_not(b, link, location) : link;
     }
     inner.accept(sql::LP);
-    auto* op = b.make<ast::Operator>(location);
-    op->op_kind = ast::OperatorKind::kIn;
-    op->name = plain_name(b, negated ? "<>" : "=", location);
-    op->left = left;
-    std::vector<const ast::Expr*> items;
-    while (inner.is_rule(sql::RuleExpr)) {
-        items.push_back(expr_next(b, inner));
-        inner.accept(sql::COMMA);
-    }
-    if (items.empty() || !inner.is(sql::RP)) b.syntax_error(inner.token());
-    op->list = b.list(items);
+    auto* op =
+        make_operator(b, ast::OperatorKind::kIn, plain_name(b, negated ? "<>" : "=", location),
+                      left, nullptr, location);
+    op->list = rule_list(b, inner, sql::RuleExpr, expr);
+    if (op->list.empty() || !inner.is(sql::RP)) b.syntax_error(inner.token());
     return op;
 }
 
@@ -313,13 +298,10 @@ const ast::Expr* like_match(BuildContext& b, Cursor& c, const ast::Expr* left, b
 const ast::Expr* similar_match(BuildContext& b, Cursor& c, const ast::Expr* left, bool negated,
                                int location) {
     if (!c.accept(sql::K_TO)) b.syntax_error(c.token());
-    const ast::Expr* pattern = climb(b, c, kPattern + 1, false);
-    if (c.accept(sql::K_ESCAPE)) {
-        pattern = make_call(b, "similar_to_escape", {pattern, climb(b, c, kPattern + 1, false)},
-                            location, false);
-    } else {
-        pattern = make_call(b, "similar_to_escape", {pattern}, location, false);
-    }
+    std::vector<const ast::Expr*> arguments{climb(b, c, kPattern + 1, false)};
+    if (c.accept(sql::K_ESCAPE)) arguments.push_back(climb(b, c, kPattern + 1, false));
+    const ast::Expr* pattern =
+        make_call(b, "similar_to_escape", b.list(arguments), location, false);
     return make_operator(b, ast::OperatorKind::kSimilar,
                          plain_name(b, negated ? "!~" : "~", location), left, pattern, location);
 }
@@ -419,11 +401,7 @@ const ast::Expr* expr(BuildContext& b, Cursor c) {
 }
 
 ast::ExprList expr_list(BuildContext& b, Cursor c) {
-    std::vector<const ast::Expr*> items;
-    do {
-        items.push_back(expr_next(b, c));
-    } while (c.accept(sql::COMMA));
-    return b.list(items);
+    return comma_list(b, c, expr);
 }
 
 const ast::Expr* climb(BuildContext& b, Cursor& c, int minimum, bool restricted) {
@@ -456,8 +434,8 @@ const ast::Expr* negate(BuildContext& b, const ast::Expr* value, int location) {
     return negative;
 }
 
-const ast::Expr* make_operator(BuildContext& b, ast::OperatorKind kind, ast::ObjectName name,
-                               const ast::Expr* left, const ast::Expr* right, int location) {
+ast::Operator* make_operator(BuildContext& b, ast::OperatorKind kind, ast::ObjectName name,
+                             const ast::Expr* left, const ast::Expr* right, int location) {
     auto* op = b.make<ast::Operator>(location);
     op->op_kind = kind;
     op->name = name;
@@ -500,8 +478,8 @@ const ast::Expr* make_cast(BuildContext& b, const ast::Expr* value, const ast::T
     return cast;
 }
 
-const ast::Expr* make_sublink(BuildContext& b, ast::SubLinkKind kind,
-                              const ast::SelectStatement* query, int location) {
+ast::SubLink* make_sublink(BuildContext& b, ast::SubLinkKind kind,
+                           const ast::SelectStatement* query, int location) {
     auto* link = b.make<ast::SubLink>(location);
     link->sub_kind = kind;
     link->query = query;
@@ -510,6 +488,18 @@ const ast::Expr* make_sublink(BuildContext& b, ast::SubLinkKind kind,
 
 const ast::Expr* expr_next(BuildContext& b, Cursor& c) {
     return expr(b, c.enter());
+}
+
+const ast::Expr* enclosed_expr(BuildContext& b, Cursor& c) {
+    c.accept(sql::LP);
+    const ast::Expr* value = expr_next(b, c);
+    c.accept(sql::RP);
+    return value;
+}
+
+const ast::Expr* restricted_expr(BuildContext& b, Cursor& c) {
+    Cursor inner = c.enter();
+    return climb(b, inner, 0, true);
 }
 
 }  // namespace aerolith::build

@@ -16,8 +16,8 @@ const ast::Expr* climb(BuildContext& b, Cursor& c, int minimum, bool restricted)
 /// Returns `-value`. The sign of a numeric constant becomes part of the constant.
 const ast::Expr* negate(BuildContext& b, const ast::Expr* value, int location);
 /// Returns an operator expression. `left` is null for a prefix operator.
-const ast::Expr* make_operator(BuildContext& b, ast::OperatorKind kind, ast::ObjectName name,
-                               const ast::Expr* left, const ast::Expr* right, int location);
+ast::Operator* make_operator(BuildContext& b, ast::OperatorKind kind, ast::ObjectName name,
+                             const ast::Expr* left, const ast::Expr* right, int location);
 /// Returns `NOT value`.
 const ast::Expr* make_not(BuildContext& b, const ast::Expr* value, int location);
 /// Returns a call of pg_catalog.`name`. `sql_syntax` marks a call that was written with keywords.
@@ -30,9 +30,13 @@ const ast::Expr* make_call(BuildContext& b, std::string_view name, ast::ExprList
 const ast::Expr* make_cast(BuildContext& b, const ast::Expr* value, const ast::TypeName* type,
                            int location);
 /// Returns a subquery expression.
-const ast::Expr* make_sublink(BuildContext& b, ast::SubLinkKind kind,
-                              const ast::SelectStatement* query, int location);
+ast::SubLink* make_sublink(BuildContext& b, ast::SubLinkKind kind,
+                           const ast::SelectStatement* query, int location);
 /// Reads the expression that is the next child of `c`.
 const ast::Expr* expr_next(BuildContext& b, Cursor& c);
+/// Reads an expression and the parentheses around it.
+const ast::Expr* enclosed_expr(BuildContext& b, Cursor& c);
+/// Reads the restrictedExpr that is the next child of `c`, up to the first operator that it may not contain.
+const ast::Expr* restricted_expr(BuildContext& b, Cursor& c);
 
 }  // namespace aerolith::build

@@ -1,6 +1,7 @@
 #include "parser/build/options.h"
 
 #include "parser/build/names.h"
+#include "parser/build/session_statements.h"
 
 namespace aerolith::build {
 
@@ -19,21 +20,13 @@ void option_value(BuildContext& b, Cursor c, ast::Option& option) {
         option.type = Type::kName;
         std::vector<ast::Identifier> words;
         do {
-            std::uint32_t token = c.token();
-            words.push_back(
-                {b.type(token) == sql::STRING ? string_value(b, token) : identifier(b, token),
-                 b.place(token)});
-            c.skip();
+            const int location = b.place(c.token());
+            words.push_back({string_or_ident(b, c), location});
         } while (c.accept(sql::COMMA));
         option.names = b.list(words);
     } else {
         option.type = Type::kString;
-        option.text = ident(b, c);
-        if (c.is(sql::DOT)) {
-            std::string text(option.text);
-            while (c.accept(sql::DOT)) text.append(".").append(ident(b, c));
-            option.text = b.arena().copy(text);
-        }
+        option.text = setting_name(b, c);
     }
 }
 
@@ -76,9 +69,7 @@ ast::List<ast::Option> storage_options(BuildContext& b, Cursor c) {
 
 ast::List<ast::Option> with_options(BuildContext& b, Cursor& c) {
     if (!c.is_rule(sql::RuleWithOptions)) return {};
-    Cursor with = c.enter();
-    with.accept(sql::K_WITH);
-    return storage_options(b, with.enter());
+    return storage_options(b, c.enter().skipped(sql::K_WITH).peek());
 }
 
 void number_option(BuildContext& b, Cursor c, ast::Option& option) {
@@ -94,10 +85,21 @@ void number_option(BuildContext& b, Cursor c, ast::Option& option) {
 }
 
 ast::Option word_option(std::string_view name, int location) {
-    ast::Option option;
-    option.name = name;
-    option.location = location;
-    return option;
+    return {.name = name, .location = location};
+}
+
+ast::Option string_option(std::string_view name, std::string_view text, int location) {
+    return {.name = name, .type = ast::Option::Type::kString, .text = text, .location = location};
+}
+
+ast::Option integer_option(std::string_view name, std::int64_t value, int location) {
+    return {
+        .name = name, .type = ast::Option::Type::kInteger, .integer = value, .location = location};
+}
+
+ast::Option boolean_option(std::string_view name, bool value, int location) {
+    return {
+        .name = name, .type = ast::Option::Type::kBoolean, .integer = value, .location = location};
 }
 
 }  // namespace aerolith::build

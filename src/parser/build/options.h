@@ -18,5 +18,11 @@ ast::List<ast::Option> foreign_options(BuildContext& b, Cursor& c, bool alters =
 void number_option(BuildContext& b, Cursor c, ast::Option& option);
 /// Returns an option without a value.
 ast::Option word_option(std::string_view name, int location);
+/// Returns an option with a string value.
+ast::Option string_option(std::string_view name, std::string_view text, int location);
+/// Returns an option with an integer value.
+ast::Option integer_option(std::string_view name, std::int64_t value, int location);
+/// Returns an option with a Boolean value.
+ast::Option boolean_option(std::string_view name, bool value, int location);
 
 }  // namespace aerolith::build

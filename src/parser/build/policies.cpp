@@ -4,7 +4,9 @@
 #include "parser/ast/object.h"
 #include "parser/ast/policy.h"
 #include "parser/build/names.h"
+#include "parser/build/objects.h"
 #include "parser/build/operators.h"
+#include "parser/build/routines.h"
 #include "parser/build/statements.h"
 
 namespace aerolith::build {
@@ -14,16 +16,10 @@ namespace {
 /// TO, USING and WITH CHECK.
 void policy_clauses(BuildContext& b, Cursor& c, ast::PolicyStatement& policy) {
     if (c.accept(sql::K_TO)) policy.roles = role_list(b, c.enter());
-    auto condition = [&] {
-        c.accept(sql::LP);
-        const ast::Expr* bound = expr_next(b, c);
-        c.accept(sql::RP);
-        return bound;
-    };
-    if (c.accept(sql::K_USING)) policy.visible = condition();
+    if (c.accept(sql::K_USING)) policy.visible = enclosed_expr(b, c);
     if (!c.accept(sql::K_WITH)) return;
     c.accept(sql::K_CHECK);
-    policy.writable = condition();
+    policy.writable = enclosed_expr(b, c);
 }
 
 }  // namespace
@@ -59,18 +55,11 @@ const ast::Statement* alter_policy(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     c.accept(sql::K_POLICY);
     const bool if_exists = flag(c, sql::RuleIfExists);
-    ast::ObjectReference name;
-    name.location = b.place(c.token());
-    name.name = plain_name(b, ident(b, c), name.location);
-    c.accept(sql::K_ON);
-    name.on = relation_name(b, c.enter());
-    if (c.accept(sql::K_RENAME)) {
-        auto* rename = b.make<ast::RenameStatement>(location);
-        rename->object_type = ast::ObjectType::kPolicy;
-        rename->object = name;
+    const ast::ObjectReference name = reference_on_relation(b, c);
+    if (c.is(sql::K_RENAME)) {
+        ast::RenameStatement* rename =
+            rename_object(b, ast::ObjectType::kPolicy, name, c, location);
         rename->if_exists = if_exists;
-        c.accept(sql::K_TO);
-        rename->new_name = ident(b, c);
         return rename;
     }
     if (if_exists) b.syntax_error(c.token());

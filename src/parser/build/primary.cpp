@@ -91,17 +91,13 @@ const ast::Expr* named(BuildContext& b, Cursor& c) {
         for (const ast::FunctionArgument& argument : arguments->arguments)
             type_modifiers.push_back(argument.value);
         type->type_modifiers = b.list(type_modifiers);
-        std::uint32_t token = c.token();
-        c.skip();
-        return make_cast(b, string_constant(b, token), type, -1);
+        return make_cast(b, string_constant(b, c.take_token()), type, -1);
     }
     if (c.is(sql::STRING)) {
         auto* literal_type = b.make<ast::TypeName>(location);
         literal_type->name = {b.list(parts), location};
         if (double_precision) set_system_type(b, *literal_type, "float8");
-        std::uint32_t token = c.token();
-        c.skip();
-        return make_cast(b, string_constant(b, token), literal_type, -1);
+        return make_cast(b, string_constant(b, c.take_token()), literal_type, -1);
     }
     if (function_word && parts.size() == 1) b.syntax_error(first + 1);
     return column_or_steps(b, parts, c, location);
@@ -123,9 +119,7 @@ const ast::Expr* typed_builtin(BuildContext& b, Cursor& c) {
     builtin_type(b, c.enter(), *type);
     bool no_length = type->name.base() == "bpchar" && single_word;  // char 'abc' has no length
     if (no_length) type->type_modifiers = {};
-    std::uint32_t token = c.token();
-    c.skip();
-    return make_cast(b, string_constant(b, token), type, -1);
+    return make_cast(b, string_constant(b, c.take_token()), type, -1);
 }
 
 const ast::Expr* bit_constant(BuildContext& b, std::uint32_t token) {
@@ -151,28 +145,23 @@ const ast::Expr* typed_interval(BuildContext& b, Cursor& c) {
     c = after;
     set_system_type(b, *type, "interval");
     if (c.is(sql::LP)) interval_type(b, c, *type);
-    std::uint32_t token = c.token();
-    c.skip();
+    std::uint32_t token = c.take_token();
     if (c.is_rule(sql::RuleIntervalFields)) type->type_modifiers = interval_fields(b, c.enter());
     return make_cast(b, string_constant(b, token), type, -1);
+}
+
+ast::CaseWhen case_when(BuildContext& b, Cursor c) {
+    const int location = b.place(c.take_token());
+    const ast::Expr* condition = expr_next(b, c);
+    c.accept(sql::K_THEN);
+    return {condition, expr_next(b, c), location};
 }
 
 const ast::Expr* case_expr(BuildContext& b, Cursor& c) {
     auto* result = b.make<ast::CaseExpr>(b.place(c.token()));
     c.skip();
     if (c.is_rule(sql::RuleExpr)) result->operand = expr_next(b, c);
-    std::vector<ast::CaseWhen> whens;
-    while (c.is_rule(sql::RuleCaseWhen)) {
-        Cursor when = c.enter();
-        ast::CaseWhen item;
-        item.location = b.place(when.token());
-        when.accept(sql::K_WHEN);
-        item.condition = expr_next(b, when);
-        when.accept(sql::K_THEN);
-        item.result = expr_next(b, when);
-        whens.push_back(item);
-    }
-    result->whens = b.list(whens);
+    result->whens = rule_list(b, c, sql::RuleCaseWhen, case_when);
     if (c.accept(sql::K_ELSE)) result->otherwise = expr_next(b, c);
     c.accept(sql::K_END);
     return result;
@@ -203,6 +192,15 @@ void hash_text(BuildContext& b, const ast::SelectStatement& query, std::uint32_t
     const_cast<ast::SelectStatement&>(query).text_hash = std::hash<std::string_view>()(text);
 }
 
+// Builds ARRAY (query) or EXISTS (query). `c` is positioned after the opening parenthesis.
+const ast::Expr* keyword_sublink(BuildContext& b, Cursor& c, ast::SubLinkKind kind, int location) {
+    const std::uint32_t first = c.token();
+    const ast::SelectStatement* subquery = query(b, c.enter());
+    hash_text(b, *subquery, first, c.token());
+    c.accept(sql::RP);
+    return make_sublink(b, kind, subquery, location);
+}
+
 const ast::Expr* keyword_expr(BuildContext& b, Cursor& c) {
     std::uint32_t token = c.token();
     int location = b.place(token);
@@ -224,11 +222,7 @@ const ast::Expr* keyword_expr(BuildContext& b, Cursor& c) {
             c.skip();
             if (c.is_rule(sql::RuleArrayLiteral)) return array_literal(b, c.enter(), location);
             c.accept(sql::LP);
-            const std::uint32_t first = c.token();
-            const ast::SelectStatement* subquery = query(b, c.enter());
-            hash_text(b, *subquery, first, c.token());
-            c.accept(sql::RP);
-            return make_sublink(b, ast::SubLinkKind::kArray, subquery, location);
+            return keyword_sublink(b, c, ast::SubLinkKind::kArray, location);
         }
         default:
             break;
@@ -238,13 +232,7 @@ const ast::Expr* keyword_expr(BuildContext& b, Cursor& c) {
     after.skip();
     if (!after.accept(sql::LP)) return named(b, c);
     c = after;
-    if (word == sql::K_EXISTS) {
-        const std::uint32_t first = c.token();
-        const ast::SelectStatement* subquery = query(b, c.enter());
-        hash_text(b, *subquery, first, c.token());
-        c.accept(sql::RP);
-        return make_sublink(b, ast::SubLinkKind::kExists, subquery, location);
-    }
+    if (word == sql::K_EXISTS) return keyword_sublink(b, c, ast::SubLinkKind::kExists, location);
     ast::ExprList items;
     if (c.is_rule(sql::RuleExprList)) items = expr_list(b, c.enter());
     c.accept(sql::RP);
@@ -345,9 +333,7 @@ const ast::SelectStatement* enclosed_query(BuildContext& b, Cursor c) {
     Cursor primary = inner.enter();
     if (!inner.done()) return nullptr;
     const ast::SelectStatement* query = bare_query(b, primary);
-    if (query == nullptr || !c.is_rule(sql::RuleQueryTail)) return query;
-    Cursor rest = c.enter();
-    return tail(b, const_cast<ast::SelectStatement*>(query), rest);
+    return query ? optional_tail(b, query, c) : nullptr;
 }
 
 }  // namespace
@@ -355,8 +341,7 @@ const ast::SelectStatement* enclosed_query(BuildContext& b, Cursor c) {
 const ast::Expr* primary(BuildContext& b, Cursor c) {
     const ast::Expr* result = primary_head(b, c);
     while (c.is(sql::TYPECAST)) {
-        int location = b.place(c.token());
-        c.skip();
+        int location = b.place(c.take_token());
         result = make_cast(b, result, type_name(b, c.enter()), location);
     }
     if (!c.done()) b.syntax_error(c.token());
@@ -373,8 +358,7 @@ bool is_value_function(std::uint32_t word) {
 // Returns true if a sqlFunction node is only a keyword without parentheses, used as a column or table name.
 bool is_bare_name(Cursor function) {
     if (function.is_rule()) function = function.peek();
-    std::uint32_t word = function.symbol();
-    function.skip();
+    std::uint32_t word = function.take_symbol();
     return function.done() && !is_value_function(word);
 }
 

@@ -106,10 +106,7 @@ const ast::Statement* create_changefeed(BuildContext& b, Cursor c) {
         refuse(Error(SqlState::kFeatureNotSupported, "a changefeed for a schema is not supported")
                    .at(objects.schemas[0].location));
     create->tables = objects.tables;
-    if (c.accept(sql::K_INTO)) {
-        create->sink = string_value(b, c.token());
-        c.skip();
-    }
+    if (c.accept(sql::K_INTO)) create->sink = string_next(b, c);
     create->options = with_options(b, c);
     return create;
 }

@@ -32,20 +32,16 @@ ast::RoutineOption routine_option(BuildContext& b, Cursor c) {
     ast::RoutineOption option;
     option.location = b.place(c.token());
     std::uint32_t word = c.symbol();
-    auto text_at = [&](Cursor& at) {
-        return at.is(sql::STRING) ? string_value(b, at.token()) : ident(b, at);
-    };
     switch (word) {
         case sql::K_AS:
             c.skip();
-            option.text = string_value(b, c.token());
-            c.skip();
+            option.text = string_next(b, c);
             if (c.accept(sql::COMMA)) option.text2 = string_value(b, c.token());
             return option;
         case sql::K_LANGUAGE:
             option.kind = OptionKind::kLanguage;
             c.skip();
-            option.text = text_at(c);
+            option.text = string_or_ident(b, c);
             return option;
         case sql::K_TRANSFORM: {
             option.kind = OptionKind::kTransform;
@@ -87,8 +83,7 @@ ast::RoutineOption routine_option(BuildContext& b, Cursor c) {
         case sql::K_ROWS: {
             option.kind = word == sql::K_COST ? OptionKind::kCost : OptionKind::kRows;
             c.skip();
-            const std::uint32_t first = c.token();
-            c.skip();
+            const std::uint32_t first = c.take_token();
             option.text = b.text_between(first, c.token());
             return option;
         }
@@ -130,8 +125,7 @@ std::string_view standard_body(BuildContext& b, Cursor c) {
     std::string text;
     auto add_return = [&](Cursor& at) {
         at.accept(sql::K_RETURN);
-        const std::uint32_t first = at.token();
-        at.skip();
+        const std::uint32_t first = at.take_token();
         text.append("SELECT ").append(b.text_between(first, at.token()));
     };
     if (c.is(sql::K_RETURN)) {
@@ -184,10 +178,8 @@ const ast::Statement* create_routine(BuildContext& b, Cursor c) {
         }
     }
     routine->parameters = b.list(parameters);
-    std::vector<ast::RoutineOption> options;
-    while (c.is_rule(sql::RuleRoutineOption)) options.push_back(routine_option(b, c.enter()));
-    routine->options = b.list(options);
-    for (const ast::RoutineOption& option : options)
+    routine->options = rule_list(b, c, sql::RuleRoutineOption, routine_option);
+    for (const ast::RoutineOption& option : routine->options)
         if (option.kind == ast::RoutineOptionKind::kAs)
             routine->body_location = static_cast<int>(
                 b.text().find(option.text, static_cast<std::size_t>(routine->location)));
@@ -229,9 +221,7 @@ const ast::Statement* alter_routine(BuildContext& b, Cursor c) {
         auto* alter = b.make<ast::AlterRoutineStatement>(location);
         alter->object_type = type;
         alter->routine = routine;
-        std::vector<ast::RoutineOption> options;
-        while (c.is_rule(sql::RuleRoutineOption)) options.push_back(routine_option(b, c.enter()));
-        alter->options = b.list(options);
+        alter->options = rule_list(b, c, sql::RuleRoutineOption, routine_option);
         return alter;
     }
     return alter_object(b, type, routine, c, location);
@@ -246,17 +236,21 @@ ast::AlterDependsStatement* depends_on_extension(BuildContext& b, ast::ObjectTyp
     return depends;
 }
 
+ast::RenameStatement* rename_object(BuildContext& b, ast::ObjectType type,
+                                    const ast::ObjectReference& object, Cursor& c, int location) {
+    auto* rename = b.make<ast::RenameStatement>(location);
+    rename->object_type = type;
+    rename->object = object;
+    c.accept(sql::K_RENAME);
+    c.accept(sql::K_TO);
+    rename->new_name = ident(b, c);
+    return rename;
+}
+
 /// Builds RENAME TO, OWNER TO or SET SCHEMA, which have the same syntax for every object type.
 const ast::Statement* alter_object(BuildContext& b, ast::ObjectType type,
                                    const ast::ObjectReference& object, Cursor& c, int location) {
-    if (c.accept(sql::K_RENAME)) {
-        auto* rename = b.make<ast::RenameStatement>(location);
-        rename->object_type = type;
-        rename->object = object;
-        c.accept(sql::K_TO);
-        rename->new_name = ident(b, c);
-        return rename;
-    }
+    if (c.is(sql::K_RENAME)) return rename_object(b, type, object, c, location);
     if (c.accept(sql::K_OWNER)) {
         auto* owner = b.make<ast::AlterOwnerStatement>(location);
         owner->object_type = type;
@@ -332,13 +326,7 @@ const ast::Statement* create_trigger(BuildContext& b, Cursor c) {
         trigger->each_row = c.is(sql::K_ROW);
         c.skip();
     }
-    if (c.accept(sql::K_WHEN)) {
-        c.accept(sql::LP);
-        const std::uint32_t first = c.token();
-        trigger->when = expr_next(b, c);
-        trigger->when_text = b.text_between(first, c.token());
-        c.accept(sql::RP);
-    }
+    if (c.accept(sql::K_WHEN)) trigger->when = enclosed_expr(b, c);
     c.accept(sql::K_EXECUTE);
     c.skip();
     trigger->function = object_name(b, c.enter());
@@ -346,28 +334,19 @@ const ast::Statement* create_trigger(BuildContext& b, Cursor c) {
     std::vector<std::string_view> arguments;
     for (; !c.accept(sql::RP); c.accept(sql::COMMA)) {
         Cursor argument = c.enter();
-        if (argument.is(sql::STRING)) {
-            arguments.push_back(string_value(b, argument.token()));
-        } else if (!argument.is_rule(sql::RuleSignedNumber)) {
-            arguments.push_back(ident(b, argument));
-        } else {
-            const std::uint32_t first = argument.token();
-            arguments.push_back(b.text_between(first, c.token()));
-        }
+        arguments.push_back(argument.is_rule(sql::RuleSignedNumber)
+                                ? b.text_between(argument.token(), c.token())
+                                : string_or_ident(b, argument));
     }
     trigger->arguments = b.list(arguments);
     return trigger;
 }
 
-const ast::Statement* alter_trigger(BuildContext& b, Cursor c) {
+const ast::Statement* alter_on_relation(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
-    c.accept(sql::K_TRIGGER);
-    ast::ObjectReference trigger;
-    trigger.location = b.place(c.token());
-    trigger.name = plain_name(b, ident(b, c), trigger.location);
-    c.accept(sql::K_ON);
-    trigger.on = relation_name(b, c.enter());
-    return alter_object(b, ast::ObjectType::kTrigger, trigger, c, location);
+    const ast::ObjectType type = object_type(c);
+    const ast::ObjectReference object = reference_on_relation(b, c);
+    return alter_object(b, type, object, c, location);
 }
 
 const ast::Statement* create_event_trigger(BuildContext& b, Cursor c) {
@@ -395,9 +374,7 @@ const ast::Statement* create_event_trigger(BuildContext& b, Cursor c) {
 const ast::Statement* alter_event_trigger(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     const ast::ObjectType kind = object_type(c);
-    ast::ObjectReference trigger;
-    trigger.location = b.place(c.token());
-    trigger.name = plain_name(b, ident(b, c), trigger.location);
+    const ast::ObjectReference trigger = plain_reference(b, c);
     if (!c.is(sql::K_DISABLE) && !c.accept(sql::K_ENABLE))
         return alter_object(b, kind, trigger, c, location);
     auto* alter = b.make<ast::AlterEventTriggerStatement>(location);

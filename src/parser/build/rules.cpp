@@ -42,18 +42,4 @@ const ast::Statement* create_rule(BuildContext& b, Cursor c) {
     return rule;
 }
 
-const ast::Statement* alter_rule(BuildContext& b, Cursor c) {
-    auto* rename = b.make<ast::RenameStatement>(b.place(c.token()));
-    c.accept(sql::K_RULE);
-    rename->object_type = ast::ObjectType::kRule;
-    rename->object.location = b.place(c.token());
-    rename->object.name = plain_name(b, ident(b, c), rename->object.location);
-    c.accept(sql::K_ON);
-    rename->object.on = relation_name(b, c.enter());
-    c.accept(sql::K_RENAME);
-    c.accept(sql::K_TO);
-    rename->new_name = ident(b, c);
-    return rename;
-}
-
 }  // namespace aerolith::build

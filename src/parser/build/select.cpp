@@ -129,9 +129,7 @@ void query_options(BuildContext& b, ast::SelectStatement& select, Cursor& c) {
             limit_clause(b, c.enter(), select);
         } else {
             Cursor lock = c.enter();
-            Cursor peeked = lock;
-            peeked.skip();
-            if (!peeked.is(sql::K_READ))
+            if (!lock.skipped(sql::K_FOR).is(sql::K_READ))
                 locking.push_back(locking_clause(b, lock));  // FOR READ ONLY has no effect.
         }
     }
@@ -147,6 +145,12 @@ void query_options(BuildContext& b, ast::SelectStatement& select, Cursor& c) {
                          "SKIP LOCKED and WITH TIES options cannot be used together"));
         }
     }
+}
+
+ast::SelectStatement* tail(BuildContext& b, ast::SelectStatement* first, Cursor c) {
+    ast::SelectStatement* select = set_operations(b, first, c);
+    query_options(b, *select, c);
+    return select;
 }
 
 const ast::IntoClause* into_clause(BuildContext& b, Cursor c) {
@@ -166,11 +170,7 @@ ast::GroupItem group_item(BuildContext& b, Cursor c) {
     if (c.accept(sql::GROUPING_LA)) {
         c.accept(sql::K_SETS);
         c.accept(sql::LP);
-        std::vector<ast::GroupItem> items;
-        do {
-            items.push_back(group_item(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-        item.items = b.list(items);
+        item.items = comma_list(b, c, group_item);
         return item;
     }
     Cursor inner = c.peek();
@@ -197,6 +197,14 @@ ast::GroupItem group_item(BuildContext& b, Cursor c) {
         }
     }
     return {Kind::kExpr, expr_next(b, c), {}, location};
+}
+
+ast::WindowDefinition named_window(BuildContext& b, Cursor c) {
+    const auto [name, location] = identifier_at(b, c);
+    c.accept(sql::K_AS);
+    ast::WindowDefinition definition = window(b, c.enter(), location);
+    definition.name = name;
+    return definition;
 }
 
 ast::SelectStatement* select_core(BuildContext& b, Cursor c) {
@@ -226,25 +234,10 @@ ast::SelectStatement* select_core(BuildContext& b, Cursor c) {
         c.accept(sql::K_BY);
         c.accept(sql::K_ALL);
         select->group_distinct = c.accept(sql::K_DISTINCT);
-        std::vector<ast::GroupItem> items;
-        do {
-            items.push_back(group_item(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-        select->group_by = b.list(items);
+        select->group_by = comma_list(b, c, group_item);
     }
     if (c.accept(sql::K_HAVING)) select->having = expr_next(b, c);
-    if (c.accept(sql::K_WINDOW)) {
-        std::vector<ast::WindowDefinition> windows;
-        do {
-            Cursor named = c.enter();
-            int location = b.place(named.token());
-            std::string_view name = ident(b, named);
-            named.accept(sql::K_AS);
-            windows.push_back(window(b, named.enter(), location));
-            windows.back().name = name;
-        } while (c.accept(sql::COMMA));
-        select->windows = b.list(windows);
-    }
+    if (c.accept(sql::K_WINDOW)) select->windows = comma_list(b, c, named_window);
     return select;
 }
 
@@ -357,11 +350,7 @@ const ast::Statement* top_query_statement(BuildContext& b, Cursor c) {
 }
 
 const ast::SelectStatement* nested_query(BuildContext& b, Cursor c) {
-    if (c.is_rule(sql::RuleWithClause)) {
-        const ast::WithClause* with = with_clause(b, c.enter());
-        return select_statement(b, c.enter(), with);
-    }
-    return simple_select(b, c);
+    return c.is_rule(sql::RuleWithClause) ? query(b, c) : simple_select(b, c);
 }
 
 // Builds a SELECT that does not start with a parenthesis, and its optional queryTail.
@@ -376,20 +365,18 @@ ast::SelectStatement* simple_select(BuildContext& b, Cursor& c) {
         c.accept(sql::K_TABLE);
         first = table_command(b, c.enter(), location);
     }
-    if (!c.is_rule(sql::RuleQueryTail)) return first;
-    Cursor rest = c.enter();
-    return tail(b, first, rest);
+    return optional_tail(b, first, c);
 }
 
-ast::SelectStatement* tail(BuildContext& b, ast::SelectStatement* first, Cursor& c) {
-    ast::SelectStatement* select = set_operations(b, first, c);
-    query_options(b, *select, c);
-    return select;
+ast::SelectStatement* optional_tail(BuildContext& b, const ast::SelectStatement* first, Cursor& c) {
+    auto* select = const_cast<ast::SelectStatement*>(first);
+    return c.is_rule(sql::RuleQueryTail) ? tail(b, select, c.enter()) : select;
 }
 
 ast::SelectStatement* select_statement(BuildContext& b, Cursor c, const ast::WithClause* with) {
     b.check_stack();
-    ast::SelectStatement* select = tail(b, select_operand(b, c.enter()), c);
+    ast::SelectStatement* first = select_operand(b, c.enter());
+    ast::SelectStatement* select = tail(b, first, c);
     if (with != nullptr) {
         if (select->with != nullptr) {
             refuse(error(SqlState::kSyntaxError, "multiple WITH clauses not allowed")
@@ -427,23 +414,14 @@ const ast::Expr* value_item(BuildContext& b, Cursor c) {
 }
 
 ast::List<ast::Target> targets(BuildContext& b, Cursor& c) {
-    std::vector<ast::Target> items;
-    while (c.is_rule(sql::RuleTarget)) {
-        items.push_back(target(b, c.enter()));
-        c.accept(sql::COMMA);
-    }
-    return b.list(items);
+    return rule_list(b, c, sql::RuleTarget, target);
 }
 
 const ast::WithClause* with_clause(BuildContext& b, Cursor c) {
     auto* with = b.make<ast::WithClause>(b.place(c.token()));
     c.skip();
     with->recursive = c.accept(sql::K_RECURSIVE);
-    std::vector<ast::CommonTableExpr> expressions;
-    do {
-        expressions.push_back(common_table(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    with->expressions = b.list(expressions);
+    with->expressions = comma_list(b, c, common_table);
     return with;
 }
 

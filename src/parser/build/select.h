@@ -13,8 +13,9 @@ const ast::Statement* query_statement(BuildContext& b, Cursor c);
 const ast::SelectStatement* nested_query(BuildContext& b, Cursor c);
 /// Reads SELECT, VALUES or TABLE, without set operations or ORDER BY.
 ast::SelectStatement* simple_select(BuildContext& b, Cursor& c);
-/// Reads the set operations, ORDER BY, LIMIT and locking clauses that follow `first`, and returns the whole query.
-ast::SelectStatement* tail(BuildContext& b, ast::SelectStatement* first, Cursor& c);
+/// Reads an optional queryTail: the set operations, ORDER BY, LIMIT and locking clauses that follow `first`. Returns the
+/// whole query, and may modify `first`.
+ast::SelectStatement* optional_tail(BuildContext& b, const ast::SelectStatement* first, Cursor& c);
 /// Builds a selectStatement rule. `with` is the preceding WITH clause, or null.
 ast::SelectStatement* select_statement(BuildContext& b, Cursor c, const ast::WithClause* with);
 /// Builds VALUES with all its rows.

@@ -61,8 +61,7 @@ ast::TransactionModes transaction_modes(BuildContext& b, Cursor c) {
             modes.read_only = mode.is(sql::K_ONLY);
         } else if (mode.is(sql::AS_OF)) {
             while (!mode.is_rule()) mode.skip();
-            Cursor value = mode.enter();
-            modes.as_of = climb(b, value, 0, true);
+            modes.as_of = restricted_expr(b, mode);
         } else {
             modes.deferrable_given = true;
             modes.deferrable = !mode.is(sql::K_NOT);
@@ -157,16 +156,11 @@ void setting_clause(BuildContext& b, Cursor c, ast::SetStatement& set) {
             set.set_kind = ast::SetKind::kDefault;
             return;
         }
-        std::vector<ast::SettingValue> values;
-        do {
-            values.push_back(setting_value(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-        set.values = b.list(values);
+        set.values = comma_list(b, c, setting_value);
         return;
     }
     std::uint32_t word = c.symbol();
-    std::uint32_t token = c.token();
-    c.skip();
+    std::uint32_t token = c.take_token();
     switch (word) {
         case sql::K_TIME:
             set.name = "timezone";
@@ -269,8 +263,7 @@ const ast::Statement* show(BuildContext& b, Cursor c) {
 const ast::Statement* transaction(BuildContext& b, Cursor c) {
     using Kind = ast::TransactionKind;
     auto* transaction = b.make<ast::TransactionStatement>(b.place(c.token()));
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     bool to_prepared = c.accept(sql::K_PREPARED);
     c.accept(sql::K_WORK) || c.accept(sql::K_TRANSACTION);
     switch (word) {
@@ -306,15 +299,10 @@ const ast::Statement* lock(BuildContext& b, Cursor c) {
     auto* lock = b.make<ast::LockStatement>(b.place(c.token()));
     c.accept(sql::K_LOCK);
     c.accept(sql::K_TABLE);
-    std::vector<const ast::RelationRef*> relations;
-    do {
-        relations.push_back(relation(b, c.enter()));
-    } while (c.accept(sql::COMMA));
-    lock->relations = b.list(relations);
+    lock->relations = comma_list(b, c, relation);
     if (c.accept(sql::K_IN)) {
         Cursor mode = c.enter();
-        std::uint32_t first = mode.symbol();
-        mode.skip();
+        std::uint32_t first = mode.take_symbol();
         bool exclusive = mode.is(sql::K_EXCLUSIVE);
         if (first == sql::K_ACCESS) {
             lock->mode = exclusive ? Mode::kAccessExclusive : Mode::kAccessShare;
@@ -344,19 +332,11 @@ const ast::Statement* prepare(BuildContext& b, Cursor c) {
     }
     auto* prepare = b.make<ast::PrepareStatement>(location);
     prepare->name = ident(b, c);
-    std::vector<const ast::TypeName*> types;
-    if (c.accept(sql::LP)) {
-        do {
-            types.push_back(type_name(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-        c.accept(sql::RP);
-    }
-    prepare->argument_types = b.list(types);
+    if (c.accept(sql::LP)) prepare->argument_types = comma_list(b, c, type_name);
+    c.accept(sql::RP);
     c.accept(sql::K_AS);
-    std::uint32_t first = c.token();
-    std::uint32_t next = c.end_token();
+    prepare->query_text = b.text_between(c.token(), c.end_token());
     prepare->query = top_query_statement(b, c.enter());
-    prepare->query_text = b.text_between(first, next);
     return prepare;
 }
 
@@ -387,10 +367,6 @@ const ast::Statement* declare(BuildContext& b, Cursor c) {
             declare->scroll = true;
         else if (c.is(sql::K_BINARY))
             declare->binary = true;
-        else if (c.is(sql::K_INSENSITIVE))
-            declare->insensitive = true;
-        else
-            declare->asensitive = true;
         c.skip();
     }
     declare->hold = c.accept(sql::K_WITH);
@@ -418,8 +394,7 @@ const ast::Statement* close(BuildContext& b, Cursor c) {
 
 const ast::Statement* notify(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     if (word == sql::K_NOTIFY) {
         auto* notify = b.make<ast::NotifyStatement>(location);
         notify->channel = ident(b, c);

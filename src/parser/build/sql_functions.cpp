@@ -6,6 +6,7 @@
 #include "parser/ast/type_name.h"
 #include "parser/build/calls.h"
 #include "parser/build/json.h"
+#include "parser/build/json_table.h"
 #include "parser/build/names.h"
 #include "parser/build/operators.h"
 #include "parser/build/primary.h"
@@ -32,9 +33,7 @@ const ast::Expr* value_function(BuildContext& b, Cursor& c, std::uint32_t word, 
         {sql::K_SESSION_USER, Kind::kSessionUser},
         {sql::K_CURRENT_CATALOG, Kind::kCurrentCatalog},
         {sql::K_CURRENT_SCHEMA, Kind::kCurrentSchema}};
-    for (auto [keyword, kind] : kKinds) {
-        if (keyword == word) function->value = kind;
-    }
+    function->value = keyword_value(kKinds, word).value_or(function->value);
     if (!c.accept(sql::LP)) return function;
     if (word == sql::K_CURRENT_SCHEMA) {  // current_schema() is an ordinary function.
         auto* plain = b.make<ast::FunctionCall>(location);
@@ -68,10 +67,7 @@ const ast::Expr* list_function(BuildContext& b, Cursor& c, std::uint32_t word, i
             if (items.size() > 2 || b.type(last - 1) != sql::COMMA ||
                 std::ranges::count(kForms, b.type(last)) == 0)
                 b.syntax_error(last);
-            auto* form = b.make<ast::Constant>(items[1]->location);
-            form->type = ast::Constant::Type::kString;
-            form->text = b.arena().copy(upper(b.raw(last)));
-            arguments[1] = form;
+            arguments[1] = text_constant(b, upper(b.raw(last)), items[1]->location);
         }
         return make_call(b, "normalize", b.list(arguments), location);
     }
@@ -83,16 +79,22 @@ const ast::Expr* list_function(BuildContext& b, Cursor& c, std::uint32_t word, i
 
 const ast::Expr* extract(BuildContext& b, Cursor& c, int location) {
     c.accept(sql::LP);
-    auto* field = b.make<ast::Constant>(b.place(c.token()));
-    field->type = ast::Constant::Type::kString;
-    if (c.is(sql::STRING)) {
-        field->text = string_value(b, c.token());
-        c.skip();
-    } else {
-        field->text = ident(b, c);
-    }
+    const int field_location = b.place(c.token());
+    const ast::Expr* field = text_constant(b, string_or_ident(b, c), field_location);
     c.accept(sql::K_FROM);
     return make_call(b, "extract", {field, expr_next(b, c)}, location);
+}
+
+// Reads any comma-separated arguments, and builds a call that is resolved by search path.
+const ast::FunctionCall* ordinary_call(BuildContext& b, Cursor& c, std::string_view name,
+                                       int location) {
+    auto* call = b.make<ast::FunctionCall>(location);
+    call->name = plain_name(b, name, location);
+    std::vector<ast::FunctionArgument> arguments;
+    for (; c.is_rule(sql::RuleArgument); c.accept(sql::COMMA))
+        arguments.push_back(argument(b, c.enter(), call->variadic));
+    call->arguments = b.list(arguments);
+    return call;
 }
 
 // substring(a, b, c) is an ordinary call resolved by search path. The keyword forms always call pg_catalog.substring.
@@ -109,18 +111,9 @@ const ast::Expr* substring(BuildContext& b, Cursor& c, int location) {
             return make_call(b, "substring", {text, pattern, climb(b, inner, 7, false)}, location);
         }
     }
-    auto* call = b.make<ast::FunctionCall>(location);
-    std::vector<ast::FunctionArgument> arguments;
-    while (c.is_rule(sql::RuleArgument)) {
-        arguments.push_back(argument(b, c.enter(), call->variadic));
-        c.accept(sql::COMMA);
-    }
-    call->arguments = b.list(arguments);
-    if (c.is(sql::RP) || c.done()) {
-        call->name = plain_name(b, "substring", location);
-        return call;
-    }
-    if (arguments.size() != 1) b.syntax_error(c.token());
+    const ast::FunctionCall* call = ordinary_call(b, c, "substring", location);
+    if (c.is(sql::RP) || c.done()) return call;
+    if (call->arguments.size() != 1) b.syntax_error(c.token());
     const ast::Expr* from = nullptr;
     const ast::Expr* length = nullptr;
     while (c.is(sql::K_FROM) || c.is(sql::K_FOR)) {
@@ -128,7 +121,7 @@ const ast::Expr* substring(BuildContext& b, Cursor& c, int location) {
         c.skip();
         (is_from ? from : length) = expr_next(b, c);
     }
-    const ast::Expr* text = arguments[0].value;
+    const ast::Expr* text = call->arguments[0].value;
     if (length == nullptr) return make_call(b, "substring", {text, from}, location);
     if (from == nullptr) {
         return make_call(
@@ -141,17 +134,10 @@ const ast::Expr* substring(BuildContext& b, Cursor& c, int location) {
 
 const ast::Expr* overlay(BuildContext& b, Cursor& c, int location) {
     c.accept(sql::LP);
-    auto* call = b.make<ast::FunctionCall>(location);
-    std::vector<ast::FunctionArgument> arguments;
-    while (c.is_rule(sql::RuleArgument)) {
-        arguments.push_back(argument(b, c.enter(), call->variadic));
-        c.accept(sql::COMMA);
-    }
-    call->arguments = b.list(arguments);
-    call->name = plain_name(b, "overlay", location);
+    const ast::FunctionCall* call = ordinary_call(b, c, "overlay", location);
     if (!c.is(sql::K_PLACING)) return call;
-    if (arguments.size() != 1) b.syntax_error(c.token());
-    std::vector<const ast::Expr*> values{arguments[0].value};
+    if (call->arguments.size() != 1) b.syntax_error(c.token());
+    std::vector<const ast::Expr*> values{call->arguments[0].value};
     while (c.is(sql::K_PLACING) || c.is(sql::K_FROM) || c.is(sql::K_FOR)) {
         c.skip();
         values.push_back(expr_next(b, c));
@@ -181,8 +167,7 @@ const ast::Expr* sql_function(BuildContext& b, Cursor c) {
     if (c.is_rule(sql::RuleJsonFunction)) return json_function(b, c.enter());
     if (c.is_rule(sql::RuleXmlFunction)) return xml_function(b, c.enter());
     int location = b.place(c.token());
-    std::uint32_t word = c.symbol();
-    c.skip();
+    std::uint32_t word = c.take_symbol();
     if (!c.is(sql::LP) && word == sql::K_COLLATION) {
         c.accept(sql::K_FOR);
         c.accept(sql::LP);
@@ -215,11 +200,9 @@ const ast::Expr* sql_function(BuildContext& b, Cursor c) {
             return trim(b, c, location);
         case sql::K_POSITION: {
             c.accept(sql::LP);
-            Cursor needle = c.enter();
-            const ast::Expr* part = climb(b, needle, 0, true);
+            const ast::Expr* part = restricted_expr(b, c);
             c.accept(sql::K_IN);
-            Cursor haystack = c.enter();
-            return make_call(b, "position", {climb(b, haystack, 0, true), part}, location);
+            return make_call(b, "position", {restricted_expr(b, c), part}, location);
         }
         default:
             return value_function(b, c, word, location);

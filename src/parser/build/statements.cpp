@@ -25,8 +25,7 @@ const ast::Statement* listed_statement(BuildContext& b, Cursor c, std::string_vi
 }  // namespace
 
 const ast::Statement* object_statement(BuildContext& b, Cursor c) {
-    const std::uint32_t verb = c.token();
-    c.skip();
+    const std::uint32_t verb = c.take_token();
     return listed_statement(b, c, b.raw(verb), b.place(verb));
 }
 

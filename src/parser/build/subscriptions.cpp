@@ -43,12 +43,11 @@ const ast::Statement* create_subscription(BuildContext& b, Cursor c) {
 const ast::Statement* alter_subscription(BuildContext& b, Cursor c) {
     const int location = b.verb_place(c);
     const ast::ObjectType type = object_type(c);
-    Cursor name = c;
     const ast::ObjectReference object = plain_reference(b, c);
     if (c.is(sql::K_RENAME) || c.is(sql::K_OWNER))
         return alter_object(b, type, object, c, location);
     auto* alter = b.make<ast::AlterSubscriptionStatement>(location);
-    alter->name = ident(b, name);
+    alter->name = object.name.base();
     alter->action = subscription_action(c);
     subscription_clauses(b, c, *alter);
     return alter;
@@ -57,8 +56,7 @@ const ast::Statement* alter_subscription(BuildContext& b, Cursor c) {
 const ast::Statement* drop_subscription(BuildContext& b, Cursor c) {
     auto* drop = b.make<ast::DropSubscriptionStatement>(b.verb_place(c));
     c.accept(sql::K_SUBSCRIPTION);
-    drop->if_exists = c.is_rule(sql::RuleIfExists);
-    if (drop->if_exists) c.skip();
+    drop->if_exists = flag(c, sql::RuleIfExists);
     drop->name = ident(b, c);
     return drop;
 }

@@ -13,8 +13,7 @@ const ast::Statement* create_tablespace(BuildContext& b, Cursor c) {
     create->name = ident(b, c);
     if (c.accept(sql::K_OWNER)) create->owner = b.keep(role_spec(b, c.enter()));
     c.accept(sql::K_LOCATION);
-    create->directory = string_value(b, c.token());
-    c.skip();
+    create->directory = string_next(b, c);
     create->options = with_options(b, c);
     return create;
 }

@@ -13,9 +13,7 @@ const ast::Statement* text_search(BuildContext& b, Cursor c) {
     using Change = ast::TextSearchStatement::Change;
     const int location = b.place(c.token());
     const ast::ObjectType type = object_type(c);
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = object_name(b, c.enter());
+    const ast::ObjectReference object = qualified_reference(b, c);
     if (!c.is_rule()) return alter_object(b, type, object, c, location);
     auto* statement = b.make<ast::TextSearchStatement>(location);
     statement->object_type = type;

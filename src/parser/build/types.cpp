@@ -10,12 +10,7 @@ namespace aerolith::build {
 namespace {
 
 ast::ExprList modifiers(BuildContext& b, Cursor c) {
-    c.accept(sql::LP);
-    std::vector<const ast::Expr*> items;
-    do {
-        items.push_back(expr_next(b, c));
-    } while (c.accept(sql::COMMA));
-    return b.list(items);
+    return expr_list(b, c.skipped(sql::LP));
 }
 
 void simple_type(BuildContext& b, Cursor c, ast::TypeName& type) {
@@ -81,12 +76,7 @@ const ast::TypeName* type_name(BuildContext& b, Cursor c) {
     std::vector<int> bounds;
     if (c.accept(sql::K_ARRAY) && c.done()) bounds.push_back(-1);
     while (c.accept(sql::LB)) {
-        int bound = -1;
-        if (c.is(sql::INTEGER)) {
-            bound = static_cast<int>(integer_value(b, c.token()));
-            c.skip();
-        }
-        bounds.push_back(bound);
+        bounds.push_back(c.is(sql::INTEGER) ? static_cast<int>(integer_next(b, c)) : -1);
         c.accept(sql::RB);
     }
     type->array_bounds = b.list(bounds);
@@ -95,38 +85,21 @@ const ast::TypeName* type_name(BuildContext& b, Cursor c) {
 
 void builtin_type(BuildContext& b, Cursor c, ast::TypeName& type) {
     std::uint32_t keyword = c.symbol();
-    int location = b.place(c.token());
-    c.skip();
+    int location = b.place(c.take_token());
     if (keyword == sql::K_NATIONAL) c.skip();
     bool varying = c.accept(sql::K_VARYING);
     if (keyword == sql::K_FLOAT) return float_type(b, c, type);
     if (c.is_rule(sql::RuleTypeModifiers)) type.type_modifiers = modifiers(b, c.enter());
     bool with_zone = c.is(sql::WITH_LA);
-    switch (keyword) {
-        case sql::K_INT:
-        case sql::K_INTEGER:
-            return set_system_type(b, type, "int4");
-        case sql::K_SMALLINT:
-            return set_system_type(b, type, "int2");
-        case sql::K_BIGINT:
-            return set_system_type(b, type, "int8");
-        case sql::K_REAL:
-            return set_system_type(b, type, "float4");
-        case sql::K_BOOLEAN:
-            return set_system_type(b, type, "bool");
-        case sql::K_DECIMAL:
-        case sql::K_DEC:
-        case sql::K_NUMERIC:
-            return set_system_type(b, type, "numeric");
-        case sql::K_VARCHAR:
-            return set_system_type(b, type, "varchar");
-        case sql::K_TIME:
-            return set_system_type(b, type, with_zone ? "timetz" : "time");
-        case sql::K_TIMESTAMP:
-            return set_system_type(b, type, with_zone ? "timestamptz" : "timestamp");
-        default:
-            break;
-    }
+    constexpr std::pair<std::uint32_t, std::string_view> kNames[] = {
+        {sql::K_INT, "int4"},        {sql::K_INTEGER, "int4"}, {sql::K_SMALLINT, "int2"},
+        {sql::K_BIGINT, "int8"},     {sql::K_REAL, "float4"},  {sql::K_BOOLEAN, "bool"},
+        {sql::K_DECIMAL, "numeric"}, {sql::K_DEC, "numeric"},  {sql::K_NUMERIC, "numeric"},
+        {sql::K_VARCHAR, "varchar"}};
+    if (const auto name = keyword_value(kNames, keyword)) return set_system_type(b, type, *name);
+    if (keyword == sql::K_TIME) return set_system_type(b, type, with_zone ? "timetz" : "time");
+    if (keyword == sql::K_TIMESTAMP)
+        return set_system_type(b, type, with_zone ? "timestamptz" : "timestamp");
     bool is_bit = keyword == sql::K_BIT;
     set_system_type(b, type,
                     is_bit ? (varying ? "varbit" : "bit") : (varying ? "varchar" : "bpchar"));

@@ -7,6 +7,7 @@
 #include "parser/build/constraints.h"
 #include "parser/build/definitions.h"
 #include "parser/build/names.h"
+#include "parser/build/objects.h"
 #include "parser/build/operators.h"
 #include "parser/build/routines.h"
 #include "parser/build/statements.h"
@@ -30,28 +31,23 @@ ast::ColumnDefinition type_attribute(BuildContext& b, Cursor c) {
 ast::AlterTypeAction type_action(BuildContext& b, Cursor& c) {
     ast::AlterTypeAction action;
     action.location = b.place(c.token());
-    auto label = [&] {
-        std::string_view text = string_value(b, c.token());
-        c.skip();
-        return text;
-    };
     if (c.accept(sql::K_ADD)) {
         c.accept(sql::K_VALUE);
         action.missing_ok = flag(c, sql::RuleIfNotExists);
-        action.text = label();
+        action.text = string_next(b, c);
         action.after = c.is(sql::K_AFTER);
         if (c.done()) return action;
         c.skip();
-        action.text2 = label();
+        action.text2 = string_next(b, c);
         return action;
     }
     if (!c.accept(sql::K_RENAME))
         refuse(not_supported("ALTER TYPE ... SET (...)", action.location));
     if (c.accept(sql::K_VALUE)) {
         action.kind = TypeAction::kRenameValue;
-        action.text = label();
+        action.text = string_next(b, c);
         c.accept(sql::K_TO);
-        action.text2 = label();
+        action.text2 = string_next(b, c);
         return action;
     }
     action.kind = TypeAction::kRenameAttribute;
@@ -90,8 +86,7 @@ ast::AlterTypeAction attribute_action(BuildContext& b, Cursor c) {
 ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
     ast::AlterTypeAction action;
     action.location = b.place(c.token());
-    const std::uint32_t word = c.symbol();
-    c.skip();
+    const std::uint32_t word = c.take_symbol();
     if (c.accept(sql::K_DEFAULT)) {
         action.kind = TypeAction::kSetDefault;
         if (word == sql::K_SET) action.constraint.expr = expr_next(b, c);
@@ -142,12 +137,10 @@ const ast::Statement* create_type(BuildContext& b, Cursor c) {
     std::vector<std::string_view> labels;
     std::vector<ast::ColumnDefinition> attributes;
     for (; !c.is(sql::RP); c.accept(sql::COMMA)) {
-        if (!is_enum) {
+        if (is_enum)
+            labels.push_back(string_next(b, c));
+        else
             attributes.push_back(type_attribute(b, c.enter()));
-            continue;
-        }
-        labels.push_back(string_value(b, c.token()));
-        c.skip();
     }
     type->labels = b.list(labels);
     type->attributes = b.list(attributes);
@@ -169,11 +162,8 @@ const ast::Statement* create_domain(BuildContext& b, Cursor c) {
 
 const ast::Statement* alter_type(BuildContext& b, Cursor c) {
     const bool is_domain = c.is(sql::K_DOMAIN);
-    const int location = b.place(c.token());
-    c.skip();
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = object_name(b, c.enter());
+    const int location = b.place(c.take_token());
+    const ast::ObjectReference object = qualified_reference(b, c);
     const bool of_object = c.is(sql::K_OWNER) ||
                            (c.is(sql::K_RENAME) && c.skipped(sql::K_RENAME).is(sql::K_TO)) ||
                            (c.is(sql::K_SET) && c.skipped(sql::K_SET).is(sql::K_SCHEMA));
@@ -183,15 +173,10 @@ const ast::Statement* alter_type(BuildContext& b, Cursor c) {
     auto* alter = b.make<ast::AlterTypeStatement>(location);
     alter->is_domain = is_domain;
     alter->name = object.name;
-    std::vector<ast::AlterTypeAction> actions;
-    if (c.is_rule(sql::RuleAttributeAction)) {
-        do {
-            actions.push_back(attribute_action(b, c.enter()));
-        } while (c.accept(sql::COMMA));
-    } else {
-        actions.push_back(is_domain ? domain_action(b, c) : type_action(b, c));
-    }
-    alter->actions = b.list(actions);
+    if (c.is_rule(sql::RuleAttributeAction))
+        alter->actions = comma_list(b, c, attribute_action);
+    else
+        alter->actions = b.one(is_domain ? domain_action(b, c) : type_action(b, c));
     return alter;
 }
 

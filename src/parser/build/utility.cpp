@@ -28,15 +28,10 @@ ast::Option copy_option(BuildContext& b, Cursor c) {
         case sql::K_BINARY:
         case sql::K_CSV:
         case sql::K_JSON:
-            option.text = option.name;
-            option.name = "format";
-            option.type = Type::kString;
-            break;
+            return string_option("format", option.name, option.location);
         case sql::K_FREEZE:
         case sql::K_HEADER:
-            option.type = Type::kBoolean;
-            option.integer = 1;
-            break;
+            return boolean_option(option.name, true, option.location);
         case sql::K_FORCE: {
             bool negated = c.accept(sql::K_NOT);
             option.name = c.is(sql::K_QUOTE) ? "force_quote"
@@ -45,15 +40,19 @@ ast::Option copy_option(BuildContext& b, Cursor c) {
             c.skip();
             option.type = c.is(sql::STAR) ? Type::kStar : Type::kName;
             if (option.type == Type::kName) option.names = identifiers(b, c.enter());
-            break;
+            return option;
         }
         default:
             c.accept(sql::K_AS);
-            option.type = Type::kString;
-            option.text = string_value(b, c.token());
-            break;
+            return string_option(option.name, string_next(b, c), option.location);
     }
-    return option;
+}
+
+ast::VacuumRelation vacuum_relation(BuildContext& b, Cursor c) {
+    const ast::RelationRef* table = relation(b, c.enter());
+    ast::VacuumRelation item{table->name, {}, table->only};
+    if (!c.done()) item.columns = identifiers(b, c.enter());
+    return item;
 }
 
 }  // namespace
@@ -61,17 +60,9 @@ ast::Option copy_option(BuildContext& b, Cursor c) {
 const ast::Statement* copy(BuildContext& b, Cursor c) {
     auto* copy = b.make<ast::CopyStatement>(b.place(c.token()));
     std::vector<ast::Option> options;
-    auto text_option = [&](std::string_view name, std::string_view text, int location) {
-        ast::Option option = word_option(name, location);
-        option.type = ast::Option::Type::kString;
-        option.text = text;
-        options.push_back(option);
-    };
     c.accept(sql::K_COPY);
-    if (c.is(sql::K_BINARY)) {
-        text_option("format", "binary", b.place(c.token()));
-        c.skip();
-    }
+    if (c.is(sql::K_BINARY))
+        options.push_back(string_option("format", "binary", b.place(c.take_token())));
     if (c.accept(sql::LP)) {
         copy->query = query_statement(b, c.enter());
         c.accept(sql::RP);
@@ -96,8 +87,8 @@ const ast::Statement* copy(BuildContext& b, Cursor c) {
     c.skip();
     c.accept(sql::K_USING);
     if (c.accept(sql::K_DELIMITERS)) {
-        text_option("delimiter", string_value(b, c.token()), b.place(c.token()));
-        c.skip();
+        const int location = b.place(c.token());
+        options.push_back(string_option("delimiter", string_next(b, c), location));
     }
     c.accept(sql::K_WITH);
     if (c.is_rule(sql::RuleOptionList)) {
@@ -107,8 +98,7 @@ const ast::Statement* copy(BuildContext& b, Cursor c) {
     while (c.is_rule(sql::RuleCopyOption)) options.push_back(copy_option(b, c.enter()));
     copy->options = b.list(options);
     if (c.is(sql::K_WHERE)) {
-        int location = b.place(c.token());
-        c.skip();
+        int location = b.place(c.take_token());
         if (!copy->is_from) {
             refuse(error(SqlState::kSyntaxError, "WHERE clause not allowed with COPY TO")
                        .at(location));
@@ -167,24 +157,13 @@ const ast::Statement* vacuum(BuildContext& b, Cursor c) {
     } else {
         std::vector<ast::Option> options;
         while (!c.done() && !c.is_rule()) {
-            int location = b.place(c.token());
-            std::string_view name = c.is(sql::K_ANALYSE) ? "analyze" : b.raw(c.token());
-            options.push_back(
-                word_option(name == "analyze" ? name : identifier(b, c.token()), location));
-            c.skip();
+            const bool is_analyse = c.is(sql::K_ANALYSE);
+            const auto [name, location] = identifier_at(b, c);
+            options.push_back(word_option(is_analyse ? "analyze" : name, location));
         }
         vacuum->options = b.list(options);
     }
-    std::vector<ast::VacuumRelation> relations;
-    while (c.is_rule(sql::RuleVacuumRelation)) {
-        Cursor r = c.enter();
-        const ast::RelationRef* table = build::relation(b, r.enter());
-        ast::VacuumRelation relation{table->name, {}, table->only};
-        if (!r.done()) relation.columns = identifiers(b, r.enter());
-        relations.push_back(relation);
-        c.accept(sql::COMMA);
-    }
-    vacuum->relations = b.list(relations);
+    vacuum->relations = rule_list(b, c, sql::RuleVacuumRelation, vacuum_relation);
     return vacuum;
 }
 
@@ -272,13 +251,10 @@ const ast::Statement* do_statement(BuildContext& b, Cursor c) {
     auto* statement = b.make<ast::DoStatement>(b.place(c.token()));
     c.accept(sql::K_DO);
     while (!c.done()) {
-        if (c.accept(sql::K_LANGUAGE)) {
-            statement->language =
-                c.is(sql::STRING) ? string_value(b, c.token()) : identifier(b, c.token());
-        } else {
-            statement->body = string_value(b, c.token());
-        }
-        c.skip();
+        if (c.accept(sql::K_LANGUAGE))
+            statement->language = string_or_ident(b, c);
+        else
+            statement->body = string_next(b, c);
     }
     return statement;
 }

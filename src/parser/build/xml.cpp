@@ -65,9 +65,7 @@ void xml_element(BuildContext& b, Cursor& c, ast::XmlExpr& element) {
         list.skip();
         list.accept(sql::COMMA);
     }
-    std::vector<const ast::Expr*> content;
-    for (; !list.done(); list.accept(sql::COMMA)) content.push_back(expr_next(b, list));
-    element.arguments = b.list(content);
+    element.arguments = rule_list(b, list, sql::RuleExpr, expr);
 }
 
 void xml_root(BuildContext& b, Cursor& c, ast::XmlExpr& root) {
@@ -138,8 +136,7 @@ ast::XmlTableColumn xml_column(BuildContext& b, Cursor c) {
 
 const ast::Expr* xml_function(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
-    const std::uint32_t word = c.symbol();
-    c.skip();
+    const std::uint32_t word = c.take_symbol();
     const std::uint32_t opening = c.token();
     if (!c.accept(sql::LP)) b.syntax_error(opening);
     if (word == sql::K_XMLEXISTS) {
@@ -211,10 +208,7 @@ ast::XmlTable* xml_table(BuildContext& b, Cursor& from) {
     if (c.is(sql::COMMA)) b.syntax_error(c.token());
     table->document = xml_passing(b, c.enter());
     c.accept(sql::K_COLUMNS);
-    std::vector<ast::XmlTableColumn> columns;
-    for (; c.is_rule(sql::RuleXmlColumn); c.accept(sql::COMMA))
-        columns.push_back(xml_column(b, c.enter()));
-    table->columns = b.list(columns);
+    table->columns = rule_list(b, c, sql::RuleXmlColumn, xml_column);
     return table;
 }
 

@@ -25,11 +25,9 @@ Function Builder::function() {
         } else if (name != "option") {
             fail(value - 1);
         } else {
-            throw antlr_glue::ParseFailure{
-                error(SqlState::kFeatureNotSupported, "#{} {} is not supported in PL/pgSQL", name,
-                      word_at(value))
-                    .hint("Remove the directive. It affects only diagnostic output.")
-                    .at(static_cast<int>(tokens_[value].begin))};
+            fail(value, error(SqlState::kFeatureNotSupported, "#{} {} is not supported in PL/pgSQL",
+                              name, word_at(value))
+                            .hint("Remove the directive. It affects only diagnostic output."));
         }
     }
     function.block = block(c.enter());
@@ -47,12 +45,11 @@ void Builder::check_end_label(Cursor& c, const std::string& label) {
     if (!c.is_rule(RuleWord)) return;
     const std::string name = name_at(c.token());
     if (name == label) return;
-    throw antlr_glue::ParseFailure{
-        (label.empty()
+    fail(c.token(),
+         label.empty()
              ? error(SqlState::kSyntaxError, "end label \"{}\" specified for unlabeled block", name)
              : error(SqlState::kSyntaxError, "end label \"{}\" differs from block's label \"{}\"",
-                     name, label))
-            .at(static_cast<int>(tokens_[c.token()].begin))};
+                     name, label));
 }
 
 Body Builder::body(Cursor& c) {
@@ -71,8 +68,7 @@ Statement Builder::block(Cursor c) {
             c.skip();
             continue;
         }
-        const std::uint32_t first = c.token();
-        c.skip();
+        const std::uint32_t first = c.take_token();
         made_block.declarations.push_back(declaration({first, c.token() - 1}));
     }
     c.skip();
@@ -81,9 +77,7 @@ Statement Builder::block(Cursor c) {
     while (c.is_rule(RuleHandler)) {
         Cursor h = c.enter();
         h.accept(K_WHEN);
-        Range conditions{h.token(), 0};
-        h.skip();
-        conditions.end = h.token();
+        Range conditions = next_range(h);
         Handler handler;
         while (!conditions.empty()) {
             if (accept_word(conditions, "sqlstate"))
@@ -106,35 +100,19 @@ Statement Builder::block(Cursor c) {
 
 Statement Builder::statement(Cursor c) {
     if (c.is_rule(RuleBlock)) return block(c.enter());
-    if (c.is_rule(RuleSimple)) {
-        const std::uint32_t first = c.token();
-        c.skip();
-        return simple({first, c.token()});
-    }
+    if (c.is_rule(RuleSimple)) return simple(next_range(c));
     if (c.is(K_IF)) return if_statement(c);
     if (c.is(K_CASE)) return case_statement(c);
     std::string name = label(c);
     return loop(c, std::move(name));
 }
 
-namespace {
-
-/// Returns the token range of the next child, which must be a rule, and advances past it.
-template <class Range>
-Range next_range(build::Cursor& c) {
-    const std::uint32_t first = c.token();
-    c.skip();
-    return {first, c.token()};
-}
-
-}  // namespace
-
 Statement Builder::if_statement(Cursor& c) {
     const std::uint32_t first = c.token();
     If made_if;
     while (c.is(K_IF) || c.is(K_ELSIF)) {
         c.skip();
-        Sql condition = needed_sql(next_range<Range>(c), c.token());
+        Sql condition = needed_sql(next_range(c), c.token());
         c.accept(K_THEN);
         made_if.branches.push_back({std::move(condition), body(c)});
     }
@@ -146,9 +124,9 @@ Statement Builder::case_statement(Cursor& c) {
     const std::uint32_t first = c.token();
     Case made_case;
     c.skip();
-    made_case.operand = sql_of(next_range<Range>(c));
+    made_case.operand = sql_of(next_range(c));
     while (c.accept(K_WHEN)) {
-        Sql values = needed_sql(next_range<Range>(c), c.token());
+        Sql values = needed_sql(next_range(c), c.token());
         c.accept(K_THEN);
         made_case.branches.push_back({std::move(values), body(c)});
     }
@@ -162,7 +140,7 @@ Statement Builder::loop(Cursor& c, std::string name) {
     Range head;
     if (kind != K_LOOP) {
         c.skip();
-        head = next_range<Range>(c);
+        head = next_range(c);
     }
     c.accept(K_LOOP);
     Body inside = body(c);

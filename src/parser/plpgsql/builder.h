@@ -42,6 +42,8 @@ class Builder {
     Statement for_loop(Range head, Body inside);
     Statement for_each(Range head, Body inside);
     std::string label(Cursor& c);
+    /// Returns the token range of the next child, which must be a rule, and advances past it.
+    static Range next_range(Cursor& c) { return {c.take_token(), c.token()}; }
     void check_end_label(Cursor& c, const std::string& label);
 
     // statements.cpp
@@ -93,8 +95,11 @@ class Builder {
     Target target(Range& range) const;
     std::vector<Target> targets(Range& range) const;
     Query query(Range range) const;
+    /// Reads an optional [NO] SCROLL.
+    std::optional<bool> scroll(Range& range) const;
     Range inside(Range& range) const;
     [[noreturn]] void fail(std::uint32_t token) const;
+    [[noreturn]] void fail(std::uint32_t token, Error error) const;
     template <class What>
     Statement made(std::uint32_t token, What what) const {
         return {line_of(token), {}, std::move(what)};
@@ -105,8 +110,5 @@ class Builder {
     const std::vector<SyntaxNode>& nodes_;
     StackGuard guard_;
 };
-
-/// Returns the error `syntax error at or near "<token>"` (or `at end of input`), positioned at `token`.
-Error syntax_error(std::string_view text, const SqlToken& token);
 
 }  // namespace aerolith::plpgsql

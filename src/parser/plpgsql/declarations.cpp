@@ -36,12 +36,7 @@ Declaration Builder::declaration(Range range) {
 
 void Builder::cursor_declaration(Range range, Declaration& declared) {
     declared.is_cursor = true;
-    if (accept(range, K_NO)) {
-        if (!accept(range, K_SCROLL)) fail(range.at);
-        declared.scroll = false;
-    } else if (accept(range, K_SCROLL)) {
-        declared.scroll = true;
-    }
+    declared.scroll = scroll(range);
     if (!accept(range, K_CURSOR)) fail(range.at);
     if (is(range, LP)) {
         for (Range argument : split(inside(range))) {

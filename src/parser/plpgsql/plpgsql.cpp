@@ -1,8 +1,6 @@
 #include "parser/plpgsql/plpgsql.h"
 
 #include "PlPgSqlParser.h"
-#include "SqlLexer.h"
-#include "parser/antlr/lexer_tables.h"
 #include "parser/antlr/tokenizer.h"
 #include "parser/plpgsql/builder.h"
 
@@ -10,13 +8,6 @@ namespace aerolith {
 namespace {
 
 using plpgsql::PlPgSqlParser;
-
-antlr_glue::LexerTables& sql_lexer() {
-    static antlr_glue::LexerTables tables([](antlr4::CharStream* input) {
-        return std::unique_ptr<antlr4::Lexer>(new sql::SqlLexer(input));
-    });
-    return tables;
-}
 
 /// Tokenizer and parser state, reused across calls on the same thread.
 class BodyReader {
@@ -32,9 +23,7 @@ class BodyReader {
         } catch (antlr_glue::ParseFailure& failure) {
             return std::move(failure.error);
         } catch (const antlr_glue::UnexpectedToken& unexpected) {
-            const SqlToken& token = stream_.tokens[unexpected.index];
-            if (token.type == sql::SqlLexer::BAD) return tokenizer_.take_error();
-            return plpgsql::syntax_error(body, token);
+            return tokenizer_.unexpected(unexpected.index);
         }
     }
 
@@ -121,7 +110,7 @@ class BodyReader {
     }
 
     antlr_glue::SqlTokenStream stream_;
-    antlr_glue::Tokenizer tokenizer_{sql_lexer(), stream_.tokens};
+    antlr_glue::Tokenizer tokenizer_{antlr_glue::sql_lexer_tables(), stream_.tokens};
     PlPgSqlParser parser_{&stream_};
 };
 

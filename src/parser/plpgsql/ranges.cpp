@@ -10,17 +10,12 @@
 /// Builder's helpers for tokens and token ranges.
 namespace aerolith::plpgsql {
 
-Error syntax_error(std::string_view text, const SqlToken& token) {
-    if (token.type == SqlToken::kEnd)
-        return Error(SqlState::kSyntaxError, "syntax error at end of input")
-            .at(static_cast<int>(token.begin));
-    return error(SqlState::kSyntaxError, "syntax error at or near \"{}\"",
-                 text.substr(token.begin, token.length))
-        .at(static_cast<int>(token.begin));
+void Builder::fail(std::uint32_t token) const {
+    throw antlr_glue::ParseFailure{antlr_glue::syntax_error_at(text_, tokens_[token])};
 }
 
-void Builder::fail(std::uint32_t token) const {
-    throw antlr_glue::ParseFailure{syntax_error(text_, tokens_[token])};
+void Builder::fail(std::uint32_t token, Error error) const {
+    throw antlr_glue::ParseFailure{std::move(error).at(static_cast<int>(tokens_[token].begin))};
 }
 
 std::string Builder::word_at(std::uint32_t token) const {
@@ -65,9 +60,7 @@ Sql Builder::sql_of(Range range) const {
 }
 
 Sql Builder::needed_sql(Range range, std::uint32_t next) const {
-    if (range.empty())
-        throw antlr_glue::ParseFailure{Error(SqlState::kSyntaxError, "missing expression")
-                                           .at(static_cast<int>(tokens_[next].begin))};
+    if (range.empty()) fail(next, Error(SqlState::kSyntaxError, "missing expression"));
     return sql_of(range);
 }
 
@@ -160,6 +153,13 @@ Query Builder::query(Range range) const {
         made.text = needed_sql(range, range.end);
     }
     return made;
+}
+
+std::optional<bool> Builder::scroll(Range& range) const {
+    const bool is_negated = accept(range, K_NO);
+    if (accept(range, K_SCROLL)) return !is_negated;
+    if (is_negated) fail(range.at);
+    return std::nullopt;
 }
 
 }  // namespace aerolith::plpgsql

@@ -148,10 +148,8 @@ Statement Builder::raise(Range range) {
                 ++places;
         }
         if (places != raise.arguments.size())
-            throw antlr_glue::ParseFailure{error(SqlState::kSyntaxError,
-                                                 "too {} parameters specified for RAISE",
-                                                 places > raise.arguments.size() ? "few" : "many")
-                                               .at(static_cast<int>(tokens_[first].begin))};
+            fail(first, error(SqlState::kSyntaxError, "too {} parameters specified for RAISE",
+                              places > raise.arguments.size() ? "few" : "many"));
     } else if (!range.empty() && !is(range, K_USING)) {
         raise.condition =
             accept_word(range, "sqlstate") ? string_at(range.at++) : name_at(range.at++);
@@ -163,9 +161,7 @@ Statement Builder::raise(Range range) {
                                                         "datatype", "table",   "schema"};
         const std::string name = word_at(option.at);
         if (std::ranges::find(kOptions, name) == std::end(kOptions))
-            throw antlr_glue::ParseFailure{
-                Error(SqlState::kSyntaxError, "unrecognized RAISE statement option")
-                    .at(static_cast<int>(tokens_[option.at].begin))};
+            fail(option.at, Error(SqlState::kSyntaxError, "unrecognized RAISE statement option"));
         ++option.at;
         if (!accept(option, EQ) && !accept(option, COLON_EQ)) fail(option.at);
         raise.options.push_back({name, needed_sql(option, option.end)});
@@ -191,12 +187,7 @@ Statement Builder::open(Range range) {
     const std::uint32_t first = range.at++;
     Open statement;
     statement.cursor = target(range);
-    if (accept(range, K_NO)) {
-        if (!accept(range, K_SCROLL)) fail(range.at);
-        statement.scroll = false;
-    } else if (accept(range, K_SCROLL)) {
-        statement.scroll = true;
-    }
+    statement.scroll = scroll(range);
     if (accept(range, K_FOR))
         statement.query = query(range);
     else if (is(range, LP))
