@@ -5,13 +5,6 @@
 namespace aerolith {
 namespace {
 
-/// Returns 16 for a character that is not a hexadecimal digit.
-int spelled_digit(char c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    const int lower = c | 0x20;
-    return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : 16;
-}
-
 std::optional<std::string> decimal_from_base(std::string_view digits, int base) {
     constexpr std::size_t kMaxDigits = 4096;  // the conversion takes quadratic time
     if (digits.size() > kMaxDigits || digits.ends_with('_') || digits.find("__") != digits.npos)
@@ -19,8 +12,8 @@ std::optional<std::string> decimal_from_base(std::string_view digits, int base) 
     std::string decimal = "0";  // least significant digit first
     for (const char c : digits) {
         if (c == '_') continue;
-        int carry = spelled_digit(c);
-        if (carry >= base) return std::nullopt;
+        int carry = hex_digit_value(c);
+        if (carry < 0 || carry >= base) return std::nullopt;
         for (char& digit : decimal) {
             carry += (digit - '0') * base;
             digit = static_cast<char>('0' + carry % 10);
@@ -46,9 +39,9 @@ std::optional<std::string> plain_decimal(std::string_view text) {
     }
     std::size_t at = text.find('_');
     if (at == text.npos) return std::nullopt;
+    const auto is_digit = [&](std::size_t i) { return text[i] >= '0' && text[i] <= '9'; };
     for (; at != text.npos; at = text.find('_', at + 1))
-        if (at == 0 || at + 1 == text.size() || spelled_digit(text[at - 1]) > 9 ||
-            spelled_digit(text[at + 1]) > 9)
+        if (at == 0 || at + 1 == text.size() || !is_digit(at - 1) || !is_digit(at + 1))
             return std::nullopt;
     std::string plain(text);
     std::erase(plain, '_');

@@ -1,6 +1,7 @@
 #include "parser/literals.h"
 
 #include <cstdint>
+#include "common/number_spelling.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
 
@@ -9,12 +10,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kMaxIdentifierBytes = 63;
-
-int hex_digit(char c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    c = static_cast<char>(c | 0x20);
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
 
 bool is_octal(char c) {
     return c >= '0' && c <= '7';
@@ -25,7 +20,7 @@ bool read_hex(std::string_view text, std::size_t at, std::size_t digits, std::ui
     if (at + digits > text.size()) return false;
     value = 0;
     for (std::size_t i = at; i < at + digits; ++i) {
-        int digit = hex_digit(text[i]);
+        int digit = hex_digit_value(text[i]);
         if (digit < 0) return false;
         value = value << 4 | static_cast<std::uint32_t>(digit);
     }
@@ -89,10 +84,10 @@ void byte_escape(std::string_view quoted, std::size_t& at, std::string& out) {
         std::size_t end = std::min(at + 3, quoted.size());
         while (at < end && is_octal(quoted[at])) value = value * 8 + (quoted[at++] - '0');
         out.push_back(static_cast<char>(value));
-    } else if (c == 'x' && at + 1 < quoted.size() && hex_digit(quoted[at + 1]) >= 0) {
+    } else if (c == 'x' && at + 1 < quoted.size() && hex_digit_value(quoted[at + 1]) >= 0) {
         std::size_t end = std::min(at + 3, quoted.size());
-        for (++at; at < end && hex_digit(quoted[at]) >= 0; ++at)
-            value = value * 16 + hex_digit(quoted[at]);
+        for (++at; at < end && hex_digit_value(quoted[at]) >= 0; ++at)
+            value = value * 16 + hex_digit_value(quoted[at]);
         out.push_back(static_cast<char>(value));
     } else {
         out.push_back(simple_escape(c));

@@ -5,16 +5,7 @@
 namespace aerolith {
 
 void FiberMutex::lock() {
-    Event handed_over;
-    {
-        std::lock_guard guard(mutex_);
-        if (!locked_) {
-            locked_ = true;
-            return;
-        }
-        waiting_.push_back(&handed_over);
-    }
-    wait_uninterrupted(handed_over);
+    try_lock_until(Deadline::never());
 }
 
 Status FiberMutex::lock(CancelToken& cancel) {

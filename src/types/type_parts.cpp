@@ -1,6 +1,7 @@
 #include "types/type_parts.h"
 
 #include <xxhash.h>
+#include <algorithm>
 
 namespace aerolith {
 
@@ -18,6 +19,59 @@ bool equals_ignoring_case(std::string_view text, std::string_view lower) {
         if (c != lower[at]) return false;
     }
     return true;
+}
+
+std::string with_ascii_lower(std::string_view text) {
+    std::string lower(text);
+    for (char& c : lower)
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
+    return lower;
+}
+
+std::string with_ascii_upper(std::string_view text) {
+    std::string upper(text);
+    for (char& c : upper)
+        if (c >= 'a' && c <= 'z') c = static_cast<char>(c & ~0x20);
+    return upper;
+}
+
+bool take_quoted_field(std::string_view& rest, std::string_view ends, std::string& value) {
+    for (bool is_quoted = false; !rest.empty(); rest.remove_prefix(1)) {
+        const char c = rest[0];
+        if (!is_quoted && std::ranges::count(ends, c) > 0) return true;
+        if (c == '\\' || (is_quoted && c == '"' && rest.starts_with("\"\""))) {
+            rest.remove_prefix(1);
+            if (rest.empty()) break;
+            value += rest[0];
+        } else if (c == '"') {
+            is_quoted = !is_quoted;
+        } else {
+            value += c;
+        }
+    }
+    return false;
+}
+
+void append_quoted_field(std::string_view text, std::string& out) {
+    out += '"';
+    for (char c : text) {
+        if (c == '"' || c == '\\') out += c;
+        out += c;
+    }
+    out += '"';
+}
+
+Result<std::int32_t> parse_length_modifier(std::span<const std::int32_t> numbers,
+                                           std::string_view type_name, std::int32_t max_length) {
+    if (numbers.size() != 1)
+        return error(SqlState::kInvalidParameterValue, "invalid type modifier");
+    if (numbers[0] < 1)
+        return error(SqlState::kInvalidParameterValue, "length for type {} must be at least 1",
+                     type_name);
+    if (numbers[0] > max_length)
+        return error(SqlState::kInvalidParameterValue, "length for type {} cannot exceed {}",
+                     type_name, max_length);
+    return numbers[0];
 }
 
 Error invalid_text(std::string_view type_name, std::string_view text) {

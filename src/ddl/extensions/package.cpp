@@ -6,6 +6,7 @@
 #include "common/name_list.h"
 #include "extensions/extensions.h"
 #include "runtime/disk.h"
+#include "types/text/encoding.h"
 #include "types/text/utf8.h"
 #include "types/type_parts.h"
 
@@ -65,7 +66,8 @@ Status set_control_parameter(std::string_view name, const std::string& value,
     } else if (name != "encoding") {
         return error(SqlState::kSyntaxError, "unrecognized parameter \"{}\" in file \"{}\"", name,
                      path);
-    } else if (!is_utf8_name(value) && !equals_ignoring_case(value, "sql_ascii")) {
+    } else if (find_encoding(value) != find_encoding(Encoding::kUtf8) &&
+               !equals_ignoring_case(value, "sql_ascii")) {
         return not_supported(fmt::format("an extension script in encoding \"{}\"", value));
     }
     return {};

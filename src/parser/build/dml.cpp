@@ -10,6 +10,7 @@
 #include "parser/build/options.h"
 #include "parser/build/primary.h"
 #include "parser/build/select.h"
+#include "types/type_parts.h"
 
 namespace aerolith::build {
 
@@ -124,7 +125,7 @@ ast::Returning returning_clause(BuildContext& b, Cursor& c) {
         std::string_view& name = option.is(sql::K_OLD) ? returning.old_alias : returning.new_alias;
         if (!name.empty())
             refuse(error(SqlState::kSyntaxError, "{} cannot be specified multiple times",
-                         upper(b.raw(option.token())))
+                         with_ascii_upper(b.raw(option.token())))
                        .at(b.place(option.token())));
         option.skip();
         option.accept(sql::K_AS);

@@ -21,12 +21,6 @@ std::string_view unicode_text(BuildContext& b, std::string_view body, char escap
 
 }  // namespace
 
-std::string upper(std::string_view word) {
-    std::string result(word);
-    for (char& c : result) c = c >= 'a' && c <= 'z' ? static_cast<char>(c & ~0x20) : c;
-    return result;
-}
-
 std::string_view identifier(BuildContext& b, std::uint32_t token) {
     std::string_view text = b.raw(token);
     if (text.front() == '"')

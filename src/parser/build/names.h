@@ -5,8 +5,6 @@
 
 namespace aerolith::build {
 
-/// Returns `word` with its ASCII letters in upper case.
-std::string upper(std::string_view word);
 /// Returns the name that a token denotes: unquoted or case-folded, and truncated to 63 bytes.
 std::string_view identifier(BuildContext& b, std::uint32_t token);
 /// Returns the value of a string literal, with its quotes and escapes resolved.

@@ -8,6 +8,7 @@
 #include "parser/build/names.h"
 #include "parser/build/primary.h"
 #include "parser/build/xml.h"
+#include "types/type_parts.h"
 
 namespace aerolith::build {
 
@@ -232,7 +233,7 @@ const ast::Expr* is_test(BuildContext& b, Cursor& c, const ast::Expr* left, bool
     std::vector<const ast::Expr*> arguments{left};
     if (!c.is(sql::K_NORMALIZED)) {
         const int form_location = b.place(c.token());
-        arguments.push_back(text_constant(b, upper(ident(b, c)), form_location));
+        arguments.push_back(text_constant(b, with_ascii_upper(ident(b, c)), form_location));
     }
     c.accept(sql::K_NORMALIZED);
     const ast::Expr* test = make_call(b, "is_normalized", b.list(arguments), location);

@@ -12,6 +12,7 @@
 #include "parser/build/primary.h"
 #include "parser/build/types.h"
 #include "parser/build/xml.h"
+#include "types/type_parts.h"
 
 namespace aerolith::build {
 
@@ -67,7 +68,7 @@ const ast::Expr* list_function(BuildContext& b, Cursor& c, std::uint32_t word, i
             if (items.size() > 2 || b.type(last - 1) != sql::COMMA ||
                 std::ranges::count(kForms, b.type(last)) == 0)
                 b.syntax_error(last);
-            arguments[1] = text_constant(b, upper(b.raw(last)), items[1]->location);
+            arguments[1] = text_constant(b, with_ascii_upper(b.raw(last)), items[1]->location);
         }
         return make_call(b, "normalize", b.list(arguments), location);
     }

@@ -3,6 +3,7 @@
 #include "parser/ast/maintenance.h"
 #include "parser/build/names.h"
 #include "parser/build/utility.h"
+#include "types/type_parts.h"
 
 namespace aerolith::build {
 
@@ -18,7 +19,7 @@ const ast::Statement* listed_statement(BuildContext& b, Cursor c, std::string_vi
 #include "parser/build/builders.def"
 #undef AEROLITH_BUILDER
         default:
-            return unsupported(b, upper(verb), c.enter(), location);
+            return unsupported(b, with_ascii_upper(verb), c.enter(), location);
     }
 }
 

@@ -14,6 +14,7 @@
 #include "parser/build/options.h"
 #include "parser/build/select.h"
 #include "parser/build/statements.h"
+#include "types/type_parts.h"
 
 namespace aerolith::build {
 
@@ -263,7 +264,7 @@ const ast::Statement* do_statement(BuildContext& b, Cursor c) {
 const ast::Statement* unsupported(BuildContext& b, std::string_view verb, Cursor c, int location) {
     std::string name(verb);
     for (; !c.done() && !c.is_rule(); c.skip())
-        name += (name.empty() ? "" : " ") + upper(b.raw(c.token()));
+        name += (name.empty() ? "" : " ") + with_ascii_upper(b.raw(c.token()));
     auto* statement = b.make<ast::UnsupportedStatement>(location);
     statement->name = b.arena().copy(name);
     return statement;

@@ -6,6 +6,7 @@
 #include "parser/build/operators.h"
 #include "parser/build/primary.h"
 #include "parser/build/types.h"
+#include "types/type_parts.h"
 
 namespace aerolith::build {
 
@@ -97,7 +98,7 @@ void xml_serialize(BuildContext& b, Cursor& c, ast::XmlExpr& call) {
     call.type = type_name(b, c.enter());
     const bool is_negated = c.accept(sql::K_NO);
     if (!c.is(sql::IDENT)) return;
-    if (upper(b.raw(c.token())) != "INDENT") b.syntax_error(c.token());
+    if (with_ascii_upper(b.raw(c.token())) != "INDENT") b.syntax_error(c.token());
     call.indents = !is_negated;
 }
 

@@ -13,18 +13,6 @@ namespace {
 constexpr std::uint32_t kNullSize = 0xFFFFFFFF;
 constexpr std::size_t kHeaderSize = 8;
 
-void append_stored_element(Physical physical, Datum value, std::string& out) {
-    dispatch_physical(physical, [&]<class T>() {
-        if constexpr (std::is_same_v<T, std::string_view>) {
-            append_little(out, static_cast<std::uint32_t>(value.as<T>().size()));
-            out.append(value.as<T>());
-        } else {
-            append_little(out, static_cast<std::uint32_t>(sizeof(T)));
-            append_little(out, value.as<T>());
-        }
-    });
-}
-
 /// Returns the stride of each dimension, in elements.
 std::vector<std::size_t> strides(const std::vector<ArrayDimension>& dimensions) {
     std::vector<std::size_t> steps(dimensions.size(), 1);
@@ -38,7 +26,7 @@ std::optional<std::size_t> fixed_offset(const ArrayView& array, std::string_view
                                         std::size_t position) {
     const Physical physical = array.element_info().physical;
     const std::size_t first = kHeaderSize + array.dimension_count() * 8;
-    const std::size_t stride = 4 + dispatch_physical(physical, []<class T>() { return sizeof(T); });
+    const std::size_t stride = 4 + physical_width(physical);
     if (physical == Physical::kBytes || bytes.size() != first + array.size() * stride)
         return std::nullopt;
     return first + position * stride;
@@ -76,12 +64,7 @@ bool ArrayView::Cursor::next() {
     if (null_) return true;
     std::string_view bytes = rest_.substr(0, size);
     rest_.remove_prefix(size);
-    datum_ = dispatch_physical(physical_, [&]<class T>() {
-        if constexpr (std::is_same_v<T, std::string_view>)
-            return Datum::of(bytes);
-        else
-            return Datum::of(load_little<T>(bytes.data()));
-    });
+    datum_ = datum_of_bytes(physical_, bytes);
     return true;
 }
 
@@ -95,7 +78,7 @@ ArrayBuilder::ArrayBuilder(Oid element) : element_(element), physical_(physical_
 void ArrayBuilder::add(Datum value) {
     ++count_;
     const std::size_t before = elements_.size();
-    append_stored_element(physical_, value, elements_);
+    append_sized_datum(physical_, value, elements_);
     stop_point_for_bytes(before, elements_.size());
 }
 
@@ -138,18 +121,14 @@ void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDim
 /// Returns the element at the zero-based row-major position `place`.
 static Value element_at(const ArrayView& array, std::string_view bytes, std::size_t place) {
     const Type type{array.element_type(), -1};
+    const Physical physical = array.element_info().physical;
     if (const std::optional<std::size_t> offset = fixed_offset(array, bytes, place))
-        return dispatch_physical(array.element_info().physical, [&]<class T>() {
-            if constexpr (std::is_same_v<T, std::string_view>)
-                return Value::null(type);
-            else
-                return Value::of(type, load_little<T>(bytes.data() + *offset + 4));
-        });
+        return Value::from(type, physical, datum_of_bytes(physical, bytes.substr(*offset + 4)));
     ArrayView::Cursor cursor = array.elements();
     do cursor.next();
     while (place--);
     if (cursor.is_null()) return Value::null(type);
-    return Value::from(type, array.element_info().physical, cursor.datum());
+    return Value::from(type, physical, cursor.datum());
 }
 
 Value array_element_1d(std::string_view bytes, std::int32_t subscript) {
@@ -239,12 +218,8 @@ Status array_assign(std::string_view bytes, const std::vector<std::int32_t>& sub
     if (added_before + added_behind > 10'000'000) {
         return array_too_large();
     }
-    for (std::int64_t gap = 0; gap < added_before; ++gap) {
-        if (gap == 0)
-            builder.add_value(value);
-        else
-            builder.add_null();
-    }
+    if (added_before > 0) builder.add_value(value);
+    for (std::int64_t gap = 1; gap < added_before; ++gap) builder.add_null();
     ArrayView::Cursor cursor = array.elements();
     for (std::int64_t at = 0; cursor.next(); ++at) {
         if (at == place)
@@ -254,12 +229,8 @@ Status array_assign(std::string_view bytes, const std::vector<std::int32_t>& sub
         else
             builder.add(cursor.datum());
     }
-    for (std::int64_t gap = 1; gap <= added_behind; ++gap) {
-        if (gap == added_behind)
-            builder.add_value(value);
-        else
-            builder.add_null();
-    }
+    for (std::int64_t gap = 1; gap < added_behind; ++gap) builder.add_null();
+    if (added_behind > 0) builder.add_value(value);
     dimensions[0].size += static_cast<std::int32_t>(added_before + added_behind);
     dimensions[0].lower -= static_cast<std::int32_t>(added_before);
     builder.finish(dimensions, out);
@@ -275,7 +246,7 @@ bool array_assign_in_place(Value& target, std::int32_t subscript, const Value& v
     const std::int64_t position = std::int64_t{subscript} - dimension.lower;
     if (position < 0 || position > dimension.size || subscript == INT32_MAX) return false;
     std::string element;
-    append_stored_element(array.element_info().physical, value.datum(), element);
+    append_sized_datum(array.element_info().physical, value.datum(), element);
     if (position < dimension.size) {
         const auto offset = fixed_offset(array, bytes, static_cast<std::size_t>(position));
         if (offset) target.overwrite(*offset, element);

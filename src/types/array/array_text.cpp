@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "types/array/stacked_arrays.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -56,32 +57,26 @@ class ArrayReader {
 
     Status read_bounds() {
         while (peek() == '[') {
-            if (bounds_.size() == kMaxArrayDimensions) {
-                return error(SqlState::kProgramLimitExceeded,
-                             "number of array dimensions ({}) exceeds the maximum allowed ({})",
-                             kMaxArrayDimensions + 1, kMaxArrayDimensions);
-            }
+            if (bounds_.size() == kMaxArrayDimensions)
+                return too_many_dimensions(bounds_.size() + 1);
             ++at_;
-            std::int32_t first = 0, second = 0;
-            bool has_lower = false;
-            if (!read_integer(first))
+            std::int32_t lower = 1, upper = 0;
+            if (!read_integer(upper))
                 return malformed("\"[\" must introduce explicitly-specified array dimensions.");
-            second = first;
             if (peek() == ':') {
                 ++at_;
-                has_lower = true;
-                if (!read_integer(second)) return malformed("Missing array dimension value.");
+                lower = upper;
+                if (!read_integer(upper)) return malformed("Missing array dimension value.");
             }
             if (peek() != ']') return malformed("Missing \"]\" after array dimensions.");
             ++at_;
-            std::int32_t lower = has_lower ? first : 1;
-            if (second < lower)
+            if (upper < lower)
                 return Error(SqlState::kArraySubscriptError,
                              "upper bound cannot be less than lower bound");
-            if (second == INT32_MAX || std::int64_t{second} - lower >= INT32_MAX)
+            if (upper == INT32_MAX || std::int64_t{upper} - lower >= INT32_MAX)
                 return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
                              lower);
-            bounds_.push_back({second - lower + 1, lower});
+            bounds_.push_back({upper - lower + 1, lower});
             skip_spaces();
         }
         if (bounds_.empty()) return {};
@@ -99,11 +94,7 @@ class ArrayReader {
     }
 
     Status read_level(std::size_t depth) {
-        if (depth == kMaxArrayDimensions) {
-            return error(SqlState::kProgramLimitExceeded,
-                         "number of array dimensions ({}) exceeds the maximum allowed ({})",
-                         kMaxArrayDimensions + 1, kMaxArrayDimensions);
-        }
+        if (depth == kMaxArrayDimensions) return too_many_dimensions(depth + 1);
         ++at_;
         std::int32_t count = 0;
         skip_spaces();

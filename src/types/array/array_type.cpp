@@ -1,5 +1,6 @@
 #include "types/array/array.h"
 #include "types/array/array_text.h"
+#include "types/array/stacked_arrays.h"
 #include "types/behaviours.h"
 #include "types/type_parts.h"
 
@@ -11,58 +12,45 @@ constexpr std::size_t kMaxElements = 134217727;
 /// Parses the binary wire format: ndim, flags, element type, the size and lower bound of each dimension, and the
 /// length-prefixed elements. All integers are big endian.
 Status receive_array(std::string_view wire, Oid element, std::int32_t typmod, std::string& bytes) {
-    auto take = [&](std::int32_t& value) {
-        if (wire.size() < 4) return false;
-        value = load_big<std::int32_t>(wire.data());
-        wire.remove_prefix(4);
-        return true;
-    };
-    std::int32_t dimension_count = 0, flags = 0, type = 0;
-    if (!take(dimension_count) || !take(flags) || !take(type)) return truncated_binary();
+    const auto dimension_count = TRY(take_wire_number<std::int32_t>(wire));
+    const auto flags = TRY(take_wire_number<std::int32_t>(wire));
+    const auto type = TRY(take_wire_number<Oid>(wire));
     if (dimension_count < 0)
         return error(SqlState::kInvalidBinaryRepresentation, "invalid number of dimensions: {}",
                      dimension_count);
-    if (dimension_count > kMaxArrayDimensions) {
-        return error(SqlState::kProgramLimitExceeded,
-                     "number of array dimensions ({}) exceeds the maximum allowed ({})",
-                     dimension_count, kMaxArrayDimensions);
-    }
+    if (dimension_count > kMaxArrayDimensions)
+        return too_many_dimensions(static_cast<std::size_t>(dimension_count));
     if (flags != 0 && flags != 1)
         return Error(SqlState::kInvalidBinaryRepresentation, "invalid array flags");
-    if (static_cast<Oid>(type) != element) {
+    if (type != element) {
         return error(SqlState::kDatatypeMismatch,
-                     "binary data has array element type {} ({}) instead of expected {} ({})",
-                     static_cast<Oid>(type), format_type({static_cast<Oid>(type), -1}), element,
-                     format_type({element, -1}));
+                     "binary data has array element type {} ({}) instead of expected {} ({})", type,
+                     format_type({type, -1}), element, format_type({element, -1}));
     }
     std::vector<ArrayDimension> dimensions(static_cast<std::size_t>(dimension_count));
     std::size_t count = dimension_count ? 1 : 0;
     for (ArrayDimension& dimension : dimensions) {
-        if (!take(dimension.size) || !take(dimension.lower)) return truncated_binary();
+        dimension.size = TRY(take_wire_number<std::int32_t>(wire));
+        dimension.lower = TRY(take_wire_number<std::int32_t>(wire));
         if (dimension.size < 0) return invalid_binary();
         if (std::int64_t{dimension.lower} + dimension.size > INT32_MAX)
             return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
                          dimension.lower);
         count *= static_cast<std::size_t>(dimension.size);
-        if (count > kMaxElements) {
-            return error(SqlState::kProgramLimitExceeded,
-                         "array size exceeds the maximum allowed ({})", kMaxElements);
-        }
+        if (count > kMaxElements) return array_too_large();
     }
     if (count * 4 > wire.size()) return truncated_binary();
     const TypeInfo& info = type_info(element);
     ArrayBuilder builder(element);
     std::string value;
     for (std::size_t at = 0; at < count; ++at) {
-        std::int32_t size = 0;
-        if (!take(size)) return truncated_binary();
+        const auto size = TRY(take_wire_number<std::int32_t>(wire));
         if (size < 0) {
             builder.add_null();
             continue;
         }
-        if (wire.size() < static_cast<std::size_t>(size)) return truncated_binary();
         value.clear();
-        std::string_view element_wire = wire.substr(0, static_cast<std::size_t>(size));
+        std::string_view element_wire = TRY(take_wire_bytes(wire, static_cast<std::size_t>(size)));
         Result<Datum> datum = info.receive(element_wire, typmod, value);
         if (!datum.ok() && datum.error().reason() == ErrorReason::kBinaryLength) {
             return error(SqlState::kInvalidBinaryRepresentation,
@@ -71,7 +59,6 @@ Status receive_array(std::string_view wire, Oid element, std::int32_t typmod, st
         if (!datum.ok()) return datum.take_error();
         builder.add(info.physical == Physical::kBytes ? Datum::of(std::string_view(value))
                                                       : *datum);
-        wire.remove_prefix(static_cast<std::size_t>(size));
     }
     if (!wire.empty()) return invalid_binary();
     if (!count) dimensions.clear();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/bytes.h"
+#include "common/number_spelling.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -66,11 +67,9 @@ Result<Bits> parse_bits(std::string_view text) {
     const std::size_t width = is_hexadecimal ? 4 : 1;
     Bits bits(text.size() * width);
     for (std::size_t i = 0; i < text.size(); ++i) {
-        const char c = text[i], lower = static_cast<char>(c | 0x20);
-        const int value = c >= '0' && c <= '9'           ? c - '0'
-                          : lower >= 'a' && lower <= 'f' ? lower - 'a' + 10
-                                                         : 16;
-        if (value >> width) {
+        const char c = text[i];
+        const int value = hex_digit_value(c);
+        if (value < 0 || value >> width) {
             return error(SqlState::kInvalidTextRepresentation, "\"{}\" is not a valid {} digit",
                          text.substr(i, utf8_length(c)), is_hexadecimal ? "hexadecimal" : "binary");
         }

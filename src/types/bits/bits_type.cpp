@@ -50,12 +50,10 @@ void send_bits(Datum value, std::string& out) {
 
 template <bool varying>
 Result<Datum> receive_bits(std::string_view wire, std::int32_t typmod, std::string& bytes) {
-    if (wire.size() < sizeof(std::int32_t)) return truncated_binary();
-    const auto size = load_big<std::int32_t>(wire.data());
+    const auto size = TRY(take_wire_number<std::int32_t>(wire));
     if (size < 0)
         return Error(SqlState::kInvalidBinaryRepresentation,
                      "invalid length in external bit string");
-    wire.remove_prefix(sizeof size);
     TRY(check_binary_size(wire, (static_cast<std::size_t>(size) + 7) / 8));
     TRY(fit<varying>(Bits(static_cast<std::size_t>(size), wire), typmod, false, bytes));
     return Datum();
@@ -79,16 +77,7 @@ void encode_bits_key(Datum value, std::string& out) {
 
 template <bool varying>
 Result<std::int32_t> parse_length_of_bits(std::span<const std::int32_t> numbers) {
-    constexpr std::string_view kName = varying ? "varbit" : "bit";
-    if (numbers.size() != 1)
-        return error(SqlState::kInvalidParameterValue, "invalid type modifier");
-    if (numbers[0] < 1)
-        return error(SqlState::kInvalidParameterValue, "length for type {} must be at least 1",
-                     kName);
-    if (numbers[0] > kLongest)
-        return error(SqlState::kInvalidParameterValue, "length for type {} cannot exceed {}", kName,
-                     kLongest);
-    return numbers[0];
+    return parse_length_modifier(numbers, varying ? "varbit" : "bit", kLongest);
 }
 
 template <bool varying>

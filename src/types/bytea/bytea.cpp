@@ -1,5 +1,6 @@
 #include "types/bytea/bytea.h"
 
+#include "common/number_spelling.h"
 #include "types/behaviours.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
@@ -7,13 +8,6 @@
 
 namespace aerolith {
 namespace {
-
-int hex_digit(char c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-}
 
 Error bad_hex_digit(std::string_view rest) {
     return error(SqlState::kInvalidParameterValue, "invalid hexadecimal digit: \"{}\"",
@@ -79,13 +73,13 @@ Status parse_hex(std::string_view text, std::string& bytes) {
             ++at;
             continue;
         }
-        int high = hex_digit(text[at]);
+        int high = hex_digit_value(text[at]);
         if (high < 0) return bad_hex_digit(text.substr(at));
         if (at + 1 >= text.size()) {
             return error(SqlState::kInvalidParameterValue,
                          "invalid hexadecimal data: odd number of digits");
         }
-        int low = hex_digit(text[at + 1]);
+        int low = hex_digit_value(text[at + 1]);
         if (low < 0) return bad_hex_digit(text.substr(at + 1));
         bytes += static_cast<char>(high << 4 | low);
         at += 2;

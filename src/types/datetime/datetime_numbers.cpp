@@ -217,10 +217,7 @@ Status DateTimeReader::labelled(std::string_view text) {
 }
 
 Status DateTimeReader::julian_day(int value) {
-    CivilDate date = civil_from_days(value - kJulianOf2000);
-    year_ = static_cast<int>(date.year);
-    month_ = date.month;
-    day_ = date.day;
+    set_date(civil_from_days(value - kJulianOf2000));
     julian_ = true;
     current_flags_ = kDateParts;
     return {};
@@ -231,11 +228,7 @@ Status DateTimeReader::julian_with_fraction(int value, std::string_view rest) {
     if (rest.empty()) return {};
     double part = 0;
     std::from_chars(rest.data(), rest.data() + rest.size(), part);
-    auto micros = static_cast<std::int64_t>(part * static_cast<double>(kMicrosPerDay));
-    hour_ = static_cast<int>(micros / kMicrosPerHour);
-    minute_ = static_cast<int>(micros / kMicrosPerMinute % 60);
-    second_ = static_cast<int>(micros / kMicrosPerSecond % 60);
-    fraction_ = micros % kMicrosPerSecond;
+    set_time_of_day(static_cast<std::int64_t>(part * static_cast<double>(kMicrosPerDay)));
     current_flags_ |= kTimeParts;
     return {};
 }

@@ -98,12 +98,7 @@ Status DateTimeReader::time_with_offset(std::string_view text, unsigned known) {
 
 Status DateTimeReader::named_zone(std::string_view name) {
     zone_ = find_zone(name, settings_.abbreviations);
-    if (!zone_) {
-        std::string lower(name);
-        for (char& c : lower)
-            if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
-        return unknown_zone(lower);
-    }
+    if (!zone_) return unknown_zone(with_ascii_lower(name));
     current_flags_ = kZonePart;
     return {};
 }
@@ -281,15 +276,22 @@ Status DateTimeReader::read_special_value(const DateTimeWord& word) {
 
 void DateTimeReader::set_from_timestamp(std::int64_t local, bool with_time) {
     TimestampFields fields = split_timestamp(local);
-    year_ = static_cast<int>(fields.date.year);
-    month_ = fields.date.month;
-    day_ = fields.date.day;
+    set_date(fields.date);
     julian_ = true;  // prevents check_date() from adjusting the year
-    if (!with_time) return;
-    hour_ = static_cast<int>(fields.time_of_day / kMicrosPerHour);
-    minute_ = static_cast<int>(fields.time_of_day / kMicrosPerMinute % 60);
-    second_ = static_cast<int>(fields.time_of_day / kMicrosPerSecond % 60);
-    fraction_ = fields.time_of_day % kMicrosPerSecond;
+    if (with_time) set_time_of_day(fields.time_of_day);
+}
+
+void DateTimeReader::set_date(const CivilDate& date) {
+    year_ = static_cast<int>(date.year);
+    month_ = date.month;
+    day_ = date.day;
+}
+
+void DateTimeReader::set_time_of_day(std::int64_t micros) {
+    hour_ = static_cast<int>(micros / kMicrosPerHour);
+    minute_ = static_cast<int>(micros / kMicrosPerMinute % 60);
+    second_ = static_cast<int>(micros / kMicrosPerSecond % 60);
+    fraction_ = micros % kMicrosPerSecond;
 }
 
 Status DateTimeReader::check_date() {
@@ -303,12 +305,8 @@ Status DateTimeReader::check_date() {
             return overflow();
         }
     }
-    if (seen_ & kDayOfYearPart) {
-        CivilDate date = civil_from_days(days_from_civil(year_, 1, 1) + day_of_year_ - 1);
-        year_ = static_cast<int>(date.year);
-        month_ = date.month;
-        day_ = date.day;
-    }
+    if (seen_ & kDayOfYearPart)
+        set_date(civil_from_days(days_from_civil(year_, 1, 1) + day_of_year_ - 1));
     if (seen_ & kMonthPart && (month_ < 1 || month_ > 12)) return month_day_overflow();
     if (seen_ & kDayPart && (day_ < 1 || day_ > 31)) return month_day_overflow();
     if (has(kDateParts) && day_ > days_in_month(year_, month_)) return overflow();

@@ -79,6 +79,8 @@ class DateTimeReader {
     /// Handles the special values now, today, tomorrow, yesterday, epoch, allballs and infinity.
     Status read_special_value(const DateTimeWord& word);
     void set_from_timestamp(std::int64_t local, bool with_time);
+    void set_date(const CivilDate& date);
+    void set_time_of_day(std::int64_t micros);
     Status check_date();
     Status apply_half_day();
     Result<ParsedDateTime> finish();

@@ -23,25 +23,10 @@ Result<std::int32_t> parse_precision(std::span<const std::int32_t> numbers) {
     return std::min(numbers[0], 6);
 }
 
-template <class T>
-struct FixedWidth {
-    static void send(Datum value, std::string& out) { append_big(out, value.as<T>()); }
-    static std::uint64_t hash(Datum value) {
-        return hash_integer(static_cast<std::uint64_t>(value.as<T>()));
-    }
-    static void encode_key(Datum value, std::string& out) { append_signed_key(value.as<T>(), out); }
-    static Result<Datum> apply_precision(Datum value, std::int32_t typmod, bool, std::string&) {
-        if (is_infinite_timestamp(value.as<T>())) return value;
-        return Datum::of(static_cast<T>(round_to_precision(value.as<T>(), typmod)));
-    }
-    static void describe(TypeInfo& type) {
-        type.physical = physical_of<T>();
-        type.send = send;
-        type.compare = compare_scalars<T>;
-        type.hash = hash;
-        type.encode_key = encode_key;
-    }
-};
+Result<Datum> apply_precision(Datum value, std::int32_t typmod, bool, std::string&) {
+    if (is_infinite_timestamp(value.as<std::int64_t>())) return value;
+    return Datum::of(round_to_precision(value.as<std::int64_t>(), typmod));
+}
 
 Result<Datum> parse_date(std::string_view text, std::int32_t, const FormatSettings& settings,
                          std::string&) {
@@ -241,18 +226,18 @@ struct IntervalType {
 }  // namespace
 
 void describe_date(TypeInfo& type) {
-    FixedWidth<std::int32_t>::describe(type);
+    describe_int4(type);
     type.parse = parse_date;
     type.receive = receive_date;
     type.print = print_date_datum;
 }
 
 void describe_timestamp(TypeInfo& type) {
-    FixedWidth<std::int64_t>::describe(type);
+    describe_int8(type);
     type.parse = TimestampType<false>::parse;
     type.receive = receive_timestamp;
     type.print = TimestampType<false>::print;
-    type.apply_typmod = FixedWidth<std::int64_t>::apply_precision;
+    type.apply_typmod = apply_precision;
     type.print_typmod = print_precision;
     type.parse_typmod = parse_precision<false, true>;
 }

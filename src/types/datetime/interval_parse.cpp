@@ -364,22 +364,13 @@ class IsoIntervalReader {
     Status read_unit(bool in_time) {
         char letter = rest_[0];
         rest_.remove_prefix(1);
-        switch (letter) {
-            case 'Y':
-                return in_time ? Status(syntax_error()) : add(kUnitYears);
-            case 'W':
-                return in_time ? Status(syntax_error()) : add(kUnitWeeks);
-            case 'D':
-                return in_time ? Status(syntax_error()) : add(kUnitDays);
-            case 'M':
-                return add(in_time ? kUnitMinutes : kUnitMonths);
-            case 'H':
-                return in_time ? add(kUnitHours) : Status(syntax_error());
-            case 'S':
-                return in_time ? add(kUnitSeconds) : Status(syntax_error());
-            default:
-                return syntax_error();
-        }
+        if (letter == 'M') return add(in_time ? kUnitMinutes : kUnitMonths);
+        if (in_time && letter == 'H') return add(kUnitHours);
+        if (in_time && letter == 'S') return add(kUnitSeconds);
+        if (!in_time && letter == 'Y') return add(kUnitYears);
+        if (!in_time && letter == 'W') return add(kUnitWeeks);
+        if (!in_time && letter == 'D') return add(kUnitDays);
+        return syntax_error();
     }
     /// Parses yyyymmdd or years-months-days, where trailing components may be omitted.
     Status read_plain_date() {

@@ -9,7 +9,6 @@ using date::hh_mm_ss;
 #include <date/ptz.h>
 
 #include <algorithm>
-#include <boost/algorithm/string/case_conv.hpp>
 #include <charconv>
 #include <chrono>
 #include <map>
@@ -75,25 +74,21 @@ std::int64_t beyond_files(std::int64_t unix_seconds) {
     return 0;
 }
 
-std::string lowered(std::string_view text) {
-    std::string lower(text);
-    for (char& c : lower)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
-    return lower;
-}
-
 const std::map<std::string, const date::time_zone*>& zones_by_name() {
     static const auto* zones = [] {
         auto map = std::make_unique<std::map<std::string, const date::time_zone*>>();
         for (const date::time_zone& zone : date::get_tzdb().zones)
-            map->emplace(lowered(zone.name()), &zone);
+            map->emplace(with_ascii_lower(zone.name()), &zone);
         return map.release();
     }();
     return *zones;
 }
 
-std::int64_t utc_seconds(std::int64_t micros) {
-    return floor_div(micros, kMicrosPerSecond) + kUnixEpochDays * 86400;
+/// Returns the time at which to look up the rules for the timestamp `micros`.
+template <class Moment>
+Moment rule_time(std::int64_t micros) {
+    const std::int64_t seconds = floor_div(micros, kMicrosPerSecond) + kUnixEpochDays * 86400;
+    return Moment(Seconds(seconds - beyond_files(seconds)));
 }
 
 /// Removes and returns the leading abbreviation: "UTC" from "UTC+3", or "+03" from "<+03>-3".
@@ -168,8 +163,7 @@ std::optional<std::int32_t> abbreviated_offset(const date::time_zone& zone, date
 /// named or has daylight saving rules.
 template <class Moment>
 auto period_at(const Zone& zone, std::int64_t micros) {
-    const std::int64_t seconds = utc_seconds(micros);
-    const Moment moment(Seconds(seconds - beyond_files(seconds)));
+    const auto moment = rule_time<Moment>(micros);
     return zone.named ? zone.named->get_info(moment) : zone.summer->rules.get_info(moment);
 }
 
@@ -182,8 +176,7 @@ auto period_at(const Zone& zone, std::int64_t micros) {
         std::int32_t offset = 0;
     };
     constinit thread_local Period last{};
-    const std::int64_t seconds = utc_seconds(micros);
-    const date::sys_seconds moment(Seconds(seconds - beyond_files(seconds)));
+    const auto moment = rule_time<date::sys_seconds>(micros);
     if (last.zone != &zone || moment < last.begin || moment >= last.end) {
         const date::sys_info info = zone.get_info(moment);
         last = {&zone, info.begin, info.end, static_cast<std::int32_t>(info.offset.count())};
@@ -256,7 +249,7 @@ std::optional<std::int32_t> abbreviation_offset(std::string_view lower, Abbrevia
 std::optional<Zone> abbreviated_zone(std::string_view lower, AbbreviationSet set) {
     const Abbreviation* found = find_abbreviation(lower, set);
     if (!found || found->zone.empty()) return std::nullopt;
-    auto named = zones_by_name().find(lowered(found->zone));
+    auto named = zones_by_name().find(with_ascii_lower(found->zone));
     if (named == zones_by_name().end()) return std::nullopt;
     Zone zone;
     zone.named = named->second;
@@ -265,31 +258,19 @@ std::optional<Zone> abbreviated_zone(std::string_view lower, AbbreviationSet set
 }
 
 std::optional<Zone> find_zone(std::string_view name, AbbreviationSet set) {
-    std::string lower = lowered(trim_spaces(name));
-    if (auto offset = abbreviation_offset(lower, set)) {
-        Zone zone;
-        zone.fixed_seconds = *offset;
-        zone.abbreviation = name;
-        for (char& c : zone.abbreviation)
-            if (c >= 'a' && c <= 'z') c = static_cast<char>(c & ~0x20);
-        return zone;
-    }
+    std::string lower = with_ascii_lower(trim_spaces(name));
+    if (auto offset = abbreviation_offset(lower, set))
+        return Zone{.fixed_seconds = *offset, .abbreviation = with_ascii_upper(name)};
     if (auto zone = abbreviated_zone(lower, set)) return zone;
     auto found = zones_by_name().find(lower);
-    if (found != zones_by_name().end()) {
-        Zone zone;
-        zone.named = found->second;
-        return zone;
-    }
+    if (found != zones_by_name().end()) return Zone{.named = found->second};
     return posix_zone(name);
 }
 
 std::optional<Zone> find_setting_zone(std::string& name) {
-    if (auto found = zones_by_name().find(lowered(name)); found != zones_by_name().end()) {
+    if (auto found = zones_by_name().find(with_ascii_lower(name)); found != zones_by_name().end()) {
         name = found->second->name();
-        Zone zone;
-        zone.named = found->second;
-        return zone;
+        return Zone{.named = found->second};
     }
     for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     return posix_zone(name);
@@ -306,8 +287,7 @@ std::string offset_zone_name(std::int32_t seconds_east) {
 
 std::vector<ZoneOffsetInfo> zones_at(std::int64_t utc) {
     std::vector<ZoneOffsetInfo> zones;
-    const std::int64_t seconds = utc_seconds(utc);
-    const auto moment = date::sys_seconds(Seconds(seconds - beyond_files(seconds)));
+    const auto moment = rule_time<date::sys_seconds>(utc);
     for (const date::time_zone& zone : date::get_tzdb().zones) {
         const date::sys_info info = zone.get_info(moment);
         zones.push_back({std::string(zone.name()), info.abbrev,
@@ -321,8 +301,7 @@ std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc, AbbreviationSet s
     for (const Abbreviation& known : kAbbreviations) {
         if (find_abbreviation(known.name, set) != &known) continue;
         ZoneOffsetInfo& zone = all.emplace_back();
-        for (char c : known.name)
-            zone.abbreviation += c >= 'a' && c <= 'z' ? static_cast<char>(c & ~0x20) : c;
+        zone.abbreviation = with_ascii_upper(known.name);
         zone.seconds = known.seconds;
         zone.is_daylight_saving = std::ranges::binary_search(kDstAbbreviations, known.name);
         if (known.zone.empty()) continue;
@@ -330,8 +309,7 @@ std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc, AbbreviationSet s
             zone.seconds = named->offset_at(utc);
     }
     for (const auto& [region, entry] : kRegionalAbbreviations)
-        if (region == set)
-            all.push_back({{}, boost::to_upper_copy(std::string(entry.name)), entry.seconds});
+        if (region == set) all.push_back({{}, with_ascii_upper(entry.name), entry.seconds});
     return all;
 }
 

@@ -33,8 +33,7 @@ void print_lexeme(std::string_view lexeme, std::string& out);
 struct WireReader {
     template <class T>
     Result<T> number() {
-        if (rest.size() < sizeof(T)) return truncated_binary();
-        return load_big<T>(std::exchange(rest, rest.substr(sizeof(T))).data());
+        return take_wire_number<T>(rest);
     }
     Result<std::string_view> lexeme();
 

@@ -37,15 +37,6 @@ Line Line::with_slope(Point point, double slope) {
     return {slope, -1, c == 0 ? 0 : c};  // no -0
 }
 
-template <class Shape>
-Shape load_shape(std::string_view stored) {
-    static_assert(std::is_trivially_copyable_v<Shape>);
-    return load_little<Shape>(stored.data());
-}
-template <class Shape>
-void store_shape(const Shape& shape, std::string& out) {
-    append_little(out, shape);
-}
 template <>
 Path load_shape<Path>(std::string_view stored) {
     return {stored[0] != 0, load_points(stored.substr(1))};
@@ -63,15 +54,5 @@ template <>
 void store_shape<Polygon>(const Polygon& polygon, std::string& out) {
     store_points(polygon.points, out);
 }
-
-#define SHAPE(Shape)                                    \
-    template Shape load_shape<Shape>(std::string_view); \
-    template void store_shape<Shape>(const Shape&, std::string&);
-SHAPE(Point)
-SHAPE(LineSegment)
-SHAPE(Box)
-SHAPE(Line)
-SHAPE(Circle)
-#undef SHAPE
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/bytes.h"
 #include "common/result.h"
 
 namespace aerolith {
@@ -60,9 +61,16 @@ struct Polygon {
 };
 
 template <class Shape>
-Shape load_shape(std::string_view stored);
+Shape load_shape(std::string_view stored) {
+    static_assert(std::is_trivially_copyable_v<Shape>);
+    return load_little<Shape>(stored.data());
+}
+
 template <class Shape>
-void store_shape(const Shape& shape, std::string& out);
+void store_shape(const Shape& shape, std::string& out) {
+    append_little(out, shape);
+}
+
 template <>
 Path load_shape<Path>(std::string_view stored);
 template <>

@@ -304,6 +304,7 @@ int json_error_offset(std::string_view text) {
 }
 
 void append_json_string(std::string_view text, std::string& out) {
+    constexpr std::string_view kMeanings = "\"\\\b\f\n\r\t", kLetters = "\"\\bfnrt";
     out += '"';
     std::size_t copied = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
@@ -311,31 +312,10 @@ void append_json_string(std::string_view text, std::string& out) {
         if (static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\') continue;
         out += text.substr(copied, at - copied);
         copied = at + 1;
-        switch (c) {
-            case '"':
-                out += "\\\"";
-                break;
-            case '\\':
-                out += "\\\\";
-                break;
-            case '\b':
-                out += "\\b";
-                break;
-            case '\f':
-                out += "\\f";
-                break;
-            case '\n':
-                out += "\\n";
-                break;
-            case '\r':
-                out += "\\r";
-                break;
-            case '\t':
-                out += "\\t";
-                break;
-            default:
-                fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<int>(c));
-        }
+        if (const std::size_t place = kMeanings.find(c); place != kMeanings.npos)
+            out.append({'\\', kLetters[place]});
+        else
+            fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<int>(c));
     }
     out += text.substr(copied);
     out += '"';

@@ -20,8 +20,7 @@ struct JsonbType {
         print_jsonb(view(value), out);
     }
     static Result<Datum> receive(std::string_view wire, std::int32_t, std::string& bytes) {
-        if (wire.empty())
-            return Error(SqlState::kProtocolViolation, "insufficient data left in message");
+        if (wire.empty()) return truncated_binary();
         if (wire[0] != kWireVersion) {
             return error(SqlState::kInternalError, "unsupported jsonb version number {}",
                          static_cast<int>(wire[0]));

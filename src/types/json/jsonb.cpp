@@ -98,22 +98,8 @@ void print_level(JsonbView value, int indent, std::string& out) {
 
 /// PostgreSQL's order of kinds: null, string, number, boolean, array, object.
 int rank(JsonKind kind) {
-    switch (kind) {
-        case JsonKind::kNull:
-            return 0;
-        case JsonKind::kString:
-            return 1;
-        case JsonKind::kNumber:
-            return 2;
-        case JsonKind::kFalse:
-        case JsonKind::kTrue:
-            return 3;
-        case JsonKind::kArray:
-            return 4;
-        case JsonKind::kObject:
-            break;
-    }
-    return 5;
+    constexpr int kRanks[] = {0, 3, 3, 2, 1, 4, 5};  // indexed by JsonKind
+    return kRanks[static_cast<std::size_t>(kind)];
 }
 
 int compare_scalar_kinds(JsonbView left, JsonbView right) {
@@ -174,20 +160,9 @@ std::optional<JsonbView> JsonbView::find(std::int64_t index) const {
 
 void encode_jsonb(const JsonTree& tree, std::string& out) {
     out += static_cast<char>(tree.kind);
-    switch (tree.kind) {
-        case JsonKind::kNumber:
-        case JsonKind::kString:
-            out += tree.text;
-            break;
-        case JsonKind::kArray:
-            encode_array(tree, out);
-            break;
-        case JsonKind::kObject:
-            encode_object(tree, out);
-            break;
-        default:
-            break;
-    }
+    if (tree.kind == JsonKind::kNumber || tree.kind == JsonKind::kString) out += tree.text;
+    if (tree.kind == JsonKind::kArray) encode_array(tree, out);
+    if (tree.kind == JsonKind::kObject) encode_object(tree, out);
 }
 
 JsonTree decode_jsonb(JsonbView value) {

@@ -3,6 +3,7 @@
 #include "types/behaviours.h"
 #include "types/json/jsonpath.h"
 #include "types/text/utf8.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -25,8 +26,7 @@ void print_path(Datum value, const FormatSettings&, std::string& out) {
     known_language().print(value.as<std::string_view>(), out);
 }
 Result<Datum> receive_path(std::string_view wire, std::int32_t, std::string& bytes) {
-    if (wire.empty())
-        return Error(SqlState::kProtocolViolation, "insufficient data left in message");
+    if (wire.empty()) return truncated_binary();
     if (wire[0] != kPathWireVersion) {
         return error(SqlState::kInternalError, "unsupported jsonpath version number: {}",
                      static_cast<int>(wire[0]));

@@ -1,6 +1,7 @@
 #include <array>
 #include <cstdio>
 
+#include "common/number_spelling.h"
 #include "types/behaviours.h"
 #include "types/type_parts.h"
 
@@ -40,12 +41,6 @@ Result<Datum> parse_mac(std::string_view text, std::int32_t, const FormatSetting
     return Datum();
 }
 
-int hex_value(char c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    const char lower = static_cast<char>(c | 0x20);
-    return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
-
 /// Parses pairs of hex digits with an optional, consistent separator. A 6-byte address gets ff:fe inserted in the
 /// middle.
 Result<Datum> parse_mac8(std::string_view text, std::int32_t, const FormatSettings&,
@@ -53,7 +48,7 @@ Result<Datum> parse_mac8(std::string_view text, std::int32_t, const FormatSettin
     std::string_view rest = trim_spaces(text);
     char spacer = '\0';
     while (rest.size() > 1) {
-        const int high = hex_value(rest[0]), low = hex_value(rest[1]);
+        const int high = hex_digit_value(rest[0]), low = hex_digit_value(rest[1]);
         if (high < 0 || low < 0 || bytes.size() == kMac8) return invalid_text("macaddr8", text);
         bytes += static_cast<char>(high << 4 | low);
         rest.remove_prefix(2);

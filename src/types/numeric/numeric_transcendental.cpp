@@ -80,10 +80,6 @@ Error not_positive(bool zero) {
         zero ? "cannot take logarithm of zero" : "cannot take logarithm of a negative number");
 }
 
-Result<Numeric> exp_to_scale(const Fixed& x, int scale) {
-    return from_fixed(exp_fixed(x), scale);
-}
-
 Error power_overflow() {
     return Error(SqlState::kNumericValueOutOfRange, "value overflows numeric format");
 }
@@ -138,11 +134,8 @@ Result<Numeric> integer_power(const Numeric& base, std::int64_t exponent) {
     double log10_result =
         base.is_zero() ? 0 : static_cast<double>(exponent) * estimate_ln(positive) / kLn10;
     if (log10_result > kNumericMaxWeightDigits) return power_overflow();
-    if (log10_result < -kNumericMaxScale) {
-        Numeric zero;
-        zero.scale = std::max(kSignificantDigits, base.scale);
-        return zero;
-    }
+    if (log10_result < -kNumericMaxScale)
+        return Numeric::of(0, std::max(kSignificantDigits, base.scale));
     int scale = std::min(std::max(kSignificantDigits, base.scale), kDisplayScaleLimit);
     std::uint64_t count = exponent < 0 ? 0 - static_cast<std::uint64_t>(exponent)
                                        : static_cast<std::uint64_t>(exponent);
@@ -207,12 +200,8 @@ Result<Numeric> exp_numeric(const Numeric& value) {
     if (exponent >= kExponentLimit) return power_overflow();
     double log10_result = std::max(exponent, -kExponentLimit) / kLn10;
     int scale = bounded_scale(kSignificantDigits - static_cast<int>(log10_result), value.scale);
-    if (log10_result < -kDisplayScaleLimit - 2) {
-        Numeric zero;
-        zero.scale = scale;
-        return zero;
-    }
-    return exp_to_scale(to_fixed(value, std::max(scale, value.scale) + 10), scale);
+    if (log10_result < -kDisplayScaleLimit - 2) return Numeric::of(0, scale);
+    return from_fixed(exp_fixed(to_fixed(value, std::max(scale, value.scale) + 10)), scale);
 }
 
 Result<Numeric> ln_numeric(const Numeric& value) {
@@ -257,11 +246,7 @@ Result<Numeric> power_numeric(const Numeric& base, const Numeric& exponent) {
             count && std::abs(*count) <= 0x80000000LL && (!base.is_zero() || *count == 0))
             return integer_power(base, *count);
     }
-    if (base.is_zero()) {
-        Numeric zero;
-        zero.scale = kSignificantDigits;
-        return zero;
-    }
+    if (base.is_zero()) return Numeric::of(0, kSignificantDigits);
     Numeric positive = base;
     positive.negative = false;
     const double ln_result = estimate_ln_of_power(positive, exponent);
@@ -269,11 +254,7 @@ Result<Numeric> power_numeric(const Numeric& base, const Numeric& exponent) {
     const double log10_result = ln_result > -kExponentLimit
                                     ? estimate_log10_of_power(positive, exponent, ln_result)
                                     : -kExponentLimit;
-    if (log10_result < -kDisplayScaleLimit - 2) {
-        Numeric zero;
-        zero.scale = kDisplayScaleLimit;
-        return zero;
-    }
+    if (log10_result < -kDisplayScaleLimit - 2) return Numeric::of(0, kDisplayScaleLimit);
     const int scale = power_scale(log10_result, base, exponent);
     // The exponent magnifies the error of the logarithm, so add digits for it.
     const int digits =
@@ -281,7 +262,7 @@ Result<Numeric> power_numeric(const Numeric& base, const Numeric& exponent) {
         static_cast<int>(std::max(log10_result, 0.0) + std::max(estimate_log10(exponent), 0.0));
     Fixed ln = ln_with_digits(positive, digits);
     BigInteger product = ln.value * exponent.signed_value() / big_power_of_ten(exponent.scale);
-    Numeric result = TRY(exp_to_scale({product, ln.digits}, scale));
+    Numeric result = from_fixed(exp_fixed({product, ln.digits}), scale);
     result.negative = base.negative && whole.signed_value() % 2 != 0;
     return result;
 }

@@ -25,9 +25,25 @@ Result<std::uint32_t> parse_unsigned(std::string_view text, std::string_view typ
     return static_cast<std::uint32_t>(negative ? 0 - value : value);
 }
 
-std::uint32_t unsigned_of(Datum value) {
-    return static_cast<std::uint32_t>(value.as<std::int32_t>());
-}
+/// An unsigned integer type whose values are stored in the signed type T.
+template <class T>
+struct UnsignedType {
+    static std::make_unsigned_t<T> of(Datum value) {
+        return static_cast<std::make_unsigned_t<T>>(value.as<T>());
+    }
+
+    /// Replaces the functions of the signed type that depend on the sign.
+    static void describe(TypeInfo& type) {
+        type.print = [](Datum value, const FormatSettings&, std::string& out) {
+            print_integer(of(value), out);
+        };
+        type.compare = [](Datum left, Datum right) -> int {
+            return of(left) < of(right) ? -1 : of(left) > of(right);
+        };
+        type.hash = [](Datum value) { return hash_integer(of(value)); };
+        type.encode_key = [](Datum value, std::string& out) { append_big(out, of(value)); };
+    }
+};
 
 Result<Datum> parse_oid(std::string_view text, std::int32_t, const FormatSettings&, std::string&) {
     return Datum::of(static_cast<std::int32_t>(TRY(parse_unsigned(text, "oid"))));
@@ -40,12 +56,11 @@ bool is_number(std::string_view text) {
 constexpr Oid kRegoperator = 2204;
 
 /// Parses an OID alias type. Accepts a name if the session has attached an ObjectNames.
-template <Oid type>
-Result<Datum> parse_registered(std::string_view text, std::int32_t, const FormatSettings& settings,
-                               std::string&) {
-    if (text == "-" && type != type_oid::kRegoper) return Datum::of(std::int32_t{0});
+Result<Datum> parse_registered(const TypeInfo& type, std::string_view text, std::int32_t,
+                               const FormatSettings& settings, std::string&) {
+    if (text == "-" && type.oid != type_oid::kRegoper) return Datum::of(std::int32_t{0});
     ObjectNames* names = is_number(text) ? nullptr : ObjectNames::of(settings);
-    if (names) return Datum::of(static_cast<std::int32_t>(TRY(names->find(type, text))));
+    if (names) return Datum::of(static_cast<std::int32_t>(TRY(names->find(type.oid, text))));
     return Datum::of(static_cast<std::int32_t>(TRY(parse_unsigned(text, "oid"))));
 }
 
@@ -65,59 +80,21 @@ Result<Datum> parse_xid(std::string_view text, std::int32_t, const FormatSetting
     return Datum::of(static_cast<T>(value));
 }
 
-void print_oid(Datum value, const FormatSettings&, std::string& out) {
-    print_integer(unsigned_of(value), out);
-}
-
-template <Oid type>
-void print_registered(Datum value, const FormatSettings& settings, std::string& out) {
-    if (unsigned_of(value) == 0) {
+void print_registered(const TypeInfo& type, Datum value, const FormatSettings& settings,
+                      std::string& out) {
+    const Oid oid = UnsignedType<std::int32_t>::of(value);
+    if (oid == 0) {
         // Operator types print 0, because "-" is a valid operator name.
-        out += type == type_oid::kRegoper || type == kRegoperator ? '0' : '-';
+        out += type.oid == type_oid::kRegoper || type.oid == kRegoperator ? '0' : '-';
         return;
     }
     std::string name;
-    if (ObjectNames* names = ObjectNames::of(settings))
-        name = names->name_of(type, unsigned_of(value));
+    if (ObjectNames* names = ObjectNames::of(settings)) name = names->name_of(type.oid, oid);
     if (name.empty())
-        print_oid(value, settings, out);
+        print_integer(oid, out);
     else
         out += name;
 }
-
-Result<Datum> receive_oid(std::string_view wire, std::int32_t, std::string&) {
-    return Datum::of(TRY(receive_integer<std::int32_t>(wire)));
-}
-
-void send_oid(Datum value, std::string& out) {
-    append_big(out, unsigned_of(value));
-}
-
-int compare_oids(Datum left, Datum right) {
-    std::uint32_t a = unsigned_of(left), b = unsigned_of(right);
-    return a < b ? -1 : a > b;
-}
-
-std::uint64_t hash_oid(Datum value) {
-    return hash_integer(unsigned_of(value));
-}
-
-struct Unsigned64 {
-    static std::uint64_t of(Datum value) {
-        return static_cast<std::uint64_t>(value.as<std::int64_t>());
-    }
-    static void print(Datum value, const FormatSettings&, std::string& out) {
-        print_integer(of(value), out);
-    }
-    static Result<Datum> receive(std::string_view wire, std::int32_t, std::string&) {
-        return Datum::of(TRY(receive_integer<std::int64_t>(wire)));
-    }
-    static void send(Datum value, std::string& out) { append_big(out, of(value)); }
-    static int compare(Datum left, Datum right) {
-        return of(left) < of(right) ? -1 : of(left) > of(right);
-    }
-    static std::uint64_t hash(Datum value) { return hash_integer(of(value)); }
-};
 
 Result<Datum> parse_lsn(std::string_view text, std::int32_t, const FormatSettings&, std::string&) {
     std::uint32_t high = 0, low = 0;
@@ -131,7 +108,7 @@ Result<Datum> parse_lsn(std::string_view text, std::int32_t, const FormatSetting
 }
 
 void print_lsn(Datum value, const FormatSettings&, std::string& out) {
-    std::uint64_t lsn = Unsigned64::of(value);
+    std::uint64_t lsn = UnsignedType<std::int64_t>::of(value);
     fmt::format_to(std::back_inserter(out), "{:X}/{:X}", lsn >> 32, lsn & 0xFFFFFFFF);
 }
 
@@ -196,33 +173,15 @@ void encode_tid_key(Datum value, std::string& out) {
 }  // namespace
 
 void describe_oid(TypeInfo& type) {
-    type.physical = Physical::kInt32;
+    describe_int4(type);
+    UnsignedType<std::int32_t>::describe(type);
     type.parse = parse_oid;
-    type.print = print_oid;
-    type.receive = receive_oid;
-    type.send = send_oid;
-    type.compare = compare_oids;
-    type.hash = hash_oid;
-    type.encode_key = send_oid;
-}
-
-/// Installs the input and output functions instantiated for the type's OID.
-template <Oid... types>
-static void describe_registered_as(TypeInfo& type) {
-    auto describe = [&]<Oid registered>() {
-        if (type.oid != registered) return;
-        type.parse = parse_registered<registered>;
-        type.print = print_registered<registered>;
-    };
-    (describe.template operator()<types>(), ...);
 }
 
 void describe_oid_alias(TypeInfo& type) {
-    constexpr Oid kRegcollation = 4191;
     describe_oid(type);
-    describe_registered_as<type_oid::kRegproc, type_oid::kRegprocedure, type_oid::kRegoper,
-                           kRegoperator, type_oid::kRegclass, type_oid::kRegtype,
-                           type_oid::kRegrole, type_oid::kRegnamespace, kRegcollation>(type);
+    type.parse = parse_registered;
+    type.print = print_registered;
 }
 
 void describe_xid(TypeInfo& type) {
@@ -231,14 +190,9 @@ void describe_xid(TypeInfo& type) {
 }
 
 void describe_xid8(TypeInfo& type) {
-    type.physical = Physical::kInt64;
+    describe_int8(type);
+    UnsignedType<std::int64_t>::describe(type);
     type.parse = parse_xid<std::int64_t>;
-    type.print = Unsigned64::print;
-    type.receive = Unsigned64::receive;
-    type.send = Unsigned64::send;
-    type.compare = Unsigned64::compare;
-    type.hash = Unsigned64::hash;
-    type.encode_key = Unsigned64::send;
 }
 
 void describe_pg_lsn(TypeInfo& type) {

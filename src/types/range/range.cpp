@@ -4,7 +4,9 @@
 
 #include "common/assert.h"
 #include "common/bytes.h"
+#include "types/datetime/calendar.h"
 #include "types/range/bound_order.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -14,27 +16,6 @@ constexpr RangeTypeInfo kRanges[] = {
     {3908, type_oid::kTimestamp, 4533}, {3910, type_oid::kTimestamptz, 4534},
     {3912, type_oid::kDate, 4535},      {3926, type_oid::kInt8, 4536},
 };
-
-Datum load_value(const TypeInfo& element, std::string_view bytes) {
-    return dispatch_physical(element.physical, [&]<class T>() {
-        if constexpr (std::is_same_v<T, std::string_view>)
-            return Datum::of(bytes);
-        else
-            return Datum::of(load_little<T>(bytes.data()));
-    });
-}
-
-void store_value(const TypeInfo& element, Datum value, std::string& out) {
-    dispatch_physical(element.physical, [&]<class T>() {
-        if constexpr (std::is_same_v<T, std::string_view>) {
-            append_little(out, static_cast<std::uint32_t>(value.as<T>().size()));
-            out += value.as<T>();
-        } else {
-            append_little(out, static_cast<std::uint32_t>(sizeof(T)));
-            append_little(out, value.as<T>());
-        }
-    });
-}
 
 /// Advances `value` to the next integer or date.
 template <class T>
@@ -56,9 +37,7 @@ bool is_whole(const TypeInfo& element, const RangeBound& bound) {
     if (bound.is_infinite) return false;
     if (element.oid == type_oid::kInt4 || element.oid == type_oid::kInt8) return true;
     if (element.oid != type_oid::kDate) return false;
-    const auto day = bound.value.as<std::int32_t>();
-    return day != std::numeric_limits<std::int32_t>::min() &&
-           day != std::numeric_limits<std::int32_t>::max();
+    return !is_infinite_date(bound.value.as<std::int32_t>());
 }
 
 Range empty_range(const RangeTypeInfo& facts) {
@@ -106,7 +85,7 @@ Range load_range(std::string_view stored) {
     for (RangeBound* bound : {&range.lower, &range.upper}) {
         if (range.is_empty || bound->is_infinite) continue;
         const auto size = load_little<std::uint32_t>(stored.data());
-        bound->value = load_value(range.element(), stored.substr(sizeof size, size));
+        bound->value = datum_of_bytes(range.element().physical, stored.substr(sizeof size, size));
         stored.remove_prefix(sizeof size + size);
     }
     return range;
@@ -116,7 +95,8 @@ void store_range(const Range& range, std::string& out) {
     append_little(out, range.facts->range);
     out += static_cast<char>(flags_of(range));
     for (const RangeBound* bound : {&range.lower, &range.upper})
-        if (!range.is_empty && !bound->is_infinite) store_value(range.element(), bound->value, out);
+        if (!range.is_empty && !bound->is_infinite)
+            append_sized_datum(range.element().physical, bound->value, out);
 }
 
 int compare_ranges(const Range& a, const Range& b) {

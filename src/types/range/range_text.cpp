@@ -60,22 +60,7 @@ class RangeReader {
     /// Reads one bound into `value`. Returns true if the bound is omitted, which means infinite.
     Result<bool> read_end(std::string& value) {
         if (at(",)]")) return true;
-        bool is_quoted = false;
-        while (is_quoted || !at(",)]")) {
-            if (rest_.empty()) return malformed("Unexpected end of input.");
-            char c = take();
-            if (c == '\\') {
-                if (rest_.empty()) return malformed("Unexpected end of input.");
-                value += take();
-            } else if (c == '"') {
-                if (is_quoted && at("\""))
-                    value += take();
-                else
-                    is_quoted = !is_quoted;
-            } else {
-                value += c;
-            }
-        }
+        if (!take_quoted_field(rest_, ",)]", value)) return malformed("Unexpected end of input.");
         return false;
     }
 
@@ -86,21 +71,6 @@ class RangeReader {
 
     std::string_view text_, rest_;
 };
-
-void append_end(std::string_view text, std::string& out) {
-    const bool is_quoted =
-        text.empty() || text.find_first_of("\"\\()[], \t\n\v\f\r") != std::string_view::npos;
-    if (!is_quoted) {
-        out += text;
-        return;
-    }
-    out += '"';
-    for (char c : text) {
-        if (c == '"' || c == '\\') out += c;
-        out += c;
-    }
-    out += '"';
-}
 
 /// Builds the range, first copying variable-length bound values into `memory`, which must outlive it.
 Result<Range> make_of_values(Range range, std::array<std::string, 2>& values, std::string& memory) {
@@ -140,7 +110,10 @@ void print_range(const Range& range, const FormatSettings& settings, std::string
         if (bound.is_infinite) return;
         std::string text;
         range.element().print(bound.value, settings, text);
-        append_end(text, out);
+        if (text.empty() || text.find_first_of("\"\\()[], \t\n\v\f\r") != text.npos)
+            append_quoted_field(text, out);
+        else
+            out += text;
     };
     out += range.lower.is_inclusive ? '[' : '(';
     print_end(range.lower);
@@ -151,19 +124,14 @@ void print_range(const Range& range, const FormatSettings& settings, std::string
 
 Result<Range> receive_range(std::string_view wire, const RangeTypeInfo& facts,
                             std::string& memory) {
-    if (wire.empty()) return truncated_binary();
-    Range range = range_of_flags(facts, static_cast<std::uint8_t>(wire[0]));
-    wire.remove_prefix(1);
+    Range range = range_of_flags(facts, TRY(take_wire_number<std::uint8_t>(wire)));
     std::array<std::string, 2> values;
     for (std::size_t i = 0; i < 2; ++i) {
         RangeBound& bound = i ? range.upper : range.lower;
         if (range.is_empty || bound.is_infinite) continue;
-        if (wire.size() < sizeof(std::uint32_t)) return truncated_binary();
-        const auto size = load_big<std::uint32_t>(wire.data());
-        wire.remove_prefix(sizeof size);
-        if (wire.size() < size) return truncated_binary();
-        bound.value = TRY(range.element().receive(wire.substr(0, size), -1, values[i]));
-        wire.remove_prefix(size);
+        const auto size = TRY(take_wire_number<std::uint32_t>(wire));
+        const std::string_view sent = TRY(take_wire_bytes(wire, size));
+        bound.value = TRY(range.element().receive(sent, -1, values[i]));
     }
     if (!wire.empty()) return invalid_binary();
     if (range.is_empty) return range;

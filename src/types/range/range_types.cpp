@@ -151,19 +151,14 @@ struct MultirangeType {
     }
     static Result<Datum> receive(const TypeInfo& type, std::string_view wire, std::int32_t,
                                  std::string& bytes) {
-        if (wire.size() < sizeof(std::uint32_t)) return truncated_binary();
-        const auto count = load_big<std::uint32_t>(wire.data());
-        wire.remove_prefix(sizeof count);
+        const auto count = TRY(take_wire_number<std::uint32_t>(wire));
         std::vector<std::string> stored;
         for (std::uint32_t i = 0; i < count; ++i) {
-            if (wire.size() < sizeof(std::uint32_t)) return truncated_binary();
-            const auto size = load_big<std::uint32_t>(wire.data());
-            wire.remove_prefix(sizeof size);
-            if (wire.size() < size) return truncated_binary();
+            const auto size = TRY(take_wire_number<std::uint32_t>(wire));
+            const std::string_view sent = TRY(take_wire_bytes(wire, size));
             std::string memory;
-            store_range(TRY(receive_range(wire.substr(0, size), facts_of_type(type), memory)),
+            store_range(TRY(receive_range(sent, facts_of_type(type), memory)),
                         stored.emplace_back());
-            wire.remove_prefix(size);
         }
         if (!wire.empty()) return invalid_binary();
         return store(type, stored, bytes);

@@ -13,16 +13,8 @@ namespace aerolith {
 namespace {
 
 template <class T>
-void put(T value, std::string& out) {
-    char raw[sizeof(T)];
-    std::memcpy(raw, &value, sizeof(T));
-    out.append(raw, sizeof(T));
-}
-
-template <class T>
 T take(std::string_view& bytes) {
-    T value;
-    std::memcpy(&value, bytes.data(), sizeof(T));
+    const T value = load_little<T>(bytes.data());
     bytes.remove_prefix(sizeof(T));
     return value;
 }
@@ -52,16 +44,10 @@ void print_record(Datum value, const FormatSettings& settings, std::string& out)
         if (field.is_null) continue;
         text.clear();
         type_info(field.type).print(field.value, settings, text);
-        if (!needs_quotes(text)) {
+        if (needs_quotes(text))
+            append_quoted_field(text, out);
+        else
             out += text;
-            continue;
-        }
-        out += '"';
-        for (char c : text) {
-            if (c == '"' || c == '\\') out += c;
-            out += c;
-        }
-        out += '"';
     }
     out += ')';
 }
@@ -90,66 +76,37 @@ Result<Datum> parse_record(std::string_view, std::int32_t, const FormatSettings&
 
 /// Splits a record literal like PostgreSQL's record_in(): comma-separated fields in parentheses, where an empty field
 /// is NULL.
-class RowReader {
-  public:
-    explicit RowReader(std::string_view text) : text_(text) {}
-
-    Result<std::vector<std::optional<std::string>>> read(std::size_t count) {
-        while (at_ < text_.size() && is_space(text_[at_])) ++at_;
-        // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): || orders the accesses
-        if (at_ == text_.size() || text_[at_++] != '(')
-            return malformed("Missing left parenthesis.");
-        std::vector<std::optional<std::string>> fields;
-        for (std::size_t i = 0; i < count; ++i) {
-            // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): || orders the accesses
-            if (i > 0 && (at_ == text_.size() || text_[at_++] != ','))
-                return malformed("Too few columns.");
-            fields.push_back(TRY(field()));
-        }
-        if (at_ == text_.size()) return malformed("Unexpected end of input.");
-        if (text_[at_++] != ')') return malformed("Too many columns.");
-        while (at_ < text_.size() && is_space(text_[at_])) ++at_;
-        if (at_ < text_.size()) return malformed("Junk after right parenthesis.");
-        return fields;
-    }
-
-  private:
-    Error malformed(std::string detail) const {
-        return error(SqlState::kInvalidTextRepresentation, "malformed record literal: \"{}\"",
-                     text_)
+Result<std::vector<std::optional<std::string>>> split_row_literal(std::string_view text,
+                                                                  std::size_t count) {
+    const auto malformed = [&](std::string detail) -> Error {
+        return error(SqlState::kInvalidTextRepresentation, "malformed record literal: \"{}\"", text)
             .detail(std::move(detail));
+    };
+    std::string_view rest = text;
+    const auto skip = [&](char c) {
+        const bool is_there = rest.starts_with(c);
+        if (is_there) rest.remove_prefix(1);
+        return is_there;
+    };
+    while (!rest.empty() && is_space(rest[0])) rest.remove_prefix(1);
+    if (!skip('(')) return malformed("Missing left parenthesis.");
+    std::vector<std::optional<std::string>> fields(count);
+    for (std::size_t i = 0; i < count; ++i) {
+        if (i > 0 && !skip(',')) return malformed("Too few columns.");
+        if (rest.starts_with(',') || rest.starts_with(')')) continue;
+        if (!take_quoted_field(rest, ",)", fields[i].emplace()))
+            return malformed("Unexpected end of input.");
     }
-    Result<std::optional<std::string>> field() {
-        if (at_ < text_.size() && (text_[at_] == ',' || text_[at_] == ')'))
-            return std::optional<std::string>();
-        std::string value;
-        bool quoted = false;
-        for (;; ++at_) {
-            if (at_ == text_.size()) return malformed("Unexpected end of input.");
-            const char c = text_[at_];
-            if (!quoted && (c == ',' || c == ')')) return std::optional(std::move(value));
-            if (c == '\\') {
-                if (++at_ == text_.size()) return malformed("Unexpected end of input.");
-                value += text_[at_];
-            } else if (c == '"') {
-                if (quoted && at_ + 1 < text_.size() && text_[at_ + 1] == '"')
-                    value += text_[++at_];
-                else
-                    quoted = !quoted;
-            } else {
-                value += c;
-            }
-        }
-    }
-
-    std::string_view text_;
-    std::size_t at_ = 0;
-};
+    if (rest.empty()) return malformed("Unexpected end of input.");
+    if (!skip(')')) return malformed("Too many columns.");
+    if (!trim_spaces(rest).empty()) return malformed("Junk after right parenthesis.");
+    return fields;
+}
 
 Result<Datum> parse_row(const TypeInfo& type, std::string_view text, std::int32_t,
                         const FormatSettings& settings, std::string& bytes) {
     const std::vector<RowTypeField> fields = row_type_fields(type);
-    const auto texts = TRY(RowReader(text).read(fields.size()));
+    const auto texts = TRY(split_row_literal(text, fields.size()));
     RecordBuilder builder(fields.size());
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const TypeInfo& info = type_info(fields[i].type.oid);
@@ -171,37 +128,30 @@ Result<Datum> parse_row(const TypeInfo& type, std::string_view text, std::int32_
 Result<Datum> receive_row(const TypeInfo& type, std::string_view wire, std::int32_t,
                           std::string& bytes) {
     const std::vector<RowTypeField> fields = row_type_fields(type);
-    auto take_big = [&]() -> Result<std::int32_t> {
-        if (wire.size() < 4) return truncated_binary();
-        const auto number = load_big<std::int32_t>(wire.data());
-        wire.remove_prefix(4);
-        return number;
-    };
-    const std::int32_t count = TRY(take_big());
+    const std::int32_t count = TRY(take_wire_number<std::int32_t>(wire));
     if (count != static_cast<std::int32_t>(fields.size()))
         return error(SqlState::kDatatypeMismatch, "wrong number of columns: {}, expected {}", count,
                      fields.size());
     RecordBuilder builder(fields.size());
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const TypeInfo& info = type_info(fields[i].type.oid);
-        const auto sent = static_cast<Oid>(TRY(take_big()));
+        const auto sent = static_cast<Oid>(TRY(take_wire_number<std::int32_t>(wire)));
         if (sent != info.oid)
             return error(SqlState::kDatatypeMismatch,
                          "binary data has type {} ({}) instead of expected {} ({}) in record "
                          "column {}",
                          sent, format_type({sent}), info.oid, format_type({info.oid}), i + 1);
-        const std::int32_t size = TRY(take_big());
+        const std::int32_t size = TRY(take_wire_number<std::int32_t>(wire));
         Vector value(fields[i].type, info.physical, 1);
         if (size < 0) {
             value.set_null(0);
         } else {
-            if (wire.size() < static_cast<std::size_t>(size)) return truncated_binary();
+            const std::string_view field =
+                TRY(take_wire_bytes(wire, static_cast<std::size_t>(size)));
             std::string parsed;
-            const Datum datum = TRY(info.receive(wire.substr(0, static_cast<std::size_t>(size)),
-                                                 fields[i].type.typmod, parsed));
+            const Datum datum = TRY(info.receive(field, fields[i].type.typmod, parsed));
             value.set(
                 0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed)) : datum);
-            wire.remove_prefix(static_cast<std::size_t>(size));
         }
         builder.add(fields[i].name, value, 0);
     }
@@ -253,13 +203,7 @@ std::vector<RecordField> read_record(std::string_view bytes) {
         field.name = take_text(bytes);
         field.is_null = take<bool>(bytes);
         if (field.is_null) continue;
-        std::string_view payload = take_text(bytes);
-        dispatch_physical(type_info(field.type).physical, [&]<class T>() {
-            if constexpr (std::is_same_v<T, std::string_view>)
-                field.value = Datum::of(payload);
-            else
-                field.value = Datum::of(take<T>(payload));
-        });
+        field.value = datum_of_bytes(type_info(field.type).physical, take_text(bytes));
     }
     return fields;
 }
@@ -289,26 +233,16 @@ Status check_field_type(const RecordField& field, Oid expected, std::size_t posi
 }
 
 RecordBuilder::RecordBuilder(std::size_t fields) {
-    put(static_cast<std::uint32_t>(fields), bytes_);
+    append_little(bytes_, static_cast<std::uint32_t>(fields));
 }
 
 void RecordBuilder::add(std::string_view name, const Vector& from, std::size_t row) {
-    put(from.type().oid, bytes_);
-    put(static_cast<std::uint32_t>(name.size()), bytes_);
+    append_little(bytes_, from.type().oid);
+    append_little(bytes_, static_cast<std::uint32_t>(name.size()));
     bytes_ += name;
     bool is_null = from.is_null(row);
-    put(is_null, bytes_);
-    if (is_null) return;
-    dispatch_physical(from.physical(), [&]<class T>() {
-        T value = from.at(row).as<T>();
-        if constexpr (std::is_same_v<T, std::string_view>) {
-            put(static_cast<std::uint32_t>(value.size()), bytes_);
-            bytes_ += value;
-        } else {
-            put(static_cast<std::uint32_t>(sizeof(T)), bytes_);
-            put(value, bytes_);
-        }
-    });
+    append_little(bytes_, is_null);
+    if (!is_null) append_sized_datum(from.physical(), from.at(row), bytes_);
 }
 
 namespace {

@@ -133,8 +133,7 @@ void describe_void(TypeInfo& type) {
     type.send = [](Datum, std::string&) {};
     type.receive = [](std::string_view bytes, std::int32_t, std::string&) -> Result<Datum> {
         if (bytes.empty()) return Datum();
-        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format")
-            .because(ErrorReason::kBinaryLength);
+        return invalid_binary();
     };
 }
 

@@ -27,15 +27,6 @@ std::size_t valid_length(std::string_view text) {
 
 }  // namespace
 
-bool is_utf8_name(std::string_view name) {
-    std::string plain;
-    for (char c : name) {
-        if (std::isalnum(static_cast<unsigned char>(c)))
-            plain += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    }
-    return plain == "utf8" || plain == "unicode";
-}
-
 Status check_utf8(std::string_view text) {
     if (text.size() < 16 && std::ranges::all_of(text, [](signed char byte) { return byte > 0; }))
         return {};

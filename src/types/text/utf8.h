@@ -8,8 +8,6 @@
 
 namespace aerolith {
 
-/// Returns true if `name` is one of PostgreSQL's spellings of UTF-8, such as "UTF-8", "utf8" or "unicode".
-bool is_utf8_name(std::string_view name);
 /// Fails with 22021, listing the offending bytes, if `text` is not valid UTF-8 or contains a zero byte.
 Status check_utf8(std::string_view text);
 

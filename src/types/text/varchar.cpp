@@ -61,17 +61,7 @@ struct Limited {
 
 Result<std::int32_t> parse_length(std::span<const std::int32_t> numbers,
                                   std::string_view type_name) {
-    if (numbers.size() != 1)
-        return error(SqlState::kInvalidParameterValue, "invalid type modifier");
-    if (numbers[0] < 1) {
-        return error(SqlState::kInvalidParameterValue, "length for type {} must be at least 1",
-                     type_name);
-    }
-    if (numbers[0] > kLengthLimit) {
-        return error(SqlState::kInvalidParameterValue, "length for type {} cannot exceed {}",
-                     type_name, kLengthLimit);
-    }
-    return numbers[0] + kHeader;
+    return TRY(parse_length_modifier(numbers, type_name, kLengthLimit)) + kHeader;
 }
 
 std::string print_length(std::int32_t typmod) {

@@ -92,18 +92,11 @@ std::unique_ptr<TypeInfo> make_enum_type(Oid oid, std::string name, Oid array,
     type->labels = labels;
     type->by_name = std::move(labels);
     std::ranges::sort(type->by_name, {}, &EnumLabelValue::name);
-    type->physical = Physical::kInt64;
+    describe_int8(*type);
     type->parse = parse_enum;
     type->print = print_enum;
     type->receive = receive_enum;
     type->send = append_label;
-    type->compare = compare_scalars<std::int64_t>;
-    type->hash = [](Datum value) {
-        return hash_integer(static_cast<std::uint64_t>(value.as<std::int64_t>()));
-    };
-    type->encode_key = [](Datum value, std::string& out) {
-        append_signed_key(value.as<std::int64_t>(), out);
-    };
     return type;
 }
 

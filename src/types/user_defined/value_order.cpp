@@ -81,10 +81,7 @@ bool ValueOrder::user_equals(Datum left, Datum right) const {
 
 bool are_arrays_equal(std::string_view left, std::string_view right) {
     const ArrayView one(left), other(right);
-    const auto is_same = [](const ArrayDimension& a, const ArrayDimension& b) {
-        return a.size == b.size && a.lower == b.lower;
-    };
-    if (!std::ranges::equal(one.dimensions(), other.dimensions(), is_same)) return false;
+    if (one.dimensions() != other.dimensions()) return false;
     const ValueOrder order(one.element_type());
     for (ArrayView::Cursor a = one.elements(), b = other.elements(); a.next() && b.next();)
         if (a.is_null() != b.is_null() || (!a.is_null() && !order.equals(a.datum(), b.datum())))

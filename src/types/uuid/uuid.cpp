@@ -2,6 +2,7 @@
 
 #include <cstring>
 
+#include "common/number_spelling.h"
 #include "types/behaviours.h"
 #include "types/type_parts.h"
 
@@ -54,13 +55,9 @@ Result<Uuid> parse_uuid(std::string_view text) {
     for (std::size_t byte = 0; byte < 16; ++byte) {
         int pair = 0;
         for (int digit = 0; digit < 2; ++digit, rest.remove_prefix(1)) {
-            char c = rest.empty() ? '\0' : static_cast<char>(rest[0] | 0x20);
-            if (!rest.empty() && rest[0] >= '0' && rest[0] <= '9')
-                pair = pair * 16 + (rest[0] - '0');
-            else if (c >= 'a' && c <= 'f')
-                pair = pair * 16 + (c - 'a' + 10);
-            else
-                return invalid_text("uuid", text);
+            const int value = rest.empty() ? -1 : hex_digit_value(rest[0]);
+            if (value < 0) return invalid_text("uuid", text);
+            pair = pair * 16 + value;
         }
         uuid.bytes[byte] = static_cast<std::uint8_t>(pair);
         if (byte % 2 == 1 && byte < 15 && rest.starts_with('-')) rest.remove_prefix(1);
