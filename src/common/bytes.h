@@ -57,6 +57,14 @@ void append_big(std::string& out, T value) {
     append_little(out, byte_swap(value));
 }
 
+/// Returns `prefix` followed by `numbers`, each in big-endian order and as wide as its type.
+template <class... T>
+std::string with_big_endian(std::string_view prefix, T... numbers) {
+    std::string bytes(prefix);
+    (append_big(bytes, numbers), ...);
+    return bytes;
+}
+
 /// Writes fixed-size little-endian fields and length-prefixed strings; ByteReader reads them back.
 class ByteWriter {
   public:

@@ -27,9 +27,7 @@ std::string key_between(std::string_view low, std::string_view high) {
     auto common = static_cast<std::size_t>(std::ranges::mismatch(low, high).in1 - low.begin());
     std::uint64_t from = number_at(low, common), to = number_at(high, common);
     if (to - from < 2) return std::string(high.substr(0, common + 8));
-    std::string between(low.substr(0, common));
-    append_big(between, from + (to - from) / 2);
-    return between;
+    return with_big_endian(low.substr(0, common), from + (to - from) / 2);
 }
 
 Result<std::vector<std::string>> SpanDivider::divide(std::size_t parts) {

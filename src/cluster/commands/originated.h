@@ -8,8 +8,6 @@ namespace aerolith {
 /// Body: node(u64) number(u64), then the inner entry.
 struct OriginatedCommand {
     static constexpr CommandKind kId = CommandKind::kOriginated;
-    /// Byte offset of the inner entry.
-    static constexpr std::size_t kInnerAt = 2 + 8 + 8;
 
     Origin origin;
     std::string_view inner;

@@ -139,9 +139,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftIndex min_state() const { return recovery_.min_index(); }
     /// Returns a lock that keeps entries from being applied while it is held.
     std::unique_lock<std::mutex> hold() { return std::unique_lock(applying_); }
-    std::unique_lock<std::mutex> try_hold() {
-        return std::unique_lock(applying_, std::try_to_lock);
-    }
     /// Like hold(), but gives up after about 100 ms, as during a large apply. The result is then unlocked.
     std::unique_lock<std::mutex> try_hold_briefly();
     /// Runs `request` in the next iteration of the replica's event loop, then calls `done` on the replica's thread.

@@ -29,10 +29,6 @@ class RowCache {
     void written(std::string_view key, std::string_view value, std::string_view more);
     /// Invalidates all cached rows in `span`, and possibly others. An empty `span.end` means no upper bound.
     void invalidate_rows(const KeySpan& span);
-    /// Returns false only if no row of the key's index is cached, so that invalidating the index loses nothing.
-    bool may_have_index_of(std::string_view key) const {
-        return indexes_[slot_of(key)].has_misses();
-    }
 
     /// Enables read-ahead. `wake` is called when read_ahead() has work. Must be called before any get().
     void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }

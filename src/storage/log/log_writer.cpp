@@ -131,7 +131,6 @@ void LogWriter::write(std::span<LogItem> items) {
     } else if (unsynced_since_ == 0) {
         unsynced_since_ = clock_.monotonic_nanos();
     }
-    batches_.fetch_add(1, std::memory_order_relaxed);
     group_.logged(items, overlaps);
 }
 

@@ -55,7 +55,6 @@ class LogWriter {
     /// Writes the queued items on the calling thread, which saves two thread switches, if the log thread is idle,
     /// little is queued and a recent write was fast. Otherwise leaves them to the log thread.
     void write_inline();
-    std::uint64_t batches() const { return batches_.load(std::memory_order_relaxed); }
 
   private:
     static constexpr std::size_t kMaxBatchBytes = 16u << 20;
@@ -93,7 +92,6 @@ class LogWriter {
     std::vector<LogRecord> records_;
     /// Time at which the oldest unsynced item was written, or 0 if everything is synced.
     std::int64_t unsynced_since_ = 0;
-    std::atomic<std::uint64_t> batches_{0};
     std::unique_ptr<Service> service_;
 };
 

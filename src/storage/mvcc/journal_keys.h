@@ -49,9 +49,7 @@ inline Timestamp journal_expiry(JournalKind kind, Timestamp commit) {
 
 /// Returns the prefix of all keys in the group's journal.
 inline std::string journal_prefix(std::uint64_t group) {
-    std::string key(kJournalIndexPrefix);
-    append_big(key, group);
-    return key;
+    return with_big_endian(kJournalIndexPrefix, group);
 }
 /// Returns the key under which a transaction writes a record. Applying the write appends the commit timestamp.
 inline std::string unstamped_journal_key(std::uint64_t group, JournalKind kind) {
@@ -59,16 +57,12 @@ inline std::string unstamped_journal_key(std::uint64_t group, JournalKind kind) 
 }
 /// Returns the stored key of a record.
 inline std::string journal_key(std::uint64_t group, JournalKind kind, Timestamp commit) {
-    std::string key = unstamped_journal_key(group, kind);
-    append_big(key, commit.value);
-    return key;
+    return with_big_endian(unstamped_journal_key(group, kind), commit.value);
 }
 /// Returns the key of a chunk of the transaction whose head has `id`.
 inline std::string change_chunk_key(std::uint64_t group, std::string_view id,
                                     std::uint32_t number) {
-    std::string key = unstamped_journal_key(group, JournalKind::kChunks).append(id);
-    append_big(key, number);
-    return key;
+    return with_big_endian(unstamped_journal_key(group, JournalKind::kChunks).append(id), number);
 }
 
 }  // namespace aerolith

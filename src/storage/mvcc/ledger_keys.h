@@ -45,9 +45,7 @@ std::string ledger_key(std::uint32_t database, LedgerRow kind, auto... numbers) 
 /// Returns the key of a chunk of the transaction whose head has `id`.
 inline std::string ledger_chunk_key(std::uint32_t database, std::string_view id,
                                     std::uint32_t number) {
-    std::string key = ledger_key(database, LedgerRow::kChunk).append(id);
-    append_big(key, number);
-    return key;
+    return with_big_endian(ledger_key(database, LedgerRow::kChunk).append(id), number);
 }
 
 /// Returns whether `key` is among the blocks of a ledger.

@@ -73,14 +73,6 @@ void SegmentStore::note(std::span<const RowChange> changes) {
     }
 }
 
-bool SegmentStore::watches(const KeySpan& span) {
-    const std::lock_guard lock(mutex_);
-    const auto first = first_ending_after(span.start);
-    return (first != entries_.end() && overlap(first->second.segment->span, span)) ||
-           std::ranges::any_of(builds_,
-                               [&](const Build& build) { return overlap(build.span, span); });
-}
-
 void SegmentStore::invalidate_rows(const KeySpan& span) {
     std::lock_guard lock(mutex_);
     drop_overlapping(span);

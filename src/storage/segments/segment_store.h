@@ -34,9 +34,6 @@ class SegmentStore {
     // --- For writers: call after writing to the row store and before any snapshot can see the change
     /// Adds `changes` to the Delta of each affected segment, including segments that are being built.
     void note(std::span<const RowChange> changes);
-    /// Returns whether a segment, finished or being built, overlaps `span`. If not, writes already stored there need
-    /// not be reported to note().
-    bool watches(const KeySpan& span);
     /// Drops the segments that overlap `span`, after its rows have changed in a way not reported to note().
     void invalidate_rows(const KeySpan& span);
 
