@@ -4,6 +4,7 @@
 
 #include "catalog/descriptors.h"
 #include "common/result.h"
+#include "types/value.h"
 
 namespace aerolith {
 

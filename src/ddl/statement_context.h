@@ -31,6 +31,14 @@ struct SettingChange {
     std::optional<std::string> value;  ///< nullopt for RESET
 };
 
+/// A utility statement that has just run.
+struct FinishedDefinition {
+    ast::StatementKind kind;
+    std::string_view text;
+    std::size_t first_change = 0;  ///< the size of CatalogStore::changes() at its start
+    CommandId first_command = 0;   ///< Snapshot::visible_before at its start
+};
+
 /// The services that DDL and utility statements use. Implemented by the session. An instance lives for one statement.
 class StatementContext : public CatalogView {
   public:

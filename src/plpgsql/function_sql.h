@@ -162,7 +162,7 @@ class FunctionSql {
     /// because jobs and the memory limit rely on it.
     void dismiss_timeout();
     /// Reports an error that an exception block has intercepted, so that a handler cannot hide a denial.
-    void note_caught(const Error& failure) { audit_error(failure); }
+    virtual void note_caught(const Error& failure) = 0;
     /// Executes COMMIT or ROLLBACK inside a procedure.
     virtual Status end_transaction(bool commit, bool chain) = 0;
 
@@ -176,7 +176,6 @@ class FunctionSql {
     virtual std::optional<Snapshot> take_own_snapshot() = 0;
     /// Reinstates the snapshot that take_own_snapshot() returned.
     virtual void restore_snapshot(const std::optional<Snapshot>& before) = 0;
-    virtual void audit_error(const Error& failure) = 0;
     Result<Value> convert_row(const Value& row, Type to);
 
     CatalogView& session_;

@@ -24,6 +24,7 @@ struct FeatureStatement {
     SessionStatementHandler handler;
     /// Returns the result columns, if the statement can have any.
     std::vector<ResultField> (*fields)(const ast::Statement& statement) = nullptr;
+    bool is_ddl = false;  ///< logged under log_statement = ddl
 };
 
 /// A kind of durable job. Exactly one of the functions is set.
@@ -56,9 +57,9 @@ struct Feature {
     /// Implements Session::open_replication().
     Result<std::unique_ptr<ReplicationCommands>> (*open_replication)(std::unique_ptr<CopyBoth> link,
                                                                      Backend& session) = nullptr;
-    /// Calls foreign_scan_routine(), or a set-returning function of an extension that has no code of its own.
-    Result<std::unique_ptr<SetSource>> (*open_external_rows)(
-        Backend& session, const Routine& routine, std::span<const Value> arguments) = nullptr;
+    /// Implements foreign_scan_routine().
+    Result<std::unique_ptr<SetSource>> (*scan_foreign_table)(
+        Backend& session, std::span<const Value> arguments) = nullptr;
     /// Serves SessionRequest::kSign, also while the node starts or stops.
     Result<std::string> (*sign)(std::string_view request, Instance::Parts& node) = nullptr;
 };

@@ -346,11 +346,6 @@ Result<bool> Instance::may_monitor(std::string_view user, std::string_view passw
 }
 
 Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
-                                                         FiberExecutor& executor) {
-    return start_session(std::move(options), executor, true);
-}
-
-Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                                                          FiberExecutor& executor,
                                                          bool needs_login) {
     Result<std::unique_ptr<Session>> session = open_session(options, executor, needs_login);
@@ -418,6 +413,13 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
     parts_->counts.add({database->oid}, {{Count::kSessions, 1}});
     session->backend().log().connected();
     return std::unique_ptr<Session>(std::move(session));
+}
+
+std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> Instance::Parts::activities() {
+    std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> all;
+    const std::lock_guard lock(sessions_mutex);
+    for (const auto& [process_id, entry] : sessions) all.emplace_back(process_id, entry.activity);
+    return all;
 }
 
 std::int32_t Instance::Parts::new_process_id() {

@@ -84,10 +84,9 @@ class Instance {
 
     /// Starts a session for an authenticated client. Fails as PostgreSQL does: 3D000 if the database does not exist,
     /// 28000 if the role may not log in, 53300 if there are too many connections.
-    Result<std::unique_ptr<Session>> start_session(SessionOptions options, FiberExecutor& executor);
-    /// Like the above, but also admits a role without LOGIN unless `needs_login` is true.
+    /// Also admits a role without LOGIN unless `needs_login` is true.
     Result<std::unique_ptr<Session>> start_session(SessionOptions options, FiberExecutor& executor,
-                                                   bool needs_login);
+                                                   bool needs_login = true);
     /// Handles a CancelRequest. Does nothing if `cancel_key` does not match the session's key.
     void cancel(std::int32_t process_id, std::int32_t cancel_key);
     /// Transfers leadership to another node if this node is the leader. Call it first during shutdown. Returns the id

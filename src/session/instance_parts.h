@@ -132,6 +132,8 @@ struct Instance::Parts {
     }
     /// Returns true if this node is the cluster leader or runs in single-node mode.
     bool leads() const;
+    /// Returns the process id and the activity of each local session.
+    std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> activities();
     /// Returns one sample for each local session that is executing a statement.
     std::vector<SessionSample> sample_sessions();
     /// Waits until this node has applied all committed role changes. Returns whether it gave up and the client must be

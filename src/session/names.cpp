@@ -4,11 +4,14 @@
 
 #include <optional>
 #include <sstream>
+#include <string_view>
+#include <vector>
 
 #include "catalog/built_in_access.h"
 #include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
+#include "common/result.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/registry.h"
@@ -17,7 +20,6 @@
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
-#include "session/signature_text.h"
 #include "session/state/stored_text.h"
 #include "types/text/collation.h"
 #include "types/type_parts.h"
@@ -50,6 +52,49 @@ std::vector<NamedFunction> built_in_functions_named(std::string_view name) {
     if (const TypeFunction* known = found.empty() ? find_type_function(name) : nullptr)
         found.push_back({known->oid, kPgCatalogSchema, argument_types_of(*known)});
     return found;
+}
+
+/// The parts of a regprocedure or regoperator literal, such as "s.f(numeric(5,2), text)". They point into the literal.
+struct SignatureText {
+    std::string_view name;
+    std::vector<std::string_view> types;
+};
+
+/// Returns the position of the first `wanted` outside of quotes and brackets, or the size of `text`.
+std::size_t find_at_top_level(std::string_view text, char wanted) {
+    bool is_quoted = false;
+    int depth = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char c = text[at];
+        if (c == '"') is_quoted = !is_quoted;
+        if (is_quoted) continue;
+        if (c == wanted && depth == 0) return at;
+        depth += (c == '(' || c == '[') - (c == ')' || c == ']');
+    }
+    return text.size();
+}
+
+/// Splits a signature at the parentheses and commas that are neither quoted nor nested. Fails with 22P02.
+Result<SignatureText> split_signature(std::string_view text) {
+    constexpr std::size_t kMaxArguments = 100;
+    const auto expected = [](std::string_view part) {
+        return error(SqlState::kInvalidTextRepresentation, "expected a {}", part);
+    };
+    text = trim_spaces(text);
+    const std::size_t open = find_at_top_level(text, '(');
+    if (open == text.size()) return expected("left parenthesis");
+    if (!text.ends_with(')')) return expected("right parenthesis");
+    SignatureText signature{text.substr(0, open), {}};
+    std::string_view list = trim_spaces(text.substr(open + 1, text.size() - open - 2));
+    if (list.ends_with(',')) return expected("type name");
+    while (!list.empty()) {
+        if (signature.types.size() == kMaxArguments)
+            return Error(SqlState::kTooManyArguments, "too many arguments");
+        const std::size_t comma = find_at_top_level(list, ',');
+        signature.types.push_back(trim_spaces(list.substr(0, comma)));
+        list.remove_prefix(std::min(list.size(), comma + 1));
+    }
+    return signature;
 }
 
 class SessionNames final : public ObjectNames {

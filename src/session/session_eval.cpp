@@ -320,10 +320,10 @@ Status SessionEval::call_routine(const Routine& routine, std::span<const Vector>
 }
 Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& routine,
                                                              std::span<const Value> arguments) {
-    if (&routine == &foreign_scan_routine() || (routine.native && !routine.native->kernel)) {
-        const auto open = find_feature_part(&Feature::open_external_rows);
-        if (!open) return not_supported("access to foreign data");
-        return open(session_, routine, arguments);
+    if (&routine == &foreign_scan_routine()) {
+        const auto scan = find_feature_part(&Feature::scan_foreign_table);
+        if (!scan) return not_supported("access to foreign data");
+        return scan(session_, arguments);
     }
     return session_.routines().open(routine, arguments);
 }

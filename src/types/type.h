@@ -71,6 +71,7 @@ inline constexpr Oid kVoid = 2278;
 inline constexpr Oid kAnyElement = 2283;
 inline constexpr Oid kAnyNonArray = 2776;
 inline constexpr Oid kUuid = 2950;
+inline constexpr Oid kPgLsn = 3220;
 inline constexpr Oid kJsonb = 3802;
 inline constexpr Oid kJsonpath = 4072;
 inline constexpr Oid kRegnamespace = 4089;

@@ -8,14 +8,6 @@
 
 namespace aerolith {
 
-/// A utility statement that has just run.
-struct FinishedDefinition {
-    ast::StatementKind kind;
-    std::string_view text;
-    std::size_t first_change = 0;  ///< the size of CatalogStore::changes() at its start
-    CommandId first_command = 0;   ///< Snapshot::visible_before at its start
-};
-
 /// Returns whether the ledger has a committed row version of one of the tables with these ledger IDs.
 using LedgerVersionProbe = std::function<Result<bool>(const std::set<std::uint64_t>&)>;
 

@@ -1,11 +1,97 @@
 #include "session/feature.h"
+#include "session/session_function.h"
+#include "session/state/statement_support.h"
+#include "txn/locks/advisory_tag.h"
+#include "txn/locks/lock_manager.h"
 
 namespace aerolith {
+namespace {
 
-std::span<const FunctionSpec> advisory_lock_calls();
+using LockArguments = std::vector<Value>;
+
+/// One 64-bit key and two 32-bit keys are separate key spaces, and each database has its own.
+LockTag tag_of(CatalogView& session, const LockArguments& arguments) {
+    if (arguments.size() == 1)
+        return advisory_tag(session.database(),
+                            static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()));
+    return advisory_tag(session.database(),
+                        static_cast<std::uint32_t>(arguments[0].as<std::int32_t>()),
+                        static_cast<std::uint32_t>(arguments[1].as<std::int32_t>()));
+}
+
+template <RelationLockMode mode, LockDuration duration, WaitPolicy policy>
+Result<Value> advisory_lock(SessionContext& session, const LockArguments& arguments) {
+    LockOutcome outcome = TRY(session.storage().transactions().lock_manager().acquire_advisory(
+        session.process().slot->locks(), tag_of(session, arguments),
+        static_cast<std::uint8_t>(mode), duration, policy, session.cancel_token()));
+    if (policy == WaitPolicy::kBlock) return void_value();
+    return Value::boolean(outcome != LockOutcome::kNotAvailable);
+}
+
+template <RelationLockMode mode>
+Result<Value> advisory_unlock(SessionContext& session, const LockArguments& arguments) {
+    bool held = session.storage().transactions().lock_manager().release_advisory(
+        session.process().slot->locks(), tag_of(session, arguments),
+        static_cast<std::uint8_t>(mode));
+    if (!held) {
+        warn(error(SqlState::kWarning, "you don't own a lock of type {}", relation_lock_name(mode)),
+             session);
+    }
+    return Value::boolean(held);
+}
+
+Result<Value> advisory_unlock_all(SessionContext& session) {
+    session.storage().transactions().lock_manager().release_all_advisory(
+        session.process().slot->locks());
+    return void_value();
+}
+
+constexpr auto kExclusiveMode = RelationLockMode::kExclusive;
+constexpr auto kShareMode = RelationLockMode::kShare;
+constexpr auto kWait = WaitPolicy::kBlock, kTry = WaitPolicy::kSkipLocked;
+constexpr auto kForSession = LockDuration::kSession, kForTransaction = LockDuration::kTransaction;
+
+constexpr auto kLock = advisory_lock<kExclusiveMode, kForSession, kWait>;
+constexpr auto kLockShared = advisory_lock<kShareMode, kForSession, kWait>;
+constexpr auto kXactLock = advisory_lock<kExclusiveMode, kForTransaction, kWait>;
+constexpr auto kXactLockShared = advisory_lock<kShareMode, kForTransaction, kWait>;
+constexpr auto kTryLock = advisory_lock<kExclusiveMode, kForSession, kTry>;
+constexpr auto kTryLockShared = advisory_lock<kShareMode, kForSession, kTry>;
+constexpr auto kTryXactLock = advisory_lock<kExclusiveMode, kForTransaction, kTry>;
+constexpr auto kTryXactLockShared = advisory_lock<kShareMode, kForTransaction, kTry>;
+
+constexpr FunctionSpec kAdvisoryLocks[] = {
+    volatile_call<kLock>(2880, "pg_advisory_lock(bigint) -> void"),
+    volatile_call<kLock>(2886, "pg_advisory_lock(integer, integer) -> void"),
+    volatile_call<kLockShared>(2881, "pg_advisory_lock_shared(bigint) -> void"),
+    volatile_call<kLockShared>(2887, "pg_advisory_lock_shared(integer, integer) -> void"),
+    volatile_call<advisory_unlock<kExclusiveMode>>(2884, "pg_advisory_unlock(bigint) -> boolean"),
+    volatile_call<advisory_unlock<kExclusiveMode>>(
+        2890, "pg_advisory_unlock(integer, integer) -> boolean"),
+    volatile_call<advisory_unlock_all>(2892, "pg_advisory_unlock_all() -> void"),
+    volatile_call<advisory_unlock<kShareMode>>(2885,
+                                               "pg_advisory_unlock_shared(bigint) -> boolean"),
+    volatile_call<advisory_unlock<kShareMode>>(
+        2891, "pg_advisory_unlock_shared(integer, integer) -> boolean"),
+    volatile_call<kXactLock>(3089, "pg_advisory_xact_lock(bigint) -> void"),
+    volatile_call<kXactLock>(3093, "pg_advisory_xact_lock(integer, integer) -> void"),
+    volatile_call<kXactLockShared>(3090, "pg_advisory_xact_lock_shared(bigint) -> void"),
+    volatile_call<kXactLockShared>(3094, "pg_advisory_xact_lock_shared(integer, integer) -> void"),
+    volatile_call<kTryLock>(2882, "pg_try_advisory_lock(bigint) -> boolean"),
+    volatile_call<kTryLock>(2888, "pg_try_advisory_lock(integer, integer) -> boolean"),
+    volatile_call<kTryLockShared>(2883, "pg_try_advisory_lock_shared(bigint) -> boolean"),
+    volatile_call<kTryLockShared>(2889, "pg_try_advisory_lock_shared(integer, integer) -> boolean"),
+    volatile_call<kTryXactLock>(3091, "pg_try_advisory_xact_lock(bigint) -> boolean"),
+    volatile_call<kTryXactLock>(3095, "pg_try_advisory_xact_lock(integer, integer) -> boolean"),
+    volatile_call<kTryXactLockShared>(3092, "pg_try_advisory_xact_lock_shared(bigint) -> boolean"),
+    volatile_call<kTryXactLockShared>(
+        3096, "pg_try_advisory_xact_lock_shared(integer, integer) -> boolean"),
+};
+
+}  // namespace
 
 Feature advisory_locks_feature() {
-    return {.functions = {advisory_lock_calls()}};
+    return {.functions = {kAdvisoryLocks}};
 }
 
 }  // namespace aerolith

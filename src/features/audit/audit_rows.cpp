@@ -1,5 +1,5 @@
-#include "features/audit/audit_rows.h"
-
+#include "features/audit/audit_record.h"
+#include "features/ledger/ledger_access.h"
 #include "functions/registry.h"
 #include "replication/ledger/audit_index.h"
 #include "replication/ledger/ledger_checkpoint.h"
@@ -43,8 +43,8 @@ class CommittedChanges {
     std::map<std::uint64_t, std::uint64_t> marked_;
 };
 
-}  // namespace
-
+/// Produces the rows of aerolith.audit_records(). Needs 8 bytes of memory for each committed change.
+/// The optional argument restricts them to those with that object_id.
 Status list_audit_records(std::span<const Value> arguments, SessionContext& session,
                           SessionTransaction& transaction, LedgerResult& result) {
     TRY(transaction.check_not_in_past("read the audit log"));
@@ -80,8 +80,6 @@ Status list_audit_records(std::span<const Value> arguments, SessionContext& sess
     if (arguments.empty()) return ledger.scan({kAuditLedgerTable}, add);
     return scan_audit_records_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), ledger, add);
 }
-
-namespace {
 
 // The indexes are the field numbers that append_audit_record() writes.
 constexpr std::pair<std::string_view, Oid> kAuditRecordColumns[] = {

@@ -198,6 +198,21 @@ Result<std::string> with_audit(const ast::Statement& statement, std::string_view
     return tag;
 }
 
+Status audit_role_change(std::string_view command, const RoleDescriptor& role,
+                         std::string_view detail, SessionAudit& audit) {
+    if (!TRY(audit.settings())->classes.has(AuditClass::kRole)) return {};
+    const std::uint64_t change = audit.new_change();
+    TRY(audit.write({{.kind = AuditClass::kRole,
+                      .command = std::string(command),
+                      .object_type = "role",
+                      .object_name = role.name,
+                      .object = role.oid,
+                      .detail = std::string(detail),
+                      .change = change}}));
+    audit.note_change(change);
+    return {};
+}
+
 Status audit_setting(const SettingSpec& spec, const std::string& value, SessionAudit& audit) {
     if (!TRY(audit.settings())->classes.has(AuditClass::kMiscSet)) return {};
     return audit.write({{.kind = AuditClass::kMiscSet,

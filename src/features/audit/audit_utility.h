@@ -20,6 +20,10 @@ Result<std::string> with_audit(const ast::Statement& statement, std::string_view
                                SessionContext& session, SessionTransaction& transaction,
                                SessionAudit& audit,
                                const std::function<Result<std::string>()>& run);
+/// Records that a function is about to change a role.
+Status audit_role_change(std::string_view command, const RoleDescriptor& role,
+                         std::string_view detail, SessionAudit& audit);
+
 /// Records that a statement or set_config() is about to change a setting of the session.
 Status audit_setting(const SettingSpec& spec, const std::string& value, SessionAudit& audit);
 

@@ -1,5 +1,6 @@
 #include "session/feature.h"
 #include "extensions/extensions.h"
+#include "extensions/support/definitions.h"
 #include "features/audit/audit_access.h"
 #include "features/audit/audit_notices.h"
 #include "features/audit/audit_utility.h"
@@ -10,7 +11,6 @@
 namespace aerolith {
 
 std::span<const SetFunctionSpec> audit_sets();
-BuiltInExtension pgaudit_extension();
 
 namespace {
 
@@ -61,6 +61,10 @@ class AuditHooks final : public SessionHooks {
         if (tag.ok() && statement.kind == ast::StatementKind::kSet) TRY(audit.settings());
         return tag;
     }
+    Status before_role_change(std::string_view command, const RoleDescriptor& role,
+                              std::string_view detail) override {
+        return audit.is_on() ? audit_role_change(command, role, detail, audit) : Status();
+    }
     Status before_drop_database(const DatabaseDescriptor& database) override {
         return record_ledger_drop(database, session_, audit);
     }
@@ -89,16 +93,20 @@ class AuditHooks final : public SessionHooks {
     SessionTransaction& transaction_;
 };
 
+/// The audit log is built in (docs/guides/audit.md). The extension has no objects; it lets scripts and dumps
+/// create it.
+BuiltInExtension pgaudit_extension() {
+    BuiltInExtension extension{"pgaudit", "1.7", "audit log, configured by the pgaudit settings"};
+    extension.trusted = false;
+    return extension;
+}
+
 Status check_audit_setting(std::string_view name, std::string_view value) {
     if (name == "pgaudit.log") TRY(AuditClasses::parse(value));
     return {};
 }
 
 }  // namespace
-
-SessionAudit& audit_of(SessionFeatures& features) {
-    return features.get<AuditHooks>().audit;
-}
 
 Feature audit_feature() {
     return {.set_functions = {audit_sets()},

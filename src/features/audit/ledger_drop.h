@@ -1,5 +1,6 @@
 #pragma once
 
+#include "features/audit/session_audit.h"
 #include "session/state/session_context.h"
 
 namespace aerolith {

@@ -10,7 +10,6 @@
 namespace aerolith {
 
 class SessionContext;
-class SessionFeatures;
 class SessionTransaction;
 
 /// The audit settings in effect for a session.
@@ -89,8 +88,5 @@ class SessionAudit {
     std::vector<Change> changes_;
     std::uint64_t last_change_ = 0;
 };
-
-/// Returns the audit state of a session.
-SessionAudit& audit_of(SessionFeatures& features);
 
 }  // namespace aerolith

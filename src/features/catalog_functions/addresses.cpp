@@ -12,22 +12,18 @@
 namespace aerolith {
 namespace {
 
+/// Returns the address of an object that its name identifies without a schema.
+ObjectAddress global_address(Oid catalog, Oid oid, std::string type, const std::string& name) {
+    return {catalog, oid, 0, std::move(type), "", name, quoted_name(name), {name}};
+}
+
 class AddressList {
   public:
     explicit AddressList(const Catalog& catalog) : catalog_(catalog), names_{catalog, {}} {}
 
     void add(const SchemaDescriptor& schema) {
-        all.push_back({kSchemaClass,
-                       schema.oid,
-                       0,
-                       "schema",
-                       "",
-                       schema.name,
-                       quoted_name(schema.name),
-                       {schema.name},
-                       {},
-                       false,
-                       schema.comment});
+        all.emplace_back(global_address(kSchemaClass, schema.oid, "schema", schema.name)).comment =
+            schema.comment;
     }
 
     void add(const RelationDescriptor& relation) {
@@ -88,32 +84,15 @@ class AddressList {
     void add(const CastDescriptor& cast) {
         const std::string source = type_name(cast.spec.source),
                           target = type_name(cast.spec.target);
-        all.push_back({cast.kCatalog,
-                       cast.oid,
-                       0,
-                       "cast",
-                       "",
-                       "",
-                       fmt::format("({} AS {})", source, target),
-                       {source},
-                       {target},
-                       false,
-                       cast.comment});
+        add_unnamed(cast, "cast", fmt::format("({} AS {})", source, target), source, target)
+            .comment = cast.comment;
     }
     void add(const TransformDescriptor& transform) {
         const std::string type = type_name(transform.type),
                           language = language_name(transform.language, catalog_);
-        all.push_back({transform.kCatalog,
-                       transform.oid,
-                       0,
-                       "transform",
-                       "",
-                       "",
-                       fmt::format("for {} on language {}", type, language),
-                       {type},
-                       {language},
-                       false,
-                       transform.comment});
+        add_unnamed(transform, "transform", fmt::format("for {} on language {}", type, language),
+                    type, language)
+            .comment = transform.comment;
     }
     void add(const EventTriggerDescriptor&) {}
     void add(const UserMappingDescriptor& mapping) {
@@ -121,22 +100,24 @@ class AddressList {
         const std::string
             user = role ? role->name : "public",
             server = catalog_.objects<ForeignServerDescriptor>().find(mapping.server)->name;
-        add_unnamed(mapping, fmt::format("{} on server {}", quoted_name(user), server), user,
-                    server);
+        add_unnamed(mapping, mapping.kWords,
+                    fmt::format("{} on server {}", quoted_name(user), server), user, server);
     }
     void add(const PublicationTableDescriptor& entry) {
         const std::string publication =
             catalog_.objects<PublicationDescriptor>().find(entry.publication)->name;
         const RelationPtr table = catalog_.relation(entry.table);
-        add_unnamed(entry, names_.relation(entry.table) + " in publication " + publication,
-                    table->name, publication);
+        add_unnamed(entry, entry.kWords,
+                    names_.relation(entry.table) + " in publication " + publication, table->name,
+                    publication);
         all.back().names.insert(all.back().names.begin(), catalog_.schema(table->schema)->name);
     }
     void add(const PublicationSchemaDescriptor& entry) {
         const std::string
             publication = catalog_.objects<PublicationDescriptor>().find(entry.publication)->name,
             schema = catalog_.schema(entry.published)->name;
-        add_unnamed(entry, schema + " in publication " + publication, schema, publication);
+        add_unnamed(entry, entry.kWords, schema + " in publication " + publication, schema,
+                    publication);
     }
     void add(const ObjectDescriptor auto& object) {
         ObjectAddress& address =
@@ -160,8 +141,7 @@ class AddressList {
     /// Adds the objects that addresses_of() does not find.
     void add_remaining(Oid database) {
         const auto add_named = [&](Oid catalog, const auto& object, const char* type) {
-            const std::string name(object.name);
-            all.push_back({catalog, object.oid, 0, type, "", name, quoted_name(name), {name}});
+            all.push_back(global_address(catalog, object.oid, type, std::string(object.name)));
         };
         for (const auto& [oid, role] : catalog_.roles()) add_named(kRoleClass, *role, "role");
         for (const auto& [oid, each] : catalog_.databases())
@@ -206,33 +186,25 @@ class AddressList {
         const SchemaDescriptor* found = catalog_.schema(object.schema);
         std::string schema = found ? found->name : "";
         if (schema.starts_with(kTemporarySchema)) schema = "pg_temp";
-        return {catalog,
-                object.oid,
-                0,
-                std::move(type),
-                schema,
-                object.name,
-                quoted_name(schema) + "." + quoted_name(object.name),
-                {schema, object.name},
-                {},
-                false,
-                object.comment};
+        return {.catalog = catalog,
+                .oid = object.oid,
+                .type = std::move(type),
+                .schema = schema,
+                .name = object.name,
+                .identity = quoted_name(schema) + "." + quoted_name(object.name),
+                .names = {schema, object.name},
+                .comment = object.comment};
     }
 
     /// Adds an object that two other objects identify.
-    void add_unnamed(const auto& object, std::string identity, const std::string& name,
-                     const std::string& argument) {
-        all.push_back({object.kCatalog,
-                       object.oid,
-                       0,
-                       std::string(object.kWords),
-                       "",
-                       "",
-                       std::move(identity),
-                       {name},
-                       {argument},
-                       false,
-                       ""});
+    ObjectAddress& add_unnamed(const auto& object, std::string_view type, std::string identity,
+                               const std::string& name, const std::string& argument) {
+        return all.emplace_back(ObjectAddress{.catalog = object.kCatalog,
+                                              .oid = object.oid,
+                                              .type = std::string(type),
+                                              .identity = std::move(identity),
+                                              .names = {name},
+                                              .arguments = {argument}});
     }
 
     void add_with_arguments(ObjectAddress address, const std::vector<Oid>& types) {
@@ -245,19 +217,16 @@ class AddressList {
     ObjectAddress& add_part(Oid catalog, Oid oid, std::string type, const std::string& name,
                             const std::string& comment) {
         const ObjectAddress& whole = all.front();
-        ObjectAddress part{catalog,
-                           oid,
-                           0,
-                           std::move(type),
-                           whole.schema,
-                           "",
-                           quoted_name(name) + " on " + whole.identity,
-                           whole.names,
-                           {},
-                           true,
-                           comment};
+        ObjectAddress part{.catalog = catalog,
+                           .oid = oid,
+                           .type = std::move(type),
+                           .schema = whole.schema,
+                           .identity = quoted_name(name) + " on " + whole.identity,
+                           .names = whole.names,
+                           .is_part = true,
+                           .comment = comment,
+                           .whole = whole.oid};
         part.names.push_back(name);
-        part.whole = whole.oid;
         return all.emplace_back(std::move(part));
     }
 
@@ -266,18 +235,14 @@ class AddressList {
         const ObjectAddress& whole = all.front();
         const bool is_array = type_info(oid).category == 'A';
         const std::string identity = whole.identity + (is_array ? "[]" : "");
-        ObjectAddress part{TypeDescriptor::kCatalog,
-                           oid,
-                           0,
-                           "type",
-                           whole.schema,
-                           (is_array ? "_" : "") + whole.name,
-                           identity,
-                           {identity},
-                           {},
-                           true,
-                           ""};
-        all.push_back(std::move(part));
+        all.push_back({.catalog = TypeDescriptor::kCatalog,
+                       .oid = oid,
+                       .type = "type",
+                       .schema = whole.schema,
+                       .name = (is_array ? "_" : "") + whole.name,
+                       .identity = identity,
+                       .names = {identity},
+                       .is_part = true});
     }
 
     const Catalog& catalog_;
@@ -298,11 +263,8 @@ std::vector<ObjectAddress> extension_addresses(Oid database, const Catalog& cata
     std::vector<ObjectAddress> all;
     const auto found = catalog.databases().find(database);
     if (found == catalog.databases().end()) return all;
-    for (const ExtensionDescriptor& each : found->second->extensions) {
-        const std::string& name = each.name;
-        all.push_back(
-            {kExtensionClass, each.oid, 0, "extension", "", name, quoted_name(name), {name}});
-    }
+    for (const ExtensionDescriptor& each : found->second->extensions)
+        all.push_back(global_address(kExtensionClass, each.oid, "extension", each.name));
     return all;
 }
 

@@ -1,14 +1,13 @@
 #include "executor/rows/change_capture.h"
+#include "replication/watches/changed_rows.h"
 #include "session/session_function.h"
 #include "session/state/stream_access.h"
 
 namespace aerolith {
 namespace {
 
-Result<Value> end_of_change_stream(CatalogView& session, const std::vector<Value>&) {
-    constexpr Oid kLsnType = 3220;
-    return Value::of<std::int64_t>(
-        {kLsnType}, static_cast<std::int64_t>(end_lsn(session.storage().transactions().visible())));
+Result<Value> end_of_change_stream(CatalogView& session) {
+    return lsn_value(end_lsn(session.storage().transactions().visible()));
 }
 
 /// Implements pg_logical_emit_message(). A non-transactional message commits at once, and so is always flushed.
@@ -17,7 +16,7 @@ Result<Value> emit_logical_message(SessionContext& session, const std::vector<Va
     const auto content = arguments[2].as<std::string_view>();
     if (arguments[0].as<bool>()) {
         TRY(capture_message(prefix, content, session.transaction()));
-        return end_of_change_stream(session, {});
+        return end_of_change_stream(session);
     }
     TransactionManager& transactions = session.storage().transactions();
     const auto separate =
@@ -28,7 +27,7 @@ Result<Value> emit_logical_message(SessionContext& session, const std::vector<Va
     transaction->change_log().flags = ChangeHead::kNotTransactional;
     TRY(capture_message(prefix, content, *transaction));
     TRY(transaction->commit());
-    return end_of_change_stream(session, {});
+    return end_of_change_stream(session);
 }
 
 /// Implements pg_stat_reset_replication_slot(). NULL stands for all slots.
@@ -47,17 +46,28 @@ Result<Value> reset_slot_statistics(SessionContext& session, const std::vector<V
                  wanted.as<std::string_view>());
 }
 
+Result<std::unique_ptr<SetSource>> watched_rows(std::span<const Value> arguments,
+                                                CatalogView& session) {
+    return open_changed_rows(arguments, session.catalog());
+}
+
+constexpr SetFunctionSpec kChangeStreamSets[] = {
+    {.oid = 15590,
+     .signature = "aerolith_changed_rows(oid, text) -> setof record",
+     .summary = "Returns the changed rows that a watch is examining.",
+     .volatility = Volatility::kVolatile,
+     .takes_definitions = true,
+     .open = open_in_session<watched_rows>},
+};
+
 constexpr FunctionSpec kChangeStreamCalls[] = {
-    volatile_(internal(2849, "pg_current_wal_lsn() -> pg_lsn",
-                       strict_session_kernel<end_of_change_stream>)),
-    volatile_(internal(3577, "pg_logical_emit_message(boolean, text, text) -> pg_lsn",
-                       strict_session_kernel<emit_logical_message>)),
-    volatile_(internal(3578, "pg_logical_emit_message(boolean, text, bytea) -> pg_lsn",
-                       strict_session_kernel<emit_logical_message>)),
-    volatile_(internal(3330, "pg_current_wal_flush_lsn() -> pg_lsn",
-                       strict_session_kernel<end_of_change_stream>)),
-    volatile_(internal(2852, "pg_current_wal_insert_lsn() -> pg_lsn",
-                       strict_session_kernel<end_of_change_stream>)),
+    volatile_call<end_of_change_stream>(2849, "pg_current_wal_lsn() -> pg_lsn"),
+    volatile_call<emit_logical_message>(3577,
+                                        "pg_logical_emit_message(boolean, text, text) -> pg_lsn"),
+    volatile_call<emit_logical_message>(3578,
+                                        "pg_logical_emit_message(boolean, text, bytea) -> pg_lsn"),
+    volatile_call<end_of_change_stream>(3330, "pg_current_wal_flush_lsn() -> pg_lsn"),
+    volatile_call<end_of_change_stream>(2852, "pg_current_wal_insert_lsn() -> pg_lsn"),
     volatile_(on_null(internal(6170, "pg_stat_reset_replication_slot(text) -> void",
                                session_kernel<reset_slot_statistics>))),
 };
@@ -66,6 +76,10 @@ constexpr FunctionSpec kChangeStreamCalls[] = {
 
 std::span<const FunctionSpec> change_stream_calls() {
     return kChangeStreamCalls;
+}
+
+std::span<const SetFunctionSpec> change_stream_sets() {
+    return kChangeStreamSets;
 }
 
 }  // namespace aerolith

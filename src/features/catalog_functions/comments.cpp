@@ -31,14 +31,14 @@ Value find_comment(CatalogView& session, const std::vector<Value>& arguments, bo
                    std::int32_t column, std::string_view catalog_name) {
     const VirtualTable* table = VirtualTables::find("pg_catalog", catalog_name);
     const Oid wanted = table ? table->oid : kInvalidOid;
-    auto object = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    auto object = oid_at(arguments, 0);
     for (const CommentRow& row :
          std::ranges::equal_range(sorted_comments(session.catalog(), session.database(), shared),
                                   object, {}, &CommentRow::object)) {
         bool in_class = catalog_name.empty() || row.class_oid == wanted;
         if (in_class && row.column == column) return Value::text(row.text);
     }
-    return Value::null({type_oid::kText});
+    return no_text();
 }
 
 std::string_view catalog_argument(const std::vector<Value>& arguments) {
@@ -54,10 +54,9 @@ Result<Value> object_description(CatalogView& session, const std::vector<Value>&
         return found && !found->comment.empty() ? Value::text(found->comment) : no_text();
     }
     if (catalog_argument(arguments) == "pg_largeobject") {
-        const auto object = TRY(LargeObjectStore(session).find(
-            session.transaction().snapshot(), static_cast<Oid>(arguments[0].as<std::int32_t>())));
-        return object && !object->comment.empty() ? Value::text(object->comment)
-                                                  : Value::null({type_oid::kText});
+        const auto object = TRY(
+            LargeObjectStore(session).find(session.transaction().snapshot(), oid_at(arguments, 0)));
+        return object && !object->comment.empty() ? Value::text(object->comment) : no_text();
     }
     return find_comment(session, arguments, false, 0, catalog_argument(arguments));
 }
@@ -71,14 +70,10 @@ Result<Value> column_description(CatalogView& session, const std::vector<Value>&
 }
 
 constexpr FunctionSpec kCommentFunctions[] = {
-    stable(internal(1216, "col_description(oid, integer) -> text",
-                    strict_session_kernel<column_description>)),
-    stable(internal(1215, "obj_description(oid, name) -> text",
-                    strict_session_kernel<object_description>)),
-    stable(
-        internal(1348, "obj_description(oid) -> text", strict_session_kernel<object_description>)),
-    stable(internal(1993, "shobj_description(oid, name) -> text",
-                    strict_session_kernel<shared_description>)),
+    stable_call<column_description>(1216, "col_description(oid, integer) -> text"),
+    stable_call<object_description>(1215, "obj_description(oid, name) -> text"),
+    stable_call<object_description>(1348, "obj_description(oid) -> text"),
+    stable_call<shared_description>(1993, "shobj_description(oid, name) -> text"),
 };
 
 }  // namespace

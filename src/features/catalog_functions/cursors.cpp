@@ -20,7 +20,7 @@ bool is_descendant_of(Oid table, Oid ancestor, const Catalog& catalog) {
 Result<Value> current_place(CatalogView& session, Portals& portals,
                             const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
-    const auto table = static_cast<Oid>(arguments[1].as<std::int32_t>());
+    const auto table = oid_at(arguments, 1);
     const Portal& portal = *TRY(portals.find(name));
     const Prepared& query = *portal.statement;
     auto refuse = [&](std::string_view why) {
@@ -60,9 +60,9 @@ Result<Value> current_place(CatalogView& session, Portals& portals,
 }
 
 constexpr FunctionSpec kCursorCalls[] = {
-    stable(internal(
-        15610, "aerolith.current_of(text, oid) -> tid", strict_session_kernel<current_place>,
-        "Row ID of the table row on which a cursor is positioned; implements WHERE CURRENT OF.")),
+    stable_call<current_place>(
+        15610, "aerolith.current_of(text, oid) -> tid",
+        "Row ID of the table row on which a cursor is positioned; implements WHERE CURRENT OF."),
 };
 
 }  // namespace

@@ -234,14 +234,13 @@ Result<Value> get_serial_sequence(CatalogView& session, const std::vector<Value>
 }
 
 Result<Value> get_rule_definition(CatalogView& session, const std::vector<Value>& arguments) {
+    const bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
     for (const auto& [oid, table] : session.catalog().relations())
         for (const RuleDescriptor& rule : table->rules)
             if (rule.oid == oid_at(arguments, 0))
-                return Value::text(TRY(rule_definition(
-                    session, *table, rule, arguments.size() > 1 && arguments[1].as<bool>())));
+                return Value::text(TRY(rule_definition(session, *table, rule, pretty)));
     const RelationPtr view = session.catalog().relation(oid_at(arguments, 0) ^ rule_of_view(0));
     if (view && view->has_query()) {
-        const bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
         const CatalogNames names{session.catalog(),
                                  pretty ? session.search_path() : std::vector<Oid>{}};
         const std::string query = TRY(shown_view(session, *view, pretty));
@@ -312,44 +311,26 @@ Result<Value> get_statistics_expressions(CatalogView& session,
 }
 
 constexpr FunctionSpec kDefinitionFunctions[] = {
-    stable(internal(1387, "pg_get_constraintdef(oid) -> text",
-                    strict_session_kernel<get_constraint_definition>)),
-    stable(internal(2508, "pg_get_constraintdef(oid, boolean) -> text",
-                    strict_session_kernel<get_constraint_definition>)),
-    stable(internal(1716, "pg_get_expr(pg_node_tree, oid) -> text",
-                    strict_session_kernel<get_expression>)),
-    stable(internal(2509, "pg_get_expr(pg_node_tree, oid, boolean) -> text",
-                    strict_session_kernel<get_expression>)),
-    stable(internal(1643, "pg_get_indexdef(oid) -> text",
-                    strict_session_kernel<get_index_definition>)),
-    stable(internal(2507, "pg_get_indexdef(oid, integer, boolean) -> text",
-                    strict_session_kernel<get_index_definition>)),
-    stable(internal(3408, "pg_get_partition_constraintdef(oid) -> text",
-                    strict_session_kernel<get_partition_condition>)),
-    stable(
-        internal(3352, "pg_get_partkeydef(oid) -> text", strict_session_kernel<get_partition_key>)),
-    stable(
-        internal(1573, "pg_get_ruledef(oid) -> text", strict_session_kernel<get_rule_definition>)),
-    stable(internal(2504, "pg_get_ruledef(oid, boolean) -> text",
-                    strict_session_kernel<get_rule_definition>)),
-    stable(internal(1665, "pg_get_serial_sequence(text, text) -> text",
-                    strict_session_kernel<get_serial_sequence>)),
-    stable(internal(3415, "pg_get_statisticsobjdef(oid) -> text",
-                    strict_session_kernel<get_statistics_definition>)),
-    stable(internal(6173, "pg_get_statisticsobjdef_expressions(oid) -> text[]",
-                    strict_session_kernel<get_statistics_expressions>)),
-    stable(internal(6174, "pg_get_statisticsobjdef_columns(oid) -> text",
-                    strict_session_kernel<get_statistics_columns>)),
-    stable(
-        internal(1640, "pg_get_viewdef(text) -> text", strict_session_kernel<get_view_definition>)),
-    stable(
-        internal(1641, "pg_get_viewdef(oid) -> text", strict_session_kernel<get_view_definition>)),
-    stable(internal(2505, "pg_get_viewdef(text, boolean) -> text",
-                    strict_session_kernel<get_view_definition>)),
-    stable(internal(2506, "pg_get_viewdef(oid, boolean) -> text",
-                    strict_session_kernel<get_view_definition>)),
-    stable(internal(3159, "pg_get_viewdef(oid, integer) -> text",
-                    strict_session_kernel<get_view_definition>)),
+    stable_call<get_constraint_definition>(1387, "pg_get_constraintdef(oid) -> text"),
+    stable_call<get_constraint_definition>(2508, "pg_get_constraintdef(oid, boolean) -> text"),
+    stable_call<get_expression>(1716, "pg_get_expr(pg_node_tree, oid) -> text"),
+    stable_call<get_expression>(2509, "pg_get_expr(pg_node_tree, oid, boolean) -> text"),
+    stable_call<get_index_definition>(1643, "pg_get_indexdef(oid) -> text"),
+    stable_call<get_index_definition>(2507, "pg_get_indexdef(oid, integer, boolean) -> text"),
+    stable_call<get_partition_condition>(3408, "pg_get_partition_constraintdef(oid) -> text"),
+    stable_call<get_partition_key>(3352, "pg_get_partkeydef(oid) -> text"),
+    stable_call<get_rule_definition>(1573, "pg_get_ruledef(oid) -> text"),
+    stable_call<get_rule_definition>(2504, "pg_get_ruledef(oid, boolean) -> text"),
+    stable_call<get_serial_sequence>(1665, "pg_get_serial_sequence(text, text) -> text"),
+    stable_call<get_statistics_definition>(3415, "pg_get_statisticsobjdef(oid) -> text"),
+    stable_call<get_statistics_expressions>(6173,
+                                            "pg_get_statisticsobjdef_expressions(oid) -> text[]"),
+    stable_call<get_statistics_columns>(6174, "pg_get_statisticsobjdef_columns(oid) -> text"),
+    stable_call<get_view_definition>(1640, "pg_get_viewdef(text) -> text"),
+    stable_call<get_view_definition>(1641, "pg_get_viewdef(oid) -> text"),
+    stable_call<get_view_definition>(2505, "pg_get_viewdef(text, boolean) -> text"),
+    stable_call<get_view_definition>(2506, "pg_get_viewdef(oid, boolean) -> text"),
+    stable_call<get_view_definition>(3159, "pg_get_viewdef(oid, integer) -> text"),
 };
 
 }  // namespace

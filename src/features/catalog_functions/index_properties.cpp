@@ -76,12 +76,10 @@ Result<Value> method_property(const std::vector<Value>& arguments) {
 }
 
 constexpr FunctionSpec kIndexFunctions[] = {
-    stable(internal(638, "pg_index_column_has_property(regclass, integer, text) -> boolean",
-                    strict_session_kernel<column_property>)),
-    stable(internal(637, "pg_index_has_property(regclass, text) -> boolean",
-                    strict_session_kernel<index_property>)),
-    stable(internal(636, "pg_indexam_has_property(oid, text) -> boolean",
-                    strict_session_kernel<method_property>)),
+    stable_call<column_property>(
+        638, "pg_index_column_has_property(regclass, integer, text) -> boolean"),
+    stable_call<index_property>(637, "pg_index_has_property(regclass, text) -> boolean"),
+    stable_call<method_property>(636, "pg_indexam_has_property(oid, text) -> boolean"),
 };
 
 }  // namespace

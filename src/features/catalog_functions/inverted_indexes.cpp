@@ -1,5 +1,3 @@
-#include "features/catalog_functions/inverted_indexes.h"
-
 #include "catalog/index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/indexes/inverted_build.h"
@@ -51,28 +49,6 @@ constexpr FunctionSpec kInvertedIndexCalls[] = {
 };
 
 }  // namespace
-
-Status check_indexes(SessionContext& session) {
-    auto is_checked = [](const IndexDescriptor& index) {
-        return index.valid && kind_of(index).check;
-    };
-    const CatalogPtr catalog = session.catalog_state().current();
-    Transaction& transaction = session.transaction();
-    for (const auto& [oid, known] : catalog->relations()) {
-        if (known->temporary || known->partition_key ||
-            std::ranges::none_of(known->indexes, is_checked))
-            continue;
-        // Lock each table only while it is being checked.
-        const SavepointId before = transaction.savepoint();
-        TRY(transaction.lock_relation(oid, RelationLockMode::kAccessShare));
-        const RelationPtr table = TRY(session.catalog_state().newest_relation(oid));
-        for (std::size_t i = 0; table && i < table->indexes.size(); ++i)
-            if (is_checked(table->indexes[i]))
-                TRY(kind_of(table->indexes[i]).check(table, table->indexes[i], session));
-        transaction.undo_statement(before);
-    }
-    return {};
-}
 
 std::span<const FunctionSpec> inverted_index_calls() {
     return kInvertedIndexCalls;

@@ -15,7 +15,7 @@ template <Oid type>
 Result<Value> look_up(CatalogView& session, const std::vector<Value>& arguments) {
     Result<Oid> found =
         ObjectNames::of(session.format())->find(type, arguments[0].as<std::string_view>());
-    if (found.ok()) return Value::of<std::int32_t>({type}, static_cast<std::int32_t>(*found));
+    if (found.ok()) return oid_value(*found, type);
     const SqlState why = found.error().state();
     if (why == SqlState::kInvalidName || why == SqlState::kInvalidTextRepresentation ||
         why == SqlState::kSyntaxError || why == SqlState::kFeatureNotSupported ||
@@ -46,8 +46,7 @@ Result<Value> relation_is_publishable(CatalogView& session, const std::vector<Va
 /// Returns PostgreSQL's bit mask: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
 Result<std::int32_t> change_bits(CatalogView& session, const std::vector<Value>& arguments,
                                  std::int16_t column) {
-    const RelationPtr relation =
-        session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    const RelationPtr relation = session.catalog().relation(oid_at(arguments, 0));
     if (!relation) return 0;
     const std::uint8_t events = TRY(updatable_events(*relation, column, arguments.back().as<bool>(),
                                                      session.bind_environment()));
@@ -68,14 +67,13 @@ Result<Value> column_is_updatable(CatalogView& session, const std::vector<Value>
 }
 
 Result<Value> replica_identity_index(CatalogView& session, const std::vector<Value>& arguments) {
-    RelationPtr relation =
-        session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    RelationPtr relation = session.catalog().relation(oid_at(arguments, 0));
     const IndexDescriptor* index = nullptr;
     if (relation && relation->replica_identity == 0) index = relation->primary_key();
     if (relation && relation->replica_identity == 'i')
         index = session.catalog().index(relation->identity_index).index;
     if (!index) return Value::null({type_oid::kRegclass});
-    return Value::of<std::int32_t>({type_oid::kRegclass}, static_cast<std::int32_t>(index->oid));
+    return oid_value(index->oid, type_oid::kRegclass);
 }
 
 Result<Value> is_other_temp_schema(CatalogView& session, const std::vector<Value>& arguments) {
@@ -99,7 +97,7 @@ Value version_or_null(const Collation* collation) {
 }
 
 Result<Value> collation_actual_version(CatalogView& session, const std::vector<Value>& arguments) {
-    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto oid = oid_at(arguments, 0);
     if (const auto own = session.catalog().objects<CollationDescriptor>().find(oid))
         return version_or_null(find_collation(own->key()));
     const std::span<const Collation> all = all_collations();
@@ -112,7 +110,7 @@ Result<Value> collation_actual_version(CatalogView& session, const std::vector<V
 
 Result<Value> database_collation_version(CatalogView& session,
                                          const std::vector<Value>& arguments) {
-    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto oid = oid_at(arguments, 0);
     const auto found = session.catalog().databases().find(oid);
     if (found == session.catalog().databases().end())
         return error(SqlState::kUndefinedObject, "database with OID {} does not exist", oid);
@@ -121,50 +119,34 @@ Result<Value> database_collation_version(CatalogView& session,
 }
 
 constexpr FunctionSpec kLookupFunctions[] = {
-    stable(internal(1039, "getdatabaseencoding() -> name",
-                    strict_session_kernel<database_encoding_name>)),
-    stable(internal(1264, "pg_char_to_encoding(name) -> integer",
-                    strict_session_kernel<encoding_number>)),
-    stable(internal(3843, "pg_column_is_updatable(regclass, smallint, boolean) -> boolean",
-                    strict_session_kernel<column_is_updatable>)),
-    stable(internal(1597, "pg_encoding_to_char(integer) -> name",
-                    strict_session_kernel<encoding_name>)),
-    stable(internal(6120, "pg_get_replica_identity_index(regclass) -> regclass",
-                    strict_session_kernel<replica_identity_index>)),
-    stable(internal(2855, "pg_is_other_temp_schema(oid) -> boolean",
-                    strict_session_kernel<is_other_temp_schema>)),
-    stable(internal(6121, "pg_relation_is_publishable(regclass) -> boolean",
-                    strict_session_kernel<relation_is_publishable>)),
-    stable(internal(3842, "pg_relation_is_updatable(regclass, boolean) -> integer",
-                    strict_session_kernel<relation_is_updatable>)),
-    stable(internal(3495, "to_regclass(text) -> regclass",
-                    strict_session_kernel<look_up<type_oid::kRegclass>>)),
-    stable(internal(4086, "to_regnamespace(text) -> regnamespace",
-                    strict_session_kernel<look_up<type_oid::kRegnamespace>>)),
-    stable(internal(3492, "to_regoper(text) -> regoper",
-                    strict_session_kernel<look_up<type_oid::kRegoper>>)),
-    stable(internal(3494, "to_regproc(text) -> regproc",
-                    strict_session_kernel<look_up<type_oid::kRegproc>>)),
-    stable(internal(3479, "to_regprocedure(text) -> regprocedure",
-                    strict_session_kernel<look_up<type_oid::kRegprocedure>>)),
-    stable(internal(4093, "to_regrole(text) -> regrole",
-                    strict_session_kernel<look_up<type_oid::kRegrole>>)),
-    stable(internal(3493, "to_regtype(text) -> regtype",
-                    strict_session_kernel<look_up<type_oid::kRegtype>>)),
-    stable(internal(3476, "to_regoperator(text) -> regoperator",
-                    strict_session_kernel<look_up<2204>>)),
-    stable(internal(4195, "to_regcollation(text) -> regcollation",
-                    strict_session_kernel<look_up<4191>>)),
-    volatile_(function(3448, "pg_collation_actual_version(oid) -> text",
-                       strict_session_kernel<collation_actual_version>,
-                       "This server's version of a collation.")),
-    volatile_(function(6249, "pg_database_collation_actual_version(oid) -> text",
-                       strict_session_kernel<database_collation_version>,
-                       "This server's version of a database's default collation.")),
-    stable(function(15801, "to_regtypemod(text) -> integer",
-                    strict_session_kernel<look_up_type_modifier>,
-                    "Type modifier in a type name, or -1 if it has none.",
-                    {"SELECT to_regtypemod('varchar(8)')", "12"})),
+    stable_call<database_encoding_name>(1039, "getdatabaseencoding() -> name"),
+    stable_call<encoding_number>(1264, "pg_char_to_encoding(name) -> integer"),
+    stable_call<column_is_updatable>(
+        3843, "pg_column_is_updatable(regclass, smallint, boolean) -> boolean"),
+    stable_call<encoding_name>(1597, "pg_encoding_to_char(integer) -> name"),
+    stable_call<replica_identity_index>(6120,
+                                        "pg_get_replica_identity_index(regclass) -> regclass"),
+    stable_call<is_other_temp_schema>(2855, "pg_is_other_temp_schema(oid) -> boolean"),
+    stable_call<relation_is_publishable>(6121, "pg_relation_is_publishable(regclass) -> boolean"),
+    stable_call<relation_is_updatable>(3842,
+                                       "pg_relation_is_updatable(regclass, boolean) -> integer"),
+    stable_call<look_up<type_oid::kRegclass>>(3495, "to_regclass(text) -> regclass"),
+    stable_call<look_up<type_oid::kRegnamespace>>(4086, "to_regnamespace(text) -> regnamespace"),
+    stable_call<look_up<type_oid::kRegoper>>(3492, "to_regoper(text) -> regoper"),
+    stable_call<look_up<type_oid::kRegproc>>(3494, "to_regproc(text) -> regproc"),
+    stable_call<look_up<type_oid::kRegprocedure>>(3479, "to_regprocedure(text) -> regprocedure"),
+    stable_call<look_up<type_oid::kRegrole>>(4093, "to_regrole(text) -> regrole"),
+    stable_call<look_up<type_oid::kRegtype>>(3493, "to_regtype(text) -> regtype"),
+    stable_call<look_up<2204>>(3476, "to_regoperator(text) -> regoperator"),
+    stable_call<look_up<4191>>(4195, "to_regcollation(text) -> regcollation"),
+    volatile_call<collation_actual_version>(3448, "pg_collation_actual_version(oid) -> text",
+                                            "This server's version of a collation."),
+    volatile_call<database_collation_version>(
+        6249, "pg_database_collation_actual_version(oid) -> text",
+        "This server's version of a database's default collation."),
+    stable_call<look_up_type_modifier>(15801, "to_regtypemod(text) -> integer",
+                                       "Type modifier in a type name, or -1 if it has none.",
+                                       {"SELECT to_regtypemod('varchar(8)')", "12"}),
 };
 
 }  // namespace

@@ -50,7 +50,7 @@ std::int64_t index_bytes(CatalogView& session, const RelationDescriptor& table) 
 /// Returns NULL if the OID is not a relation, and 0 for system tables, which are computed when read.
 template <bool with_rows, bool with_indexes>
 Result<Value> relation_size(CatalogView& session, const std::vector<Value>& arguments) {
-    Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    Oid oid = oid_at(arguments, 0);
     if (RelationPtr table = session.catalog().relation(oid)) {
         return Value::int8((with_rows ? table_bytes(session, *table) : 0) +
                            (with_indexes ? index_bytes(session, *table) : 0));
@@ -136,7 +136,7 @@ Result<Value> tablespace_size(SessionContext& session, const std::vector<Value>&
 }
 
 Result<Value> relation_filenode(CatalogView& session, const std::vector<Value>& arguments) {
-    Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    Oid oid = oid_at(arguments, 0);
     Oid node = kInvalidOid;
     if (const RelationPtr relation = session.catalog().relation(oid))
         node = file_node(*relation);
@@ -146,7 +146,7 @@ Result<Value> relation_filenode(CatalogView& session, const std::vector<Value>& 
              toast && !toast.is_index)
         node = oid;
     if (node == kInvalidOid) return Value::null({type_oid::kOid});
-    return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(node));
+    return oid_value(node);
 }
 
 /// Returns the sessions that block this one by holding a lock or by being ahead in its wait queue.
@@ -188,12 +188,11 @@ Result<Value> is_blocked_by(CatalogView& session, const std::vector<Value>& argu
 }
 
 Result<Value> start_time(Instance::Parts& node) {
-    return Value::of<std::int64_t>({type_oid::kTimestamptz}, node.start_time - kUnixMicrosAt2000);
+    return unix_time_value(node.start_time);
 }
 
 Result<Value> load_time(Instance::Parts& node) {
-    return Value::of<std::int64_t>({type_oid::kTimestamptz},
-                                   node.setting_files->loaded_at() - kUnixMicrosAt2000);
+    return unix_time_value(node.setting_files->loaded_at());
 }
 
 Result<Value> running_query(BackendProcess& process) {
@@ -222,7 +221,7 @@ Result<Value> connection_port(BackendProcess& process) {
     const int number = process.options.*port;
     return number < 0 ? Value::null({type_oid::kInt4}) : Value::int4(number);
 }
-Result<Value> system_user(SessionContext& session, const std::vector<Value>&) {
+Result<Value> system_user(SessionContext& session) {
     const std::string& identity = session.process().options.system_user;
     return identity.empty() ? no_text() : Value::text(identity);
 }
@@ -238,8 +237,7 @@ Result<Value> connection_address(SessionContext& session) {
 /// Returns 0 if the session has no temporary schema yet.
 Result<Value> my_temp_schema(CatalogView& session) {
     const SchemaDescriptor* schema = session.catalog().find_schema(session.temporary_schema_name());
-    return Value::of<std::int32_t>({type_oid::kOid},
-                                   schema ? static_cast<std::int32_t>(schema->oid) : 0);
+    return oid_value(schema ? schema->oid : kInvalidOid);
 }
 Result<Value> is_false() {
     return Value::boolean(false);
@@ -266,17 +264,13 @@ Result<Value> reload_configuration(SessionContext& session) {
     if (reload) reload();
     return Value::boolean(reload != nullptr);
 }
-/// Does nothing: log files are rotated only by size.
-Result<Value> rotate_log() {
-    return Value::boolean(false);
-}
 Result<Value> tablespace_location(CatalogView& session, const std::vector<Value>& arguments) {
     const auto tablespace =
         session.catalog().objects<TablespaceDescriptor>().find(oid_at(arguments, 0));
     return Value::text(tablespace ? tablespace->location : "");
 }
 
-Result<Value> export_snapshot(SessionTransaction& transaction, const std::vector<Value>&) {
+Result<Value> export_own_snapshot(SessionTransaction& transaction) {
     return Value::text(TRY(export_snapshot(transaction)));
 }
 
@@ -289,9 +283,10 @@ Result<Value> extension_config_dump(StatementContext& session,
 
 constexpr FunctionSpec kNodeFunctions[] = {
     volatile_(on_null(internal(817, "current_query() -> text", session_kernel<running_query>))),
-    stable(function(15860, "system_user() -> text", session_kernel<system_user>,
-                    "Authentication method and identity of the client, or NULL if it was not "
-                    "authenticated.")),
+    stable_call<system_user>(
+        15860, "system_user() -> text",
+        "Authentication method and identity of the client, or NULL if it was not "
+        "authenticated."),
     stable(on_null(internal(2196, "inet_client_addr() -> inet",
                             session_kernel<connection_address<&SessionOptions::client_address>>))),
     stable(on_null(internal(2198, "inet_server_addr() -> inet",
@@ -300,59 +295,41 @@ constexpr FunctionSpec kNodeFunctions[] = {
                             session_kernel<connection_port<&SessionOptions::client_port>>))),
     stable(on_null(internal(2199, "inet_server_port() -> integer",
                             session_kernel<connection_port<&SessionOptions::server_port>>))),
-    volatile_(internal(2561, "pg_blocking_pids(integer) -> integer[]",
-                       strict_session_kernel<blocking_sessions>)),
-    volatile_(internal(3378, "pg_isolation_test_session_is_blocked(integer, integer[]) -> boolean",
-                       strict_session_kernel<is_blocked_by>)),
-    stable(internal(2034, "pg_conf_load_time() -> timestamp with time zone",
-                    strict_session_kernel<load_time>)),
-    volatile_(
-        internal(2168, "pg_database_size(name) -> bigint", strict_session_kernel<database_size>)),
-    volatile_(
-        internal(2324, "pg_database_size(oid) -> bigint", strict_session_kernel<database_size>)),
-    volatile_(
-        internal(3809, "pg_export_snapshot() -> text", strict_session_kernel<export_snapshot>)),
-    volatile_(internal(2998, "pg_indexes_size(regclass) -> bigint",
-                       strict_session_kernel<relation_size<false, true>>)),
-    volatile_(internal(3810, "pg_is_in_recovery() -> boolean", strict_session_kernel<is_false>)),
-    volatile_(internal(315, "pg_jit_available() -> boolean", strict_session_kernel<is_false>)),
-    stable(internal(2854, "pg_my_temp_schema() -> oid", strict_session_kernel<my_temp_schema>)),
-    volatile_(internal(3296, "pg_notification_queue_usage() -> double precision",
-                       strict_session_kernel<notification_usage>)),
+    volatile_call<blocking_sessions>(2561, "pg_blocking_pids(integer) -> integer[]"),
+    volatile_call<is_blocked_by>(
+        3378, "pg_isolation_test_session_is_blocked(integer, integer[]) -> boolean"),
+    stable_call<load_time>(2034, "pg_conf_load_time() -> timestamp with time zone"),
+    volatile_call<database_size>(2168, "pg_database_size(name) -> bigint"),
+    volatile_call<database_size>(2324, "pg_database_size(oid) -> bigint"),
+    volatile_call<export_own_snapshot>(3809, "pg_export_snapshot() -> text"),
+    volatile_call<relation_size<false, true>>(2998, "pg_indexes_size(regclass) -> bigint"),
+    volatile_call<is_false>(3810, "pg_is_in_recovery() -> boolean"),
+    volatile_call<is_false>(315, "pg_jit_available() -> boolean"),
+    stable_call<my_temp_schema>(2854, "pg_my_temp_schema() -> oid"),
+    volatile_call<notification_usage>(3296, "pg_notification_queue_usage() -> double precision"),
     volatile_(on_null(internal(3036, "pg_notify(text, text) -> void", session_kernel<notify>))),
-    stable(internal(2560, "pg_postmaster_start_time() -> timestamp with time zone",
-                    strict_session_kernel<start_time>)),
-    stable(internal(2999, "pg_relation_filenode(regclass) -> oid",
-                    strict_session_kernel<relation_filenode>)),
-    stable(
-        internal(3034, "pg_relation_filepath(regclass) -> text", strict_session_kernel<null_text>)),
-    volatile_(internal(2325, "pg_relation_size(regclass) -> bigint",
-                       strict_session_kernel<relation_fork_size>)),
-    volatile_(internal(2332, "pg_relation_size(regclass, text) -> bigint",
-                       strict_session_kernel<relation_fork_size>)),
-    volatile_(
-        internal(2621, "pg_reload_conf() -> boolean", strict_session_kernel<reload_configuration>)),
-    volatile_(internal(2622, "pg_rotate_logfile() -> boolean", strict_session_kernel<rotate_log>)),
-    volatile_(internal(2997, "pg_table_size(regclass) -> bigint",
-                       strict_session_kernel<relation_size<true, false>>)),
-    stable(internal(3778, "pg_tablespace_location(oid) -> text",
-                    strict_session_kernel<tablespace_location>)),
-    volatile_(internal(2322, "pg_tablespace_size(oid) -> bigint",
-                       strict_session_kernel<tablespace_size>)),
-    volatile_(internal(2323, "pg_tablespace_size(name) -> bigint",
-                       strict_session_kernel<tablespace_size>)),
-    volatile_(internal(2286, "pg_total_relation_size(regclass) -> bigint",
-                       strict_session_kernel<relation_size<true, true>>)),
-    volatile_(function(3376, "pg_safe_snapshot_blocking_pids(integer) -> integer[]",
-                       strict_session_kernel<safe_snapshot_blockers>,
-                       "Sessions that keep a DEFERRABLE transaction from taking its snapshot.")),
-    stable(function(6240, "pg_settings_get_flags(text) -> text[]",
-                    strict_session_kernel<setting_flags>,
-                    "Flags of a setting, or NULL if the setting does not exist.",
-                    {"SELECT pg_settings_get_flags('work_mem')", "{EXPLAIN}"})),
-    volatile_(function(3086, "pg_extension_config_dump(regclass, text) -> void",
-                       strict_session_kernel<extension_config_dump>,
-                       "Marks a table of an extension, so that pg_dump dumps its rows.")),
+    stable_call<start_time>(2560, "pg_postmaster_start_time() -> timestamp with time zone"),
+    stable_call<relation_filenode>(2999, "pg_relation_filenode(regclass) -> oid"),
+    stable_call<null_text>(3034, "pg_relation_filepath(regclass) -> text"),
+    volatile_call<relation_fork_size>(2325, "pg_relation_size(regclass) -> bigint"),
+    volatile_call<relation_fork_size>(2332, "pg_relation_size(regclass, text) -> bigint"),
+    volatile_call<reload_configuration>(2621, "pg_reload_conf() -> boolean"),
+    // Does nothing: log files are rotated only by size.
+    volatile_call<is_false>(2622, "pg_rotate_logfile() -> boolean"),
+    volatile_call<relation_size<true, false>>(2997, "pg_table_size(regclass) -> bigint"),
+    stable_call<tablespace_location>(3778, "pg_tablespace_location(oid) -> text"),
+    volatile_call<tablespace_size>(2322, "pg_tablespace_size(oid) -> bigint"),
+    volatile_call<tablespace_size>(2323, "pg_tablespace_size(name) -> bigint"),
+    volatile_call<relation_size<true, true>>(2286, "pg_total_relation_size(regclass) -> bigint"),
+    volatile_call<safe_snapshot_blockers>(
+        3376, "pg_safe_snapshot_blocking_pids(integer) -> integer[]",
+        "Sessions that keep a DEFERRABLE transaction from taking its snapshot."),
+    stable_call<setting_flags>(6240, "pg_settings_get_flags(text) -> text[]",
+                               "Flags of a setting, or NULL if the setting does not exist.",
+                               {"SELECT pg_settings_get_flags('work_mem')", "{EXPLAIN}"}),
+    volatile_call<extension_config_dump>(
+        3086, "pg_extension_config_dump(regclass, text) -> void",
+        "Marks a table of an extension, so that pg_dump dumps its rows."),
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "catalog/support_call.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/misc/hash_partition.h"
+#include "functions/set/value_rows.h"
 #include "session/session_function.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -54,25 +55,26 @@ std::vector<TreeNode> tree_of(Oid oid, const Catalog& catalog) {
 }
 
 Value regclass(Oid oid) {
-    const Type type{type_oid::kRegclass};
-    return oid ? Value::of<std::int32_t>(type, static_cast<std::int32_t>(oid)) : Value::null(type);
+    return oid ? oid_value(oid, type_oid::kRegclass) : Value::null({type_oid::kRegclass});
 }
 
-/// See SessionRows for the calling convention.
-template <auto nodes_of>
-Result<Value> rows(CatalogView& session, const std::vector<Value>& arguments) {
-    const std::vector<TreeNode> nodes =
-        nodes_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), session.catalog());
-    if (arguments.size() == 1) return Value::int8(std::ssize(nodes));
-    const TreeNode& node = nodes.at(static_cast<std::size_t>(arguments[1].as<std::int64_t>()));
-    const Value row[] = {regclass(node.oid), regclass(node.parent),
-                         Value::boolean(!node.table->partition_key), Value::int4(node.level)};
-    return row[arguments[2].as<std::int64_t>()];
+SetRows partition_ancestors(CatalogView& session, std::span<const Value> arguments) {
+    PendingRows rows;
+    for (const TreeNode& node : ancestors_of(oid_at(arguments, 0), session.catalog()))
+        rows.push_back({regclass(node.oid)});
+    return listed_rows(std::move(rows));
+}
+
+SetRows partition_tree(CatalogView& session, std::span<const Value> arguments) {
+    PendingRows rows;
+    for (const TreeNode& node : tree_of(oid_at(arguments, 0), session.catalog()))
+        rows.push_back({regclass(node.oid), regclass(node.parent),
+                        Value::boolean(!node.table->partition_key), Value::int4(node.level)});
+    return listed_rows(std::move(rows));
 }
 
 Result<Value> root(CatalogView& session, const std::vector<Value>& arguments) {
-    const std::vector<TreeNode> nodes =
-        ancestors_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), session.catalog());
+    const std::vector<TreeNode> nodes = ancestors_of(oid_at(arguments, 0), session.catalog());
     return regclass(nodes.empty() ? kInvalidOid : nodes.back().oid);
 }
 
@@ -135,7 +137,7 @@ Status check_hashed_values(const PartitionKey& key, std::span<const Value> value
 Result<Value> satisfies_hash_partition(CatalogView& session, const std::vector<Value>& arguments) {
     if (std::ranges::any_of(std::span(arguments).first(3), &Value::is_null))
         return Value::boolean(false);
-    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto oid = oid_at(arguments, 0);
     const auto modulus = arguments[1].as<std::int32_t>(),
                remainder = arguments[2].as<std::int32_t>();
     TRY(check_hash_bound(modulus, remainder));
@@ -153,11 +155,11 @@ Result<Value> satisfies_hash_partition(CatalogView& session, const std::vector<V
     return Value::boolean(std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder));
 }
 
-constexpr std::pair<std::string_view, Oid> kAncestorColumns[] = {{"relid", type_oid::kRegclass}};
-constexpr std::pair<std::string_view, Oid> kTreeColumns[] = {{"relid", type_oid::kRegclass},
-                                                             {"parentrelid", type_oid::kRegclass},
-                                                             {"isleaf", type_oid::kBool},
-                                                             {"level", type_oid::kInt4}};
+constexpr SetColumn kAncestorColumns[] = {{"relid", type_oid::kRegclass}};
+constexpr SetColumn kTreeColumns[] = {{"relid", type_oid::kRegclass},
+                                      {"parentrelid", type_oid::kRegclass},
+                                      {"isleaf", type_oid::kBool},
+                                      {"level", type_oid::kInt4}};
 
 constexpr FunctionSpec kPartitionCalls[] = {
     stable(on_null(
@@ -167,23 +169,18 @@ constexpr FunctionSpec kPartitionCalls[] = {
                  "Tests whether key values belong to the hash partition with the given modulus "
                  "and remainder.",
                  {}))),
-    stable(internal(3424, "pg_partition_root(regclass) -> regclass", strict_session_kernel<root>)),
+    stable_call<root>(3424, "pg_partition_root(regclass) -> regclass"),
 };
 
 constexpr SetFunctionSpec kPartitionSets[] = {
-    {.oid = 3425,
-     .signature = "pg_partition_ancestors(regclass) -> setof regclass",
-     .summary = "Lists the ancestor relations of a partition.",
-     .columns = kAncestorColumns,
-     .volatility = Volatility::kVolatile,
-     .open = open_cell_rows<rows<ancestors_of>>},
-    {.oid = 3423,
-     .signature = "pg_partition_tree(regclass) -> setof record",
-     .summary = "Lists a partitioned table or index and all its partitions, with the parent and "
-                "level of each.",
-     .columns = kTreeColumns,
-     .volatility = Volatility::kVolatile,
-     .open = open_cell_rows<rows<tree_of>>},
+    session_set<partition_ancestors>(3425, "pg_partition_ancestors(regclass) -> setof regclass",
+                                     "Lists the ancestor relations of a partition.",
+                                     kAncestorColumns),
+    session_set<partition_tree>(
+        3423, "pg_partition_tree(regclass) -> setof record",
+        "Lists a partitioned table or index and all its partitions, with the parent and "
+        "level of each.",
+        kTreeColumns),
 };
 
 }  // namespace

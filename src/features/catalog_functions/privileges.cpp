@@ -1,3 +1,5 @@
+#include <deque>
+
 #include "catalog/built_in_access.h"
 #include "catalog/languages.h"
 #include "catalog/maintain_privilege.h"
@@ -7,6 +9,7 @@
 #include "catalog/tablespaces.h"
 #include "catalog/toast_tables.h"
 #include "common/name_list.h"
+#include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
 #include "functions/registry.h"
@@ -90,14 +93,10 @@ Result<Oid> relation_of(CatalogView& session, const Value& value) {
                          : session.eval().relation_oid(value.as<std::string_view>());
 }
 
-AccessChecker authority(CatalogView& session) {
-    return {session.catalog(), session.database()};
-}
-
 bool answer_for(CatalogView& session, const std::vector<Question>& questions, Oid role,
                 const Acl& acl, Oid owner, AclKind kind) {
-    return answer(questions, authority(session).granted(role, acl, kind),
-                  authority(session).grantable(role, acl, owner, kind));
+    return answer(questions, authority_of(session).granted(role, acl, kind),
+                  authority_of(session).grantable(role, acl, owner, kind));
 }
 
 /// Returns a relation of any kind, system tables included; null if there is none.
@@ -120,8 +119,8 @@ Result<Value> has_relation_privilege(CatalogView& session, const std::vector<Val
     AclKind kind = acl_kind(*relation);
     const Acl acl = effective_acl(relation->acl, kind, relation->owner);
     return Value::boolean(
-        answer(questions, authority(session).on(split.role, *relation),
-               authority(session).grantable(split.role, acl, relation->owner, kind)));
+        answer(questions, authority_of(session).on(split.role, *relation),
+               authority_of(session).grantable(split.role, acl, relation->owner, kind)));
 }
 
 Result<Value> has_table_privilege(CatalogView& session, const std::vector<Value>& arguments) {
@@ -211,7 +210,8 @@ Result<Value> has_schema_privilege(CatalogView& session, const std::vector<Value
     if (schema && schema->name == session.temporary_schema_name())
         return Value::boolean(answer(TRY(parse_questions(split.rest[1].as<std::string_view>(),
                                                          all_privileges(AclKind::kSchema))),
-                                     authority(session).on(split.role, *schema, schema->name), 0));
+                                     authority_of(session).on(split.role, *schema, schema->name),
+                                     0));
     return answer_on(schema, AclKind::kSchema, "schema", SqlState::kInvalidSchemaName, session,
                      split);
 }
@@ -336,8 +336,8 @@ Result<Value> make_acl_item(CatalogView& session, const std::vector<Value>& argu
     if (!granted)
         return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"", name);
     const std::string text =
-        authority(session).item_text({oid_of(arguments[0]), oid_of(arguments[1]), granted,
-                                      arguments[3].as<bool>() ? granted : Privileges{0}});
+        authority_of(session).item_text({oid_of(arguments[0]), oid_of(arguments[1]), granted,
+                                         arguments[3].as<bool>() ? granted : Privileges{0}});
     return Value::of<std::string_view>({type_oid::kAclItem}, text);
 }
 
@@ -349,13 +349,13 @@ Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments
         std::string mode;
         for (char c : name) mode += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
         if (mode.ends_with(" WITH GRANT OPTION") || mode.ends_with(" WITH ADMIN OPTION"))
-            has_any |= authority(session).is_admin_of(split.role, group);
+            has_any |= authority_of(session).is_admin_of(split.role, group);
         else if (mode == "USAGE")
-            has_any |= authority(session).acts_as(split.role, group);
+            has_any |= authority_of(session).acts_as(split.role, group);
         else if (mode == "SET")
-            has_any |= authority(session).may_become(split.role, group);
+            has_any |= authority_of(session).may_become(split.role, group);
         else if (mode == "MEMBER")
-            has_any |= authority(session).is_member(split.role, group);
+            has_any |= authority_of(session).is_member(split.role, group);
         else
             return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
                          name);
@@ -392,7 +392,7 @@ Result<Value> default_privileges(CatalogView& session, const std::vector<Value>&
         return error(SqlState::kInternalError, "unrecognized object type abbreviation: {}", letter);
     ArrayBuilder array(type_oid::kAclItem);
     for (const AclItem& item : default_acl(found->second, oid_of(arguments[1]))) {
-        std::string text = authority(session).item_text(item);
+        std::string text = authority_of(session).item_text(item);
         array.add(Datum::of(std::string_view(text)));
     }
     std::string bytes;
@@ -410,186 +410,91 @@ Result<Value> user_name_by_oid(CatalogView& session, const std::vector<Value>& a
 Result<Value> row_security_is_active(CatalogView& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(TRY(relation_of(session, arguments[0])));
     return Value::boolean(table &&
-                          has_row_security(*table, session.current_role(), authority(session)));
+                          has_row_security(*table, session.current_role(), authority_of(session)));
 }
 
-template <auto call>
-constexpr FunctionSpec privilege_test(Oid oid, std::string_view signature) {
-    return stable(internal(oid, signature, strict_session_kernel<call>));
+/// A function ([role,] object, privileges). It has an overload for each way to specify the role and the object, and
+/// PostgreSQL numbers these consecutively.
+struct PrivilegeTest {
+    Oid first_oid;
+    std::string_view name;
+    ScalarKernel kernel;
+    std::vector<std::string_view> object_types = {"text", "oid"};
+};
+
+std::vector<FunctionSpec> privilege_overloads() {
+    const PrivilegeTest tests[] = {
+        {3024, "has_any_column_privilege", strict_session_kernel<has_any_column_privilege>},
+        {3012,
+         "has_column_privilege",
+         strict_session_kernel<has_column_privilege>,
+         {"text, text", "text, smallint", "oid, text", "oid, smallint"}},
+        {2250, "has_database_privilege", strict_session_kernel<has_database_privilege>},
+        {3000, "has_foreign_data_wrapper_privilege",
+         strict_session_kernel<
+             has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>},
+        {2256, "has_function_privilege", strict_session_kernel<has_function_privilege>},
+        {2262, "has_language_privilege", strict_session_kernel<has_language_privilege>},
+        {6205, "has_parameter_privilege", strict_session_kernel<has_setting_privilege>, {"text"}},
+        {2268, "has_schema_privilege", strict_session_kernel<has_schema_privilege>},
+        {2181, "has_sequence_privilege", strict_session_kernel<has_sequence_privilege>},
+        {3006, "has_server_privilege",
+         strict_session_kernel<
+             has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>},
+        {1922, "has_table_privilege", strict_session_kernel<has_table_privilege>},
+        {2390, "has_tablespace_privilege", strict_session_kernel<has_tablespace_privilege>},
+        {3138, "has_type_privilege", strict_session_kernel<has_type_privilege>},
+        {2705, "pg_has_role", strict_session_kernel<has_role>, {"name", "oid"}},
+    };
+    static auto* const signatures = new std::deque<std::string>;  // the specs point to them
+    std::vector<FunctionSpec> specs;
+    for (const PrivilegeTest& test : tests) {
+        Oid oid = test.first_oid;
+        for (const std::string_view role : {"name, ", "oid, ", ""})
+            for (const std::string_view object : test.object_types) {
+                signatures->push_back(
+                    fmt::format("{}({}{}, text) -> boolean", test.name, role, object));
+                specs.push_back(stable(internal(oid++, signatures->back(), test.kernel)));
+            }
+    }
+    return specs;
 }
 
 constexpr FunctionSpec kPrivilegeFunctions[] = {
-    privilege_test<has_any_column_privilege>(
-        3024, "has_any_column_privilege(name, text, text) -> boolean"),
-    privilege_test<has_any_column_privilege>(
-        3025, "has_any_column_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_any_column_privilege>(
-        3026, "has_any_column_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_any_column_privilege>(3027,
-                                             "has_any_column_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_any_column_privilege>(3028,
-                                             "has_any_column_privilege(text, text) -> boolean"),
-    privilege_test<has_any_column_privilege>(3029,
-                                             "has_any_column_privilege(oid, text) -> boolean"),
-    privilege_test<has_column_privilege>(3012,
-                                         "has_column_privilege(name, text, text, text) -> boolean"),
-    privilege_test<has_column_privilege>(
-        3013, "has_column_privilege(name, text, smallint, text) -> boolean"),
-    privilege_test<has_column_privilege>(3014,
-                                         "has_column_privilege(name, oid, text, text) -> boolean"),
-    privilege_test<has_column_privilege>(
-        3015, "has_column_privilege(name, oid, smallint, text) -> boolean"),
-    privilege_test<has_column_privilege>(3016,
-                                         "has_column_privilege(oid, text, text, text) -> boolean"),
-    privilege_test<has_column_privilege>(
-        3017, "has_column_privilege(oid, text, smallint, text) -> boolean"),
-    privilege_test<has_column_privilege>(3018,
-                                         "has_column_privilege(oid, oid, text, text) -> boolean"),
-    privilege_test<has_column_privilege>(
-        3019, "has_column_privilege(oid, oid, smallint, text) -> boolean"),
-    privilege_test<has_column_privilege>(3020, "has_column_privilege(text, text, text) -> boolean"),
-    privilege_test<has_column_privilege>(3021,
-                                         "has_column_privilege(text, smallint, text) -> boolean"),
-    privilege_test<has_column_privilege>(3022, "has_column_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_column_privilege>(3023,
-                                         "has_column_privilege(oid, smallint, text) -> boolean"),
-    privilege_test<has_database_privilege>(2250,
-                                           "has_database_privilege(name, text, text) -> boolean"),
-    privilege_test<has_database_privilege>(2251,
-                                           "has_database_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_database_privilege>(2252,
-                                           "has_database_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_database_privilege>(2253,
-                                           "has_database_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_database_privilege>(2254, "has_database_privilege(text, text) -> boolean"),
-    privilege_test<has_database_privilege>(2255, "has_database_privilege(oid, text) -> boolean"),
-    privilege_test<has_function_privilege>(2256,
-                                           "has_function_privilege(name, text, text) -> boolean"),
-    privilege_test<has_function_privilege>(2257,
-                                           "has_function_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_function_privilege>(2258,
-                                           "has_function_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_function_privilege>(2259,
-                                           "has_function_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_function_privilege>(2260, "has_function_privilege(text, text) -> boolean"),
-    privilege_test<has_function_privilege>(2261, "has_function_privilege(oid, text) -> boolean"),
-    privilege_test<has_language_privilege>(2262,
-                                           "has_language_privilege(name, text, text) -> boolean"),
-    privilege_test<has_language_privilege>(2263,
-                                           "has_language_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_language_privilege>(2264,
-                                           "has_language_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_language_privilege>(2265,
-                                           "has_language_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_language_privilege>(2266, "has_language_privilege(text, text) -> boolean"),
-    privilege_test<has_language_privilege>(2267, "has_language_privilege(oid, text) -> boolean"),
-    privilege_test<has_schema_privilege>(2268, "has_schema_privilege(name, text, text) -> boolean"),
-    privilege_test<has_schema_privilege>(2269, "has_schema_privilege(name, oid, text) -> boolean"),
-    stable(internal(15886, "aerolith.membership_inherits(oid, oid) -> boolean",
-                    strict_session_kernel<granted_role_option<true>>,
-                    "The INHERIT option of the grant of a role to a member.")),
-    stable(internal(15887, "aerolith.membership_allows_set(oid, oid) -> boolean",
-                    strict_session_kernel<granted_role_option<false>>,
-                    "The SET option of the grant of a role to a member.")),
-    stable(function(15864, "has_largeobject_privilege(oid, text) -> boolean",
-                    strict_session_kernel<has_largeobject_privilege>,
-                    "Tests whether a role has a privilege on a large object.")),
-    stable(function(15865, "has_largeobject_privilege(name, oid, text) -> boolean",
-                    strict_session_kernel<has_largeobject_privilege>,
-                    "Tests whether a role has a privilege on a large object.")),
-    stable(function(15866, "has_largeobject_privilege(oid, oid, text) -> boolean",
-                    strict_session_kernel<has_largeobject_privilege>,
-                    "Tests whether a role has a privilege on a large object.")),
+    stable_call<granted_role_option<true>>(
+        15886, "aerolith.membership_inherits(oid, oid) -> boolean",
+        "The INHERIT option of the grant of a role to a member."),
+    stable_call<granted_role_option<false>>(15887,
+                                            "aerolith.membership_allows_set(oid, oid) -> boolean",
+                                            "The SET option of the grant of a role to a member."),
+    stable_call<has_largeobject_privilege>(
+        15864, "has_largeobject_privilege(oid, text) -> boolean",
+        "Tests whether a role has a privilege on a large object."),
+    stable_call<has_largeobject_privilege>(
+        15865, "has_largeobject_privilege(name, oid, text) -> boolean",
+        "Tests whether a role has a privilege on a large object."),
+    stable_call<has_largeobject_privilege>(
+        15866, "has_largeobject_privilege(oid, oid, text) -> boolean",
+        "Tests whether a role has a privilege on a large object."),
     internal(3943, "acldefault(\"char\", oid) -> aclitem[]",
              strict_session_kernel<default_privileges>),
-    privilege_test<has_schema_privilege>(2270, "has_schema_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_schema_privilege>(2271, "has_schema_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_schema_privilege>(2272, "has_schema_privilege(text, text) -> boolean"),
-    privilege_test<has_schema_privilege>(2273, "has_schema_privilege(oid, text) -> boolean"),
-    privilege_test<has_sequence_privilege>(2181,
-                                           "has_sequence_privilege(name, text, text) -> boolean"),
-    privilege_test<has_sequence_privilege>(2182,
-                                           "has_sequence_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_sequence_privilege>(2183,
-                                           "has_sequence_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_sequence_privilege>(2184,
-                                           "has_sequence_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_sequence_privilege>(2185, "has_sequence_privilege(text, text) -> boolean"),
-    privilege_test<has_sequence_privilege>(2186, "has_sequence_privilege(oid, text) -> boolean"),
-    privilege_test<has_table_privilege>(1922, "has_table_privilege(name, text, text) -> boolean"),
-    privilege_test<has_table_privilege>(1923, "has_table_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_table_privilege>(1924, "has_table_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_table_privilege>(1925, "has_table_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_table_privilege>(1926, "has_table_privilege(text, text) -> boolean"),
-    privilege_test<has_table_privilege>(1927, "has_table_privilege(oid, text) -> boolean"),
-    privilege_test<has_tablespace_privilege>(
-        2390, "has_tablespace_privilege(name, text, text) -> boolean"),
-    privilege_test<has_tablespace_privilege>(
-        2391, "has_tablespace_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_tablespace_privilege>(
-        2392, "has_tablespace_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_tablespace_privilege>(2393,
-                                             "has_tablespace_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_tablespace_privilege>(2394,
-                                             "has_tablespace_privilege(text, text) -> boolean"),
-    privilege_test<has_tablespace_privilege>(2395,
-                                             "has_tablespace_privilege(oid, text) -> boolean"),
-    privilege_test<has_type_privilege>(3138, "has_type_privilege(name, text, text) -> boolean"),
-    privilege_test<has_type_privilege>(3139, "has_type_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_type_privilege>(3140, "has_type_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_type_privilege>(3141, "has_type_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_type_privilege>(3142, "has_type_privilege(text, text) -> boolean"),
-    privilege_test<has_type_privilege>(3143, "has_type_privilege(oid, text) -> boolean"),
-    stable(internal(1642, "pg_get_userbyid(oid) -> name", strict_session_kernel<user_name_by_oid>)),
-    privilege_test<has_role>(2705, "pg_has_role(name, name, text) -> boolean"),
-    privilege_test<has_role>(2706, "pg_has_role(name, oid, text) -> boolean"),
-    privilege_test<has_role>(2707, "pg_has_role(oid, name, text) -> boolean"),
-    privilege_test<has_role>(2708, "pg_has_role(oid, oid, text) -> boolean"),
-    stable(internal(2709, "pg_has_role(name, text) -> boolean", strict_session_kernel<has_role>)),
-    stable(internal(2710, "pg_has_role(oid, text) -> boolean", strict_session_kernel<has_role>)),
-    stable(internal(3298, "row_security_active(oid) -> boolean",
-                    strict_session_kernel<row_security_is_active>)),
-    stable(internal(3299, "row_security_active(text) -> boolean",
-                    strict_session_kernel<row_security_is_active>)),
-    stable(
-        function(1365, "makeaclitem(oid, oid, text, boolean) -> aclitem",
-                 strict_session_kernel<make_acl_item>,
-                 "Creates an access control list item from a grantee, a grantor and a privilege.")),
-    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
-        3000, "has_foreign_data_wrapper_privilege(name, text, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
-        3001, "has_foreign_data_wrapper_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
-        3002, "has_foreign_data_wrapper_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
-        3003, "has_foreign_data_wrapper_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
-        3004, "has_foreign_data_wrapper_privilege(text, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>>(
-        3005, "has_foreign_data_wrapper_privilege(oid, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
-        3006, "has_server_privilege(name, text, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
-        3007, "has_server_privilege(name, oid, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
-        3008, "has_server_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
-        3009, "has_server_privilege(oid, oid, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
-        3010, "has_server_privilege(text, text) -> boolean"),
-    privilege_test<has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>>(
-        3011, "has_server_privilege(oid, text) -> boolean"),
-    privilege_test<has_setting_privilege>(6205,
-                                          "has_parameter_privilege(name, text, text) -> boolean"),
-    privilege_test<has_setting_privilege>(6206,
-                                          "has_parameter_privilege(oid, text, text) -> boolean"),
-    privilege_test<has_setting_privilege>(6207, "has_parameter_privilege(text, text) -> boolean"),
+    stable_call<user_name_by_oid>(1642, "pg_get_userbyid(oid) -> name"),
+    stable_call<row_security_is_active>(3298, "row_security_active(oid) -> boolean"),
+    stable_call<row_security_is_active>(3299, "row_security_active(text) -> boolean"),
+    stable_call<make_acl_item>(
+        1365, "makeaclitem(oid, oid, text, boolean) -> aclitem",
+        "Creates an access control list item from a grantee, a grantor and a privilege."),
 };
 
 }  // namespace
 
 std::span<const FunctionSpec> privilege_functions() {
     return kPrivilegeFunctions;
+}
+
+std::span<const FunctionSpec> privilege_tests() {
+    static const auto* const specs = new std::vector<FunctionSpec>(privilege_overloads());
+    return *specs;
 }
 
 }  // namespace aerolith

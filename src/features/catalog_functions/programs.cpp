@@ -211,25 +211,17 @@ Result<Value> get_trigger_depth(RoutineCalls& routines) {
 }
 
 constexpr FunctionSpec kProgramFunctions[] = {
-    stable(function(3163, "pg_trigger_depth() -> integer", strict_session_kernel<get_trigger_depth>,
-                    "Current nesting level of triggers, or 0 outside a trigger.")),
-    stable(internal(2162, "pg_get_function_arguments(oid) -> text",
-                    strict_session_kernel<get_arguments<true>>)),
-    stable(internal(2232, "pg_get_function_identity_arguments(oid) -> text",
-                    strict_session_kernel<get_arguments<false>>)),
-    stable(
-        internal(2165, "pg_get_function_result(oid) -> text", strict_session_kernel<get_result>)),
-    stable(internal(2098, "pg_get_functiondef(oid) -> text",
-                    strict_session_kernel<get_function_definition>)),
-    stable(internal(1662, "pg_get_triggerdef(oid) -> text",
-                    strict_session_kernel<get_trigger_definition>)),
-    stable(internal(2730, "pg_get_triggerdef(oid, boolean) -> text",
-                    strict_session_kernel<get_trigger_definition>)),
-    stable(internal(3808, "pg_get_function_arg_default(oid, integer) -> text",
-                    strict_session_kernel<get_argument_default>)),
-    stable(function(6197, "pg_get_function_sqlbody(oid) -> text",
-                    strict_session_kernel<get_function_body>,
-                    "Body of a function that was defined with a SQL-standard body.")),
+    stable_call<get_trigger_depth>(3163, "pg_trigger_depth() -> integer",
+                                   "Current nesting level of triggers, or 0 outside a trigger."),
+    stable_call<get_arguments<true>>(2162, "pg_get_function_arguments(oid) -> text"),
+    stable_call<get_arguments<false>>(2232, "pg_get_function_identity_arguments(oid) -> text"),
+    stable_call<get_result>(2165, "pg_get_function_result(oid) -> text"),
+    stable_call<get_function_definition>(2098, "pg_get_functiondef(oid) -> text"),
+    stable_call<get_trigger_definition>(1662, "pg_get_triggerdef(oid) -> text"),
+    stable_call<get_trigger_definition>(2730, "pg_get_triggerdef(oid, boolean) -> text"),
+    stable_call<get_argument_default>(3808, "pg_get_function_arg_default(oid, integer) -> text"),
+    stable_call<get_function_body>(6197, "pg_get_function_sqlbody(oid) -> text",
+                                   "Body of a function that was defined with a SQL-standard body."),
 };
 
 }  // namespace

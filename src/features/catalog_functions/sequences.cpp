@@ -20,8 +20,7 @@ Result<SequenceState> state_of(SessionContext& session, const RelationDescriptor
 
 /// Returns NULL before the first nextval().
 Result<Value> sequence_last_value(SessionContext& session, const std::vector<Value>& arguments) {
-    RelationPtr relation =
-        session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    RelationPtr relation = session.catalog().relation(oid_at(arguments, 0));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});
     TRY(session.eval().require(*relation, privilege::kSelect | privilege::kUsage));
     const SequenceState state = TRY(state_of(session, *relation));
@@ -30,8 +29,7 @@ Result<Value> sequence_last_value(SessionContext& session, const std::vector<Val
 
 /// Returns one column of SELECT * FROM a_sequence: 1 is last_value, 2 is log_cnt, 3 is is_called.
 Result<Value> sequence_column(SessionContext& session, const std::vector<Value>& arguments) {
-    RelationPtr relation =
-        session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    RelationPtr relation = session.catalog().relation(oid_at(arguments, 0));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});
     SequenceState state = TRY(state_of(session, *relation));
     std::int32_t column = arguments[1].as<std::int32_t>();
@@ -42,10 +40,8 @@ Result<Value> sequence_column(SessionContext& session, const std::vector<Value>&
 }
 
 constexpr FunctionSpec kSequenceFunctions[] = {
-    volatile_(internal(4032, "pg_sequence_last_value(regclass) -> bigint",
-                       strict_session_kernel<sequence_last_value>)),
-    volatile_(internal(15900, "aerolith_sequence_column(oid, integer) -> bigint",
-                       strict_session_kernel<sequence_column>)),
+    volatile_call<sequence_last_value>(4032, "pg_sequence_last_value(regclass) -> bigint"),
+    volatile_call<sequence_column>(15900, "aerolith_sequence_column(oid, integer) -> bigint"),
 };
 
 }  // namespace

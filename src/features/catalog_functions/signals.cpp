@@ -22,10 +22,10 @@ Result<Value> stop_session(SessionContext& session, const std::vector<Value>& ar
 }
 
 constexpr FunctionSpec kSignalFunctions[] = {
-    volatile_(internal(2096, "pg_terminate_backend(integer, bigint = 0) -> boolean",
-                       strict_session_kernel<stop_session<CancelReason::kAdministrator>>)),
-    volatile_(internal(2171, "pg_cancel_backend(integer) -> boolean",
-                       strict_session_kernel<stop_session<CancelReason::kUserRequest>>)),
+    volatile_call<stop_session<CancelReason::kAdministrator>>(
+        2096, "pg_terminate_backend(integer, bigint = 0) -> boolean"),
+    volatile_call<stop_session<CancelReason::kUserRequest>>(
+        2171, "pg_cancel_backend(integer) -> boolean"),
 };
 
 }  // namespace

@@ -7,13 +7,13 @@
 namespace aerolith {
 namespace {
 
-Result<Value> current_xid(SessionTransaction& transaction, const std::vector<Value>&) {
+Result<Value> current_xid(SessionTransaction& transaction) {
     return Value::int8(TRY(transaction.durable_id()));
 }
 
-Result<Value> assigned_xid(SessionTransaction& transaction, const std::vector<Value>& arguments) {
+Result<Value> assigned_xid(SessionTransaction& transaction) {
     if (!transaction.current().transaction_id_if_assigned()) return Value::null({type_oid::kInt8});
-    return current_xid(transaction, arguments);
+    return current_xid(transaction);
 }
 
 Result<Value> current_xid_snapshot(SessionContext& session) {
@@ -49,22 +49,18 @@ Result<Value> xid_status(CatalogView& session, const std::vector<Value>& argumen
 }
 
 constexpr FunctionSpec kTransactionIdCalls[] = {
-    stable(internal(5059, "pg_current_xact_id() -> xid8", strict_session_kernel<current_xid>)),
-    stable(internal(5060, "pg_current_xact_id_if_assigned() -> xid8",
-                    strict_session_kernel<assigned_xid>)),
-    stable(function(5061, "pg_current_snapshot() -> pg_snapshot",
-                    strict_session_kernel<current_xid_snapshot>,
-                    "Current snapshot as transaction IDs, on a standalone node.")),
-    stable(function(2944, "txid_current_snapshot() -> txid_snapshot",
-                    strict_session_kernel<current_xid_snapshot>,
-                    "Current snapshot as transaction IDs, on a standalone node.")),
-    volatile_(function(5066, "pg_xact_status(xid8) -> text", strict_session_kernel<xid_status>,
-                       "Commit status of a recent transaction, on a standalone node.")),
-    volatile_(function(3360, "txid_status(bigint) -> text", strict_session_kernel<xid_status>,
-                       "Commit status of a recent transaction, on a standalone node.")),
-    stable(internal(2943, "txid_current() -> bigint", strict_session_kernel<current_xid>)),
-    stable(internal(3348, "txid_current_if_assigned() -> bigint",
-                    strict_session_kernel<assigned_xid>)),
+    stable_call<current_xid>(5059, "pg_current_xact_id() -> xid8"),
+    stable_call<assigned_xid>(5060, "pg_current_xact_id_if_assigned() -> xid8"),
+    stable_call<current_xid_snapshot>(5061, "pg_current_snapshot() -> pg_snapshot",
+                                      "Current snapshot as transaction IDs, on a standalone node."),
+    stable_call<current_xid_snapshot>(2944, "txid_current_snapshot() -> txid_snapshot",
+                                      "Current snapshot as transaction IDs, on a standalone node."),
+    volatile_call<xid_status>(5066, "pg_xact_status(xid8) -> text",
+                              "Commit status of a recent transaction, on a standalone node."),
+    volatile_call<xid_status>(3360, "txid_status(bigint) -> text",
+                              "Commit status of a recent transaction, on a standalone node."),
+    stable_call<current_xid>(2943, "txid_current() -> bigint"),
+    stable_call<assigned_xid>(3348, "txid_current_if_assigned() -> bigint"),
 };
 
 }  // namespace

@@ -25,7 +25,7 @@ bool is_bare(std::string_view name) {
 
 /// Returns whether the relation's unqualified name resolves to it in the search path.
 Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
-    Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    Oid oid = oid_at(arguments, 0);
     if (oid >= kFirstUserOid && !session.catalog().relation(oid) &&
         !session.catalog().table_of_part(oid))
         for (const auto& [own, type] : session.catalog().types())
@@ -42,7 +42,7 @@ Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& a
 
 /// Built-in functions are in pg_catalog, which is always searched, except for those in the schema aerolith.
 Result<Value> function_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
-    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto oid = oid_at(arguments, 0);
     if (const RoutinePtr routine = session.catalog().routines().find(oid))
         return Value::boolean(is_bare(shown_routine(session, routine->descriptor)));
     const Signature* function = function_signature_of(oid);
@@ -51,13 +51,12 @@ Result<Value> function_is_visible(CatalogView& session, const std::vector<Value>
 }
 
 Result<Value> type_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
-    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto oid = oid_at(arguments, 0);
     return Value::boolean(oid < kFirstCatalogType || is_bare(shown_type(session, {oid})));
 }
 
 Result<Value> operator_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
-    const auto own =
-        session.catalog().operators().find(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    const auto own = session.catalog().operators().find(oid_at(arguments, 0));
     return Value::boolean(!own || shown_names(session).operator_name(own->spec) == own->spec.name);
 }
 
@@ -75,32 +74,21 @@ Result<Value> is_visible(CatalogView& session, const std::vector<Value>& argumen
 }
 
 constexpr FunctionSpec kVisibilityFunctions[] = {
-    stable(internal(3815, "pg_collation_is_visible(oid) -> boolean",
-                    strict_session_kernel<is_visible>)),
-    stable(internal(2093, "pg_conversion_is_visible(oid) -> boolean",
-                    strict_session_kernel<is_visible>)),
-    stable(internal(2081, "pg_function_is_visible(oid) -> boolean",
-                    strict_session_kernel<function_is_visible>)),
-    stable(
-        internal(2083, "pg_opclass_is_visible(oid) -> boolean", strict_session_kernel<is_visible>)),
-    stable(internal(2082, "pg_operator_is_visible(oid) -> boolean",
-                    strict_session_kernel<operator_is_visible>)),
-    stable(internal(3829, "pg_opfamily_is_visible(oid) -> boolean",
-                    strict_session_kernel<is_visible>)),
-    stable(internal(3403, "pg_statistics_obj_is_visible(oid) -> boolean",
-                    strict_session_kernel<is_visible>)),
-    stable(internal(2079, "pg_table_is_visible(oid) -> boolean",
-                    strict_session_kernel<table_is_visible>)),
-    stable(internal(3758, "pg_ts_config_is_visible(oid) -> boolean",
-                    strict_session_kernel<text_search_is_visible<fts::kRegconfig>>)),
-    stable(internal(3757, "pg_ts_dict_is_visible(oid) -> boolean",
-                    strict_session_kernel<text_search_is_visible<fts::kRegdictionary>>)),
-    stable(internal(3756, "pg_ts_parser_is_visible(oid) -> boolean",
-                    strict_session_kernel<is_visible>)),
-    stable(internal(3768, "pg_ts_template_is_visible(oid) -> boolean",
-                    strict_session_kernel<is_visible>)),
-    stable(internal(2080, "pg_type_is_visible(oid) -> boolean",
-                    strict_session_kernel<type_is_visible>)),
+    stable_call<is_visible>(3815, "pg_collation_is_visible(oid) -> boolean"),
+    stable_call<is_visible>(2093, "pg_conversion_is_visible(oid) -> boolean"),
+    stable_call<function_is_visible>(2081, "pg_function_is_visible(oid) -> boolean"),
+    stable_call<is_visible>(2083, "pg_opclass_is_visible(oid) -> boolean"),
+    stable_call<operator_is_visible>(2082, "pg_operator_is_visible(oid) -> boolean"),
+    stable_call<is_visible>(3829, "pg_opfamily_is_visible(oid) -> boolean"),
+    stable_call<is_visible>(3403, "pg_statistics_obj_is_visible(oid) -> boolean"),
+    stable_call<table_is_visible>(2079, "pg_table_is_visible(oid) -> boolean"),
+    stable_call<text_search_is_visible<fts::kRegconfig>>(3758,
+                                                         "pg_ts_config_is_visible(oid) -> boolean"),
+    stable_call<text_search_is_visible<fts::kRegdictionary>>(
+        3757, "pg_ts_dict_is_visible(oid) -> boolean"),
+    stable_call<is_visible>(3756, "pg_ts_parser_is_visible(oid) -> boolean"),
+    stable_call<is_visible>(3768, "pg_ts_template_is_visible(oid) -> boolean"),
+    stable_call<type_is_visible>(2080, "pg_type_is_visible(oid) -> boolean"),
 };
 
 }  // namespace

@@ -93,13 +93,13 @@ Result<Value> set_replication(CatalogView& session, const std::vector<Value>& ar
     return void_value();
 }
 
-Result<Value> upgrade(CatalogView& session, const std::vector<Value>&) {
+Result<Value> upgrade(CatalogView& session) {
     ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().upgrade(&session.cancel_token()));
     return void_value();
 }
 
-Result<Value> last_commit(SessionTransaction& transaction, const std::vector<Value>&) {
+Result<Value> last_commit(SessionTransaction& transaction) {
     const std::uint64_t index = transaction.last_log_index();
     if (index == 0 || index == kLoggedInCommitGroups) return Value::null({type_oid::kInt8});
     return Value::of<std::int64_t>({type_oid::kInt8}, static_cast<std::int64_t>(index));
@@ -170,7 +170,7 @@ Result<Value> row_receipt(SessionContext& session, SessionFeatures& features,
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser to get the receipt of a row");
     ClusterNode* cluster = TRY(cluster_for(session));
-    const Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const Oid oid = oid_at(arguments, 0);
     const RelationPtr table = session.catalog().relation(oid);
     if (!table || table->kind != RelationKind::kTable || table->storage == 0)
         return error(SqlState::kWrongObjectType, "relation {} is not a table that stores rows",
@@ -184,58 +184,54 @@ Result<Value> row_receipt(SessionContext& session, SessionFeatures& features,
 }
 
 constexpr FunctionSpec kClusterCalls[] = {
-    volatile_(internal(15101, "aerolith.transfer_leadership(bigint) -> boolean",
-                       strict_session_kernel<transfer_leadership>,
-                       "Transfers leadership to the given node; returns false on timeout.")),
-    volatile_(
-        internal(15106, "aerolith.transfer_leadership(bigint, bigint) -> boolean",
-                 strict_session_kernel<transfer_leadership>,
-                 "Transfers leadership of a consensus group to a node; returns false on timeout.")),
-    volatile_(internal(15107, "aerolith.drain_node(bigint) -> boolean",
-                       strict_session_kernel<drain_node>,
-                       "Moves all leadership off a node and stops it from accepting new "
-                       "connections; returns false if it still leads a group.")),
-    volatile_(internal(15108, "aerolith.resume_node(bigint) -> void",
-                       strict_session_kernel<change_node<&ClusterAdministration::resume_node>>,
-                       "Returns a node that was drained with drain_node() to service.")),
-    volatile_(internal(15109, "aerolith.quarantine_node(bigint) -> void",
-                       strict_session_kernel<change_node<&ClusterAdministration::quarantine_node>>,
-                       "Quarantines a node, so that the other nodes ignore its messages.")),
-    volatile_(internal(
+    volatile_call<transfer_leadership>(
+        15101, "aerolith.transfer_leadership(bigint) -> boolean",
+        "Transfers leadership to the given node; returns false on timeout."),
+    volatile_call<transfer_leadership>(
+        15106, "aerolith.transfer_leadership(bigint, bigint) -> boolean",
+        "Transfers leadership of a consensus group to a node; returns false on timeout."),
+    volatile_call<drain_node>(15107, "aerolith.drain_node(bigint) -> boolean",
+                              "Moves all leadership off a node and stops it from accepting new "
+                              "connections; returns false if it still leads a group."),
+    volatile_call<change_node<&ClusterAdministration::resume_node>>(
+        15108, "aerolith.resume_node(bigint) -> void",
+        "Returns a node that was drained with drain_node() to service."),
+    volatile_call<change_node<&ClusterAdministration::quarantine_node>>(
+        15109, "aerolith.quarantine_node(bigint) -> void",
+        "Quarantines a node, so that the other nodes ignore its messages."),
+    volatile_call<change_node<&ClusterAdministration::end_quarantine>>(
         15110, "aerolith.end_quarantine(bigint) -> void",
-        strict_session_kernel<change_node<&ClusterAdministration::end_quarantine>>,
-        "Ends the quarantine of a node, so that the other nodes accept its messages again.")),
-    volatile_(internal(15112, "aerolith.label_node(bigint, text) -> void",
-                       strict_session_kernel<label_node>,
-                       "Sets a node's placement labels, such as region=eu,zone=a; an empty value "
-                       "removes the label.")),
-    volatile_(internal(15111, "aerolith.set_replication(text) -> void",
-                       strict_session_kernel<set_replication>,
-                       "Switches the cluster to another replication mode and restarts all nodes; "
-                       "not supported in unsigned mode.")),
-    volatile_(internal(15113, "aerolith.upgrade() -> void", session_kernel<upgrade>,
-                       "Completes a rolling upgrade by switching the cluster to the newest version "
-                       "that all its nodes support.")),
-    volatile_(internal(15102, "aerolith.remove_node(bigint) -> void",
-                       strict_session_kernel<remove_node>,
-                       "Moves all replicas off a node, and then removes it permanently.")),
-    volatile_(internal(15114, "aerolith.check_stop(bigint) -> void",
-                       strict_session_kernel<change_node<&ClusterAdministration::check_stop>>,
-                       "Raises an error if stopping the node would make some rows unavailable.")),
-    volatile_(
-        internal(15115, "aerolith.repair_groups(bigint[]) -> void",
-                 strict_session_kernel<repair_lost_groups>,
-                 "Gives up lost nodes, and rebuilds their commit groups from surviving replicas.")),
-    volatile_(internal(15103, "aerolith.last_commit() -> bigint", session_kernel<last_commit>,
-                       "Log position of this session's last write transaction.")),
-    volatile_(internal(15104, "aerolith.receipt() -> json", session_kernel<receipt>,
-                       "Receipt that proves the commit of this session's last write transaction.")),
-    volatile_(internal(15105, "aerolith.receipt(bigint) -> json", strict_session_kernel<receipt>,
-                       "Receipt that proves the log entry at the given position.")),
-    volatile_(
-        internal(15120, "aerolith.row_receipt(regclass, variadic \"any\") -> json",
-                 strict_session_kernel<row_receipt>,
-                 "Receipt for the transaction that last changed the row with the given key.")),
+        "Ends the quarantine of a node, so that the other nodes accept its messages again."),
+    volatile_call<label_node>(
+        15112, "aerolith.label_node(bigint, text) -> void",
+        "Sets a node's placement labels, such as region=eu,zone=a; an empty value "
+        "removes the label."),
+    volatile_call<set_replication>(
+        15111, "aerolith.set_replication(text) -> void",
+        "Switches the cluster to another replication mode and restarts all nodes; "
+        "not supported in unsigned mode."),
+    volatile_call<upgrade>(
+        15113, "aerolith.upgrade() -> void",
+        "Completes a rolling upgrade by switching the cluster to the newest version "
+        "that all its nodes support."),
+    volatile_call<remove_node>(15102, "aerolith.remove_node(bigint) -> void",
+                               "Moves all replicas off a node, and then removes it permanently."),
+    volatile_call<change_node<&ClusterAdministration::check_stop>>(
+        15114, "aerolith.check_stop(bigint) -> void",
+        "Raises an error if stopping the node would make some rows unavailable."),
+    volatile_call<repair_lost_groups>(
+        15115, "aerolith.repair_groups(bigint[]) -> void",
+        "Gives up lost nodes, and rebuilds their commit groups from surviving replicas."),
+    volatile_call<last_commit>(15103, "aerolith.last_commit() -> bigint",
+                               "Log position of this session's last write transaction."),
+    volatile_call<receipt>(
+        15104, "aerolith.receipt() -> json",
+        "Receipt that proves the commit of this session's last write transaction."),
+    volatile_call<receipt>(15105, "aerolith.receipt(bigint) -> json",
+                           "Receipt that proves the log entry at the given position."),
+    volatile_call<row_receipt>(
+        15120, "aerolith.row_receipt(regclass, variadic \"any\") -> json",
+        "Receipt for the transaction that last changed the row with the given key."),
 };
 
 }  // namespace

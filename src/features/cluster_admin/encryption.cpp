@@ -23,17 +23,16 @@ Result<Value> set_master_key(SessionContext& session, const std::vector<Value>& 
         [&] { return session.storage().encryption().set_master_key(source); });
 }
 
-Result<Value> rotate_data_key(CatalogView& session, const std::vector<Value>&) {
+Result<Value> rotate_data_key(CatalogView& session) {
     return change_encryption_keys([&] { return session.storage().encryption().rotate(); });
 }
 
 constexpr FunctionSpec kEncryptionCalls[] = {
-    volatile_(internal(15680, "aerolith.set_master_key(text) -> bigint",
-                       strict_session_kernel<set_master_key>,
-                       "Enables encryption at rest on this node, or changes its master key.")),
-    volatile_(internal(15681, "aerolith.rotate_data_key() -> bigint",
-                       session_kernel<rotate_data_key>,
-                       "Starts re-encrypting this node's files under a new data key.")),
+    volatile_call<set_master_key>(
+        15680, "aerolith.set_master_key(text) -> bigint",
+        "Enables encryption at rest on this node, or changes its master key."),
+    volatile_call<rotate_data_key>(15681, "aerolith.rotate_data_key() -> bigint",
+                                   "Starts re-encrypting this node's files under a new data key."),
 };
 
 }  // namespace

@@ -30,13 +30,14 @@ Result<Value> fail_allocations(SessionContext& session, const std::vector<Value>
 }
 
 constexpr FunctionSpec kFailureCalls[] = {
-    volatile_(internal(15130, "aerolith.fail(text) -> bigint", strict_session_kernel<fail>,
-                       "For tests only: injects a failure of the given kind (assertion, exception, "
-                       "memory or recursion).")),
-    volatile_(internal(15131, "aerolith.fail_allocations(bigint) -> bigint",
-                       strict_session_kernel<fail_allocations>,
-                       "For tests only: makes an allocation of this session fail each time about "
-                       "the given number of bytes has been allocated; 0 disables this.")),
+    volatile_call<fail>(
+        15130, "aerolith.fail(text) -> bigint",
+        "For tests only: injects a failure of the given kind (assertion, exception, "
+        "memory or recursion)."),
+    volatile_call<fail_allocations>(
+        15131, "aerolith.fail_allocations(bigint) -> bigint",
+        "For tests only: makes an allocation of this session fail each time about "
+        "the given number of bytes has been allocated; 0 disables this."),
 };
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "executor/operator.h"
 #include "extensions/support/definitions.h"
-#include "features/cron/cron_tables.h"
+#include "features/cron/cron_session.h"
 #include "jobs/cron_schedule.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_runner.h"
@@ -167,16 +167,12 @@ Result<Value> may_schedule_as(CatalogView& session, const std::vector<Value>& ar
 
 // The SQL interface of pg_cron 1.6. features/cron implements the functions and runs the jobs).
 BuiltInExtension pg_cron_extension() {
-    constexpr unsigned kStrict = NativeFunction::kVolatile,
-                       kOnNull = kStrict | NativeFunction::kCalledOnNull;
+    constexpr unsigned kOnNull = NativeFunction::kVolatile | NativeFunction::kCalledOnNull;
     BuiltInExtension extension{"pg_cron", "1.6", "Job scheduler for PostgreSQL"};
     extension.trusted = false;
     extension.own_schema = "cron";
     extension.functions = {
-        {"schedule(schedule text, command text) -> int8",
-         strict_session_kernel<schedule_unnamed>,
-         {},
-         kStrict},
+        extension_call<schedule_unnamed>("schedule(schedule text, command text) -> int8"),
         {"schedule(job_name text, schedule text, command text) -> int8",
          session_kernel<schedule_named>,
          {},
@@ -191,11 +187,8 @@ BuiltInExtension pg_cron_extension() {
          session_kernel<alter_cron_job>,
          {},
          kOnNull},
-        {"unschedule(job_id int8) -> bool", strict_session_kernel<unschedule_by_id>, {}, kStrict},
-        {"unschedule(job_name text) -> bool",
-         strict_session_kernel<unschedule_by_name>,
-         {},
-         kStrict},
+        extension_call<unschedule_by_id>("unschedule(job_id int8) -> bool"),
+        extension_call<unschedule_by_name>("unschedule(job_name text) -> bool"),
         {"may_schedule_as(username text) -> bool",
          strict_session_kernel<may_schedule_as>,
          {},

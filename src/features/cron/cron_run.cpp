@@ -94,9 +94,9 @@ class CronRun {
     }
 
     Status execute(std::string_view command, Session& session) const {
-        if (const auto& report = instance_.options().storage.report;
-            report && setting("cron.log_statement") == "on")
-            report(Severity::kLog, fmt::format("cron job {} starting: {}", task_.job_id, command));
+        if (setting("cron.log_statement") == "on")
+            instance_.parts().report(
+                Severity::kLog, fmt::format("cron job {} starting: {}", task_.job_id, command));
         if (!session.cancel_token().check().ok()) return record("failed", "job canceled");
         const Result<CronResult> result = run_cron_query(session, command, false);
         if (!result.ok()) {
@@ -133,9 +133,10 @@ class CronRun {
 
 void run_cron_job(DurableJob& job, Instance& instance) {
     const Status done = run_on_cron_fiber(instance, [&] { return CronRun(job, instance).run(); });
-    if (const auto& report = instance.options().storage.report; report && !done.ok())
-        report(Severity::kWarning, fmt::format("could not record a run of cron job {}: {}",
-                                               job.stored().record.target, done.error().message()));
+    if (!done.ok())
+        instance.parts().report(Severity::kWarning,
+                                fmt::format("could not record a run of cron job {}: {}",
+                                            job.stored().record.target, done.error().message()));
 }
 
 }  // namespace aerolith

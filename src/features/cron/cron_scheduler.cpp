@@ -3,7 +3,6 @@
 #include <set>
 
 #include "features/cron/cron_session.h"
-#include "features/cron/cron_tables.h"
 #include "jobs/cron_schedule.h"
 #include "session/instance_parts.h"
 
@@ -36,9 +35,9 @@ Status CronScheduler::add_due_jobs(std::span<const StoredJob>,
 /// Logs an error only if it differs from the last one.
 void CronScheduler::report(Oid database, const Status& outcome) {
     const std::string message(outcome.ok() ? "" : outcome.error().message());
-    const auto& log = instance_.options().storage.report;
-    if (std::exchange(last_errors_[database], message) != message && !outcome.ok() && log)
-        log(Severity::kWarning, "could not start the jobs of pg_cron: " + message);
+    if (std::exchange(last_errors_[database], message) != message && !outcome.ok())
+        instance_.parts().report(Severity::kWarning,
+                                 "could not start the jobs of pg_cron: " + message);
 }
 
 Status CronScheduler::run_round(std::vector<std::unique_ptr<DurableJob>>& due,

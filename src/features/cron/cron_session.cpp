@@ -1,7 +1,7 @@
 #include "features/cron/cron_session.h"
 
+#include "catalog/authority.h"
 #include "common/metered.h"
-#include "features/cron/cron_tables.h"
 #include "runtime/fiber.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_impl.h"
@@ -74,6 +74,27 @@ Result<CronResult> run_cron_query(Session& session, std::string_view sql, bool k
     if (threw) return session.recover(ran.take_error());
     TRY(std::move(ran));
     return client.take_result();
+}
+
+Result<RelationPtr> find_cron_jobs(const Catalog& catalog, Oid database) {
+    const auto found = catalog.databases().find(database);
+    if (found == catalog.databases().end()) return RelationPtr();
+    const std::vector<ExtensionDescriptor>& extensions = found->second->extensions;
+    const auto extension = std::ranges::find(extensions, "pg_cron", &ExtensionDescriptor::name);
+    if (extension == extensions.end()) return RelationPtr();
+    const auto is_trusted = [&](const auto& object) {
+        return object && AccessChecker(catalog, database).is_superuser(object->owner) &&
+               std::ranges::count(extension->members, object->oid) > 0;
+    };
+    const SchemaDescriptor* schema = catalog.find_schema("cron");
+    for (const std::string_view name : {"job", "job_run_details", "job_state"})
+        if (!is_trusted(schema) || !is_trusted(catalog.find_relation(schema->oid, name)))
+            return error(SqlState::kInsufficientPrivilege,
+                         "cannot use extension \"pg_cron\": cron.{} or its schema is missing or "
+                         "not owned by a superuser",
+                         name)
+                .hint("Restore the names and owners of the schema and its tables.");
+    return catalog.find_relation(schema->oid, "job");
 }
 
 Result<CronResult> query_cron_tables(Instance& instance, Oid database, std::string_view sql,

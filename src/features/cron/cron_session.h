@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/catalog.h"
 #include "session/instance.h"
 
 // Sessions without a network connection, for pg_cron's jobs and for its own statements.
@@ -18,6 +19,10 @@ Status run_on_cron_fiber(Instance& instance, const std::function<Status()>& work
 
 /// Runs `sql` as a client's Query message. COPY from or to the client fails.
 Result<CronResult> run_cron_query(Session& session, std::string_view sql, bool keeps_rows);
+
+/// Returns the table cron.job of `database`, or null if pg_cron is not installed there. Fails with 42501 unless
+/// superusers own the schema and all its tables, because an owner could schedule jobs for any role.
+Result<RelationPtr> find_cron_jobs(const Catalog& catalog, Oid database);
 
 /// Runs `sql` as the bootstrap superuser in a new session of `database`. The session ignores the stored settings of the
 /// database, which the database's owner controls. Unless `waits` is true, the statements have short timeouts. Fails

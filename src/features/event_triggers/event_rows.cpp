@@ -5,6 +5,7 @@
 #include "features/catalog_functions/addresses.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/all.h"
+#include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "types/array/array.h"
 
@@ -12,10 +13,6 @@ namespace aerolith {
 namespace {
 
 using Addresses = std::vector<ObjectAddress>;
-
-Value oid_column(Oid oid) {
-    return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(oid));
-}
 
 Value text_or_null(std::string_view text) {
     return text.empty() ? Value::null({type_oid::kText}) : Value::text(text);
@@ -96,8 +93,8 @@ bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifferen
 
 std::vector<Value> command_row(const ObjectAddress& object, std::string_view tag,
                                bool in_extension) {
-    return {oid_column(object.catalog),
-            oid_column(object.oid),
+    return {oid_value(object.catalog),
+            oid_value(object.oid),
             Value::int4(object.column),
             Value::text(tag),
             Value::text(object.type),
@@ -132,7 +129,7 @@ const ObjectAddress* changed_part(const Addresses& before, const Addresses& afte
 }
 
 std::vector<Value> dropped_row(const ObjectAddress& object, bool original, bool normal) {
-    return {oid_column(object.catalog), oid_column(object.oid),
+    return {oid_value(object.catalog),  oid_value(object.oid),
             Value::int4(object.column), Value::boolean(original),
             Value::boolean(normal),     Value::boolean(object.schema == "pg_temp"),
             Value::text(object.type),   text_or_null(object.schema),

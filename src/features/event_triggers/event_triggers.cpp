@@ -6,6 +6,7 @@
 #include "ddl/command_tag.h"
 #include "ddl/names.h"
 #include "features/event_triggers/event_rows.h"
+#include "functions/set/value_rows.h"
 #include "parser/ast/alter_table.h"
 #include "parser/ast/user_type.h"
 #include "session/routines/routine_calls.h"
@@ -67,8 +68,7 @@ Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag
         return {};
     }));
     for (const auto& [table, reason] : planned) {
-        const EventRows rows{
-            {Value::of({type_oid::kOid}, static_cast<std::int32_t>(table)), Value::int4(reason)}};
+        const EventRows rows{{oid_value(table), Value::int4(reason)}};
         TRY(fire_event({"table_rewrite", tag, rows}, session, routines));
     }
     return {};
@@ -102,76 +102,63 @@ Oid relation_altered_by(const ast::Statement& statement, StatementContext& sessi
     return relation.ok() && *relation ? (*relation)->oid : kInvalidOid;
 }
 
-/// Returns the number of rows if there are no arguments, and otherwise the value at (row, column).
-Result<Value> event_value(RoutineCalls& routines, const std::vector<Value>& arguments,
-                          std::string_view event_name, std::string_view complaint) {
+SetRows dropped_object_rows(RoutineCalls& routines) {
     const DdlEvent* event = routines.event();
-    if (!event || (event->name != event_name && event_name == "sql_drop"))
-        return Error(SqlState::kEventTriggerProtocolViolated, std::string(complaint));
-    const std::size_t count = event->name == event_name ? event->rows.size() : 0;
-    if (arguments.empty()) return Value::int8(static_cast<std::int64_t>(count));
-    auto at = [&](std::size_t i) {
-        return static_cast<std::size_t>(arguments[i].as<std::int64_t>());
-    };
-    return event->rows.at(at(0)).at(at(1));
+    if (!event || event->name != "sql_drop")
+        return Error(SqlState::kEventTriggerProtocolViolated,
+                     "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
+                     "event trigger function");
+    return listed_rows(PendingRows(event->rows.begin(), event->rows.end()));
 }
 
-Result<Value> dropped_object_value(RoutineCalls& routines, const std::vector<Value>& arguments) {
-    return event_value(routines, arguments, "sql_drop",
-                       "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
-                       "event trigger function");
+SetRows ddl_command_rows(RoutineCalls& routines) {
+    const DdlEvent* event = routines.event();
+    if (!event)
+        return Error(
+            SqlState::kEventTriggerProtocolViolated,
+            "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
+    if (event->name != "ddl_command_end") return listed_rows({});
+    return listed_rows(PendingRows(event->rows.begin(), event->rows.end()));
 }
 
-Result<Value> ddl_command_value(RoutineCalls& routines, const std::vector<Value>& arguments) {
-    return event_value(
-        routines, arguments, "ddl_command_end",
-        "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
-}
+constexpr SetColumn kDroppedColumns[] = {{"classid", type_oid::kOid},
+                                         {"objid", type_oid::kOid},
+                                         {"objsubid", type_oid::kInt4},
+                                         {"original", type_oid::kBool},
+                                         {"normal", type_oid::kBool},
+                                         {"is_temporary", type_oid::kBool},
+                                         {"object_type", type_oid::kText},
+                                         {"schema_name", type_oid::kText},
+                                         {"object_name", type_oid::kText},
+                                         {"object_identity", type_oid::kText},
+                                         {"address_names", type_oid::kTextArray},
+                                         {"address_args", type_oid::kTextArray}};
 
-constexpr std::pair<std::string_view, Oid> kDroppedColumns[] = {
-    {"classid", type_oid::kOid},
-    {"objid", type_oid::kOid},
-    {"objsubid", type_oid::kInt4},
-    {"original", type_oid::kBool},
-    {"normal", type_oid::kBool},
-    {"is_temporary", type_oid::kBool},
-    {"object_type", type_oid::kText},
-    {"schema_name", type_oid::kText},
-    {"object_name", type_oid::kText},
-    {"object_identity", type_oid::kText},
-    {"address_names", type_oid::kTextArray},
-    {"address_args", type_oid::kTextArray}};
-
-constexpr std::pair<std::string_view, Oid> kCommandColumns[] = {
+constexpr SetColumn kCommandColumns[] = {
     {"classid", type_oid::kOid},          {"objid", type_oid::kOid},
     {"objsubid", type_oid::kInt4},        {"command_tag", type_oid::kText},
     {"object_type", type_oid::kText},     {"schema_name", type_oid::kText},
     {"object_identity", type_oid::kText}, {"in_extension", type_oid::kBool}};
 
 constexpr FunctionSpec kEventCalls[] = {
-    stable(function(4566, "pg_event_trigger_table_rewrite_oid() -> oid",
-                    strict_session_kernel<rewrite_event_value<0>>,
-                    "Table that is about to be rewritten, in a table_rewrite event trigger.")),
-    stable(
-        function(4567, "pg_event_trigger_table_rewrite_reason() -> integer",
-                 strict_session_kernel<rewrite_event_value<1>>,
-                 "Reasons for a table rewrite: 2 for a new column, plus 4 for a changed column.")),
+    stable_call<rewrite_event_value<0>>(
+        4566, "pg_event_trigger_table_rewrite_oid() -> oid",
+        "Table that is about to be rewritten, in a table_rewrite event trigger."),
+    stable_call<rewrite_event_value<1>>(
+        4567, "pg_event_trigger_table_rewrite_reason() -> integer",
+        "Reasons for a table rewrite: 2 for a new column, plus 4 for a changed column."),
 };
 
 constexpr SetFunctionSpec kEventTriggerSets[] = {
-    {.oid = 3566,
-     .signature = "pg_event_trigger_dropped_objects() -> setof record",
-     .summary = "Lists the objects dropped by the current command, in a sql_drop event trigger.",
-     .columns = kDroppedColumns,
-     .volatility = Volatility::kStable,
-     .open = open_cell_rows<dropped_object_value>},
-    {.oid = 4568,
-     .signature = "pg_event_trigger_ddl_commands() -> setof record",
-     .summary = "Lists the objects created or changed by the current command, in a ddl_command_end "
-                "event trigger.",
-     .columns = kCommandColumns,
-     .volatility = Volatility::kStable,
-     .open = open_cell_rows<ddl_command_value>},
+    session_set<dropped_object_rows>(
+        3566, "pg_event_trigger_dropped_objects() -> setof record",
+        "Lists the objects dropped by the current command, in a sql_drop event trigger.",
+        kDroppedColumns, Volatility::kStable),
+    session_set<ddl_command_rows>(
+        4568, "pg_event_trigger_ddl_commands() -> setof record",
+        "Lists the objects created or changed by the current command, in a ddl_command_end "
+        "event trigger.",
+        kCommandColumns, Volatility::kStable),
 };
 
 }  // namespace

@@ -173,7 +173,7 @@ Result<Value> error_message(SessionContext& session, RemoteLinks& remote,
     return Value::text(message.empty() ? "OK" : message);
 }
 
-Result<Value> link_names(RemoteLinks& remote, const Arguments&) {
+Result<Value> link_names(RemoteLinks& remote) {
     const auto& links = remote.named;
     if (links.size() == links.count(std::nullopt)) return Value::null({type_oid::kTextArray});
     std::vector<std::string> names;
@@ -197,37 +197,39 @@ std::unique_ptr<SetSource> rows_of(RemoteResult result) {
     });
 }
 
-}  // namespace
-}  // namespace dblink
+Result<std::unique_ptr<SetSource>> query(SessionContext& session, RemoteLinks& remote,
+                                         std::span<const Value> arguments) {
+    const Call call(session, remote, arguments, 1);
+    return rows_of(TRY(call.run(call.text(0))));
+}
 
-Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
-                                                    std::span<const Value> arguments,
-                                                    SessionContext& session, RemoteLinks& remote) {
-    if (name == "dblink") {
-        const dblink::Call call(session, remote, arguments, 1);
-        return dblink::rows_of(TRY(call.run(call.text(0))));
-    }
-    if (name == "dblink_fetch") {
-        const dblink::Call call(session, remote, arguments, 2);
-        TRY(call.link());
-        return dblink::rows_of(TRY(call.run(
-            fmt::format("FETCH {} FROM {}", call.operands[1].as<std::int32_t>(), call.text(0)))));
-    }
-    ASSERT(name == "dblink_get_result");
-    const dblink::Call call(session, remote, arguments, 0);
+Result<std::unique_ptr<SetSource>> fetch(SessionContext& session, RemoteLinks& remote,
+                                         std::span<const Value> arguments) {
+    const Call call(session, remote, arguments, 2);
+    TRY(call.link());
+    return rows_of(TRY(call.run(
+        fmt::format("FETCH {} FROM {}", call.operands[1].as<std::int32_t>(), call.text(0)))));
+}
+
+Result<std::unique_ptr<SetSource>> get_result(SessionContext& session, RemoteLinks& remote,
+                                              std::span<const Value> arguments) {
+    const Call call(session, remote, arguments, 0);
     std::optional<RemoteResult> result = TRY(TRY(call.link())->connection->receive());
     if (!result) return listed_rows({});
-    return dblink::rows_of(TRY(call.checked(std::move(*result))));
+    return rows_of(TRY(call.checked(std::move(*result))));
 }
+
+}  // namespace
+}  // namespace dblink
 
 // The dblink extension (PostgreSQL manual, F.12).
 BuiltInExtension dblink_extension() {
     BuiltInExtension extension{"dblink", "1.2", "run statements in other databases"};
     extension.trusted = false;
-    // Without a kernel, a call goes to EvalContext::open_routine().
-    const auto add = [&](std::string declaration, ScalarKernel kernel = nullptr) {
+    const auto add = [&](std::string declaration, ScalarKernel kernel,
+                         decltype(NativeFunction::open) open = nullptr) {
         extension.functions.push_back(
-            {std::move(declaration), kernel, {}, NativeFunction::kVolatile});
+            {std::move(declaration), kernel, {}, NativeFunction::kVolatile, open});
     };
     for (const char* name : {"", "text, "}) {
         add(fmt::format("dblink_connect({}text) -> text", name),
@@ -235,8 +237,10 @@ BuiltInExtension dblink_extension() {
         add(fmt::format("dblink_connect_u({}text) -> text", name),
             strict_session_kernel<dblink::add_link<true>>);
         for (const char* fails : {"", ", bool"}) {
-            add(fmt::format("dblink({}text{}) -> setof record", name, fails));
-            add(fmt::format("dblink_fetch({}text, int4{}) -> setof record", name, fails));
+            add(fmt::format("dblink({}text{}) -> setof record", name, fails), nullptr,
+                open_in_session<dblink::query>);
+            add(fmt::format("dblink_fetch({}text, int4{}) -> setof record", name, fails), nullptr,
+                open_in_session<dblink::fetch>);
             add(fmt::format("dblink_exec({}text{}) -> text", name, fails),
                 strict_session_kernel<dblink::execute>);
             add(fmt::format("dblink_open({}text, text{}) -> text", name, fails),
@@ -249,8 +253,9 @@ BuiltInExtension dblink_extension() {
     add("dblink_disconnect(text) -> text", strict_session_kernel<dblink::remove_link>);
     add("dblink_send_query(text, text) -> int4", strict_session_kernel<dblink::send_query>);
     add("dblink_is_busy(text) -> int4", strict_session_kernel<dblink::is_busy>);
-    add("dblink_get_result(text) -> setof record");
-    add("dblink_get_result(text, bool) -> setof record");
+    add("dblink_get_result(text) -> setof record", nullptr, open_in_session<dblink::get_result>);
+    add("dblink_get_result(text, bool) -> setof record", nullptr,
+        open_in_session<dblink::get_result>);
     add("dblink_cancel_query(text) -> text", strict_session_kernel<dblink::cancel_query>);
     add("dblink_error_message(text) -> text", strict_session_kernel<dblink::error_message>);
     add("dblink_get_connections() -> text[]", strict_session_kernel<dblink::link_names>);

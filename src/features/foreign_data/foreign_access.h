@@ -6,7 +6,6 @@
 // The parts of dblink, postgres_fdw and file_fdw that need the session.
 namespace aerolith {
 
-class SessionContext;
 class StatementContext;
 struct CopyOptions;
 struct RemoteLinks;
@@ -25,9 +24,5 @@ ScalarKernel dblink_validator();
 /// Implements foreign_scan_routine(). The caller has checked the privileges on the table.
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
                                                      CatalogView& session, RemoteLinks& remote);
-/// Calls the set-returning function `name` of dblink.
-Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
-                                                    std::span<const Value> arguments,
-                                                    SessionContext& session, RemoteLinks& remote);
 
 }  // namespace aerolith

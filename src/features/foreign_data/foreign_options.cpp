@@ -68,12 +68,12 @@ Result<ForeignOptions> checked_wrapper_options(const std::vector<Value>& argumen
                                                std::span<const WrapperOption> known, bool connects,
                                                SqlState unknown = SqlState::kFdwInvalidOptionName) {
     std::map<std::string_view, WrapperOption::Kind> valid;
-    if (connects && oid_at(arguments, 1) == kOnServer)
+    if (connects && oid_at(arguments, 1) == kOnServer) {
         for (const std::string& name : connection_parameters())
             if (name != "user" && !name.ends_with("password")) valid[name] = WrapperOption::kText;
-    if (connects && oid_at(arguments, 1) == kOnServer)
         for (const NewerConnectionOption& each : kNewerConnectionOptions)
             valid[each.name] = WrapperOption::kText;
+    }
     for (const WrapperOption& each : known)
         if (each.catalog == oid_at(arguments, 1))
             for (const std::string_view name : split_names(each.names)) valid[name] = each.kind;
@@ -194,14 +194,9 @@ Result<CopyOptions> file_copy_options(const ForeignOptions& options) {
 BuiltInExtension file_fdw_extension() {
     BuiltInExtension extension{"file_fdw", "1.0", "read files on the server as tables"};
     extension.trusted = false;
-    extension.functions = {{"file_fdw_validator(text[], oid) -> void",
-                            strict_session_kernel<file_fdw_validator>,
-                            {},
-                            NativeFunction::kVolatile},
-                           {"file_fdw_handler() -> fdw_handler",
-                            strict_session_kernel<call_fdw_handler>,
-                            {},
-                            NativeFunction::kVolatile}};
+    extension.functions = {
+        extension_call<file_fdw_validator>("file_fdw_validator(text[], oid) -> void"),
+        extension_call<call_fdw_handler>("file_fdw_handler() -> fdw_handler")};
     extension.script =
         "CREATE FOREIGN DATA WRAPPER file_fdw HANDLER file_fdw_handler VALIDATOR "
         "file_fdw_validator";
@@ -212,14 +207,9 @@ BuiltInExtension file_fdw_extension() {
 BuiltInExtension postgres_fdw_extension() {
     BuiltInExtension extension{"postgres_fdw", "1.1", "read the tables of other servers"};
     extension.trusted = false;
-    extension.functions = {{"postgres_fdw_validator(text[], oid) -> void",
-                            strict_session_kernel<postgres_fdw_validator>,
-                            {},
-                            NativeFunction::kVolatile},
-                           {"postgres_fdw_handler() -> fdw_handler",
-                            strict_session_kernel<call_fdw_handler>,
-                            {},
-                            NativeFunction::kVolatile}};
+    extension.functions = {
+        extension_call<postgres_fdw_validator>("postgres_fdw_validator(text[], oid) -> void"),
+        extension_call<call_fdw_handler>("postgres_fdw_handler() -> fdw_handler")};
     extension.script =
         "CREATE FOREIGN DATA WRAPPER postgres_fdw HANDLER postgres_fdw_handler VALIDATOR "
         "postgres_fdw_validator";

@@ -2,19 +2,96 @@
 
 #include <libpq-fe.h>
 #include <poll.h>
+#include <unistd.h>
 
 #include <thread>
 
 #include "common/unmetered.h"
 #include "ddl/catalog/catalog_view.h"
 #include "extensions/support/definitions.h"
-#include "features/foreign_data/connection_attempt.h"
 #include "features/foreign_data/newer_connection_options.h"
 #include "runtime/blocking.h"
+#include "runtime/wait.h"
 #include "types/text/database_encoding.h"
 
 namespace aerolith {
 namespace {
+
+constexpr int kRemotePollMilliseconds = 50;
+
+struct RemoteSlot {
+    ~RemoteSlot() { --in_use; }
+
+    static inline std::atomic<long> in_use{0};
+    const long number = ++in_use;
+};
+
+struct ConnectionAttempt {
+    ~ConnectionAttempt() { PQfinish(connection); }
+
+    PGconn* connection = nullptr;
+    std::atomic<bool> is_abandoned{false};
+    Event done;
+};
+
+/// Blocks the thread briefly. Returns whether the socket is ready for `events`, or closed.
+bool poll_remote(const PGconn* connection, short events) {
+    pollfd socket{PQsocket(connection), events, 0};
+    return socket.fd < 0 || poll(&socket, 1, kRemotePollMilliseconds) > 0;
+}
+
+/// Blocks until the attempt succeeds, fails, is cancelled or exceeds connect_timeout.
+PGconn* connect_remote(const ForeignOptions& options, const std::atomic<bool>& cancelled) {
+    std::vector<const char*> names, values;
+    std::int64_t timeout = 0;
+    for (const auto& [name, value] : options) {
+        if (name == "connect_timeout") timeout = std::int64_t{1000} * std::atoi(value.c_str());
+        names.push_back(name.c_str());
+        values.push_back(value.c_str());
+    }
+    names.push_back(nullptr);
+    values.push_back(nullptr);
+    PGconn* connection = PQconnectStartParams(names.data(), values.data(), 0);
+    PQsetNoticeProcessor(
+        connection, [](void*, const char*) {}, nullptr);
+    auto state = PGRES_POLLING_WRITING;
+    for (std::int64_t waited = 0; state != PGRES_POLLING_OK && state != PGRES_POLLING_FAILED &&
+                                  !cancelled && (timeout <= 0 || waited < timeout);) {
+        if (poll_remote(connection, state == PGRES_POLLING_READING ? POLLIN : POLLOUT))
+            state = PQconnectPoll(connection);
+        else
+            waited += kRemotePollMilliseconds;
+    }
+    return connection;
+}
+
+/// Reserves one of the node's connections to other servers until the last copy of the result is destroyed. Fails with
+/// 53300. The limit leaves file descriptors for storage and clients, and bounds the helper threads.
+Result<std::shared_ptr<void>> reserve_remote_slot() {
+    const long limit = std::min(sysconf(_SC_OPEN_MAX) / 8, 1024L);
+    const auto slot = std::make_shared<RemoteSlot>();
+    if (slot->number <= limit) return std::shared_ptr<void>(slot);
+    return error(SqlState::kTooManyConnections,
+                 "a node can have at most {} connections to other servers", limit);
+}
+
+/// Connects on a helper thread, which holds `slot`. The caller owns the result and must check its status. A
+/// cancellation does not wait for the thread, because libpq cannot be interrupted while it resolves a name or computes
+/// a password hash.
+Result<pg_conn*> connect_in_background(const ForeignOptions& options, std::shared_ptr<void> slot,
+                                       CancelToken& cancel) {
+    // An allocation that aborted the statement would leave the attempt running.
+    const Unmetered unmetered;
+    const auto attempt = std::make_shared<ConnectionAttempt>();
+    std::thread([attempt, options, held = std::move(slot)] {
+        attempt->connection = connect_remote(options, attempt->is_abandoned);
+        attempt->done.set();
+    }).detach();
+    if (wait(attempt->done, Deadline::never(), &cancel) == WaitResult::kReady)
+        return std::exchange(attempt->connection, nullptr);
+    attempt->is_abandoned = true;
+    return cancel.error();
+}
 
 using LibpqOptions = std::unique_ptr<PQconninfoOption[], decltype(&PQconninfoFree)>;
 

@@ -17,12 +17,6 @@ constexpr std::int32_t kForWriting = 0x20000, kForReading = 0x40000;
 /// The maximum size of one bytea value.
 constexpr std::int64_t kMaxRead = (1 << 30) - 5;
 
-Oid object_oid(const Value& value) {
-    return static_cast<Oid>(value.as<std::int32_t>());
-}
-Value oid_value(Oid oid) {
-    return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(oid));
-}
 Value bytes_value(std::string_view bytes) {
     return Value::of<std::string_view>({type_oid::kBytea}, bytes);
 }
@@ -77,13 +71,13 @@ Result<Value> lo_creat(StatementContext& session, const ObjectArguments&) {
 
 Result<Value> lo_create(StatementContext& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_create()", session));
-    return oid_value(TRY(LargeObjectStore(session).create(object_oid(arguments[0]), session)));
+    return oid_value(TRY(LargeObjectStore(session).create(oid_at(arguments, 0), session)));
 }
 
 Result<Value> lo_from_bytea(StatementContext& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_from_bytea()", session));
     LargeObjectStore objects(session);
-    const Oid object = TRY(objects.create(object_oid(arguments[0]), session));
+    const Oid object = TRY(objects.create(oid_at(arguments, 0), session));
     TRY(objects.write(object, 0, arguments[1].as<std::string_view>()));
     return oid_value(object);
 }
@@ -92,7 +86,7 @@ Result<Value> lo_unlink(SessionContext& session, OpenLargeObjects& descriptors,
                         const ObjectArguments& arguments) {
     TRY(require_writable("lo_unlink()", session));
     LargeObjectStore objects(session);
-    const Oid oid = object_oid(arguments[0]);
+    const Oid oid = oid_at(arguments, 0);
     const LargeObjectDescriptor object = TRY(objects.get(objects.now(), oid));
     if (!asks_no_privileges(session.settings())) TRY(require_owner(object, session));
     TRY(objects.erase(oid));
@@ -104,7 +98,7 @@ Result<Value> lo_get(SessionContext& session, SessionTransaction& transaction,
                      const ObjectArguments& arguments) {
     LargeObjectStore objects(session);
     const Snapshot snapshot = session.transaction().snapshot();
-    const Oid oid = object_oid(arguments[0]);
+    const Oid oid = oid_at(arguments, 0);
     const bool is_part = arguments.size() > 1;
     if (is_part && arguments[2].as<std::int32_t>() < 0)
         return Error(SqlState::kInvalidParameterValue, "requested length cannot be negative");
@@ -120,7 +114,7 @@ Result<Value> lo_put(SessionContext& session, SessionTransaction& transaction,
                      const ObjectArguments& arguments) {
     TRY(require_writable("lo_put()", session));
     LargeObjectStore objects(session);
-    const Oid oid = object_oid(arguments[0]);
+    const Oid oid = oid_at(arguments, 0);
     const auto offset = arguments[1].as<std::int64_t>();
     TRY(require(TRY(objects.get(objects.now(), oid)), privilege::kUpdate, session, transaction));
     TRY(check_target(offset, "seek"));
@@ -144,7 +138,7 @@ Result<OpenObject*> writer_of(OpenLargeObjects& descriptors, const ObjectArgumen
 
 Result<Value> lo_open(SessionContext& session, SessionTransaction& transaction,
                       OpenLargeObjects& descriptors, const ObjectArguments& arguments) {
-    const Oid oid = object_oid(arguments[0]);
+    const Oid oid = oid_at(arguments, 0);
     const auto mode = arguments[1].as<std::int32_t>();
     if ((mode & (kForReading | kForWriting)) == 0)
         return error(SqlState::kInvalidParameterValue,
@@ -234,23 +228,15 @@ Result<Value> lo_tell64(OpenLargeObjects& descriptors, const ObjectArguments& ar
     return Value::int8(TRY(descriptor_of(descriptors, arguments))->position);
 }
 
-Result<Value> truncate(CatalogView& session, OpenLargeObjects& descriptors,
-                       const ObjectArguments& arguments, std::int64_t size) {
+template <class Size>
+Result<Value> lo_truncate(CatalogView& session, OpenLargeObjects& descriptors,
+                          const ObjectArguments& arguments) {
+    const std::int64_t size = arguments[1].as<Size>();
     TRY(require_writable("lo_truncate()", session));
     const OpenObject* open = TRY(writer_of(descriptors, arguments));
     TRY(check_target(size, "truncation"));
     TRY(LargeObjectStore(session).resize(open->object, size));
     return Value::int4(0);
-}
-
-Result<Value> lo_truncate(CatalogView& session, OpenLargeObjects& descriptors,
-                          const ObjectArguments& arguments) {
-    return truncate(session, descriptors, arguments, arguments[1].as<std::int32_t>());
-}
-
-Result<Value> lo_truncate64(CatalogView& session, OpenLargeObjects& descriptors,
-                            const ObjectArguments& arguments) {
-    return truncate(session, descriptors, arguments, arguments[1].as<std::int64_t>());
 }
 
 // --- Server-side files
@@ -269,7 +255,7 @@ Result<Value> lo_import(StatementContext& session, const ObjectArguments& argume
     if (!file.ok()) return file_error(file.error(), "open", path);
     LargeObjectStore objects(session);
     const Oid object =
-        TRY(objects.create(arguments.size() > 1 ? object_oid(arguments[1]) : kInvalidOid, session));
+        TRY(objects.create(arguments.size() > 1 ? oid_at(arguments, 1) : kInvalidOid, session));
     std::string piece;
     for (std::int64_t at = 0;; at += kPiece) {
         piece.resize(kPiece);
@@ -284,7 +270,7 @@ Result<Value> lo_import(StatementContext& session, const ObjectArguments& argume
 
 Result<Value> lo_export(SessionContext& session, SessionTransaction& transaction,
                         const ObjectArguments& arguments) {
-    const Oid oid = object_oid(arguments[0]);
+    const Oid oid = oid_at(arguments, 0);
     const auto path = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);
     const Snapshot snapshot = session.transaction().snapshot();
@@ -337,10 +323,10 @@ constexpr FunctionSpec kLargeObjectCalls[] = {
     in_turn(function(3171, "lo_tell64(integer) -> bigint", strict_session_kernel<lo_tell64>,
                      "Current read/write position of an open large object.")),
     in_turn(function(1004, "lo_truncate(integer, integer) -> integer",
-                     strict_session_kernel<lo_truncate>,
+                     strict_session_kernel<lo_truncate<std::int32_t>>,
                      "Truncates or extends an open large object to the given size.")),
     in_turn(function(3172, "lo_truncate64(integer, bigint) -> integer",
-                     strict_session_kernel<lo_truncate64>,
+                     strict_session_kernel<lo_truncate<std::int64_t>>,
                      "Truncates or extends an open large object to the given size.")),
     in_turn(function(764, "lo_import(text) -> oid", strict_session_kernel<lo_import>,
                      "Imports a file on the server as a large object.")),

@@ -51,9 +51,9 @@ Result<Value> expire_rows(SessionContext& session, const std::vector<Value>& arg
 }
 
 constexpr FunctionSpec kExpiryCalls[] = {
-    volatile_(internal(
-        15126, "aerolith.expire_rows(regclass) -> bigint", strict_session_kernel<expire_rows>,
-        "Runs the row expiry job of a table now; returns the number of rows deleted.")),
+    volatile_call<expire_rows>(
+        15126, "aerolith.expire_rows(regclass) -> bigint",
+        "Runs the row expiry job of a table now; returns the number of rows deleted."),
 };
 
 }  // namespace

@@ -84,18 +84,14 @@ BuiltInExtension adminpack_extension() {
     BuiltInExtension extension{"adminpack", "2.1", "write, rename and remove files on the server"};
     extension.trusted = false;
     extension.fixed_schema = "pg_catalog";
-    constexpr unsigned kVolatile = NativeFunction::kVolatile;
     extension.functions = {
-        {"pg_file_write(text, text, bool) -> int8",
-         strict_session_kernel<write_server_file>,
-         {},
-         kVolatile},
-        {"pg_file_sync(text) -> void", strict_session_kernel<sync_server_file>, {}, kVolatile},
-        {"pg_file_unlink(text) -> bool", strict_session_kernel<unlink_server_file>, {}, kVolatile},
+        extension_call<write_server_file>("pg_file_write(text, text, bool) -> int8"),
+        extension_call<sync_server_file>("pg_file_sync(text) -> void"),
+        extension_call<unlink_server_file>("pg_file_unlink(text) -> bool"),
         {"pg_file_rename(text, text, text) -> bool",
          session_kernel<rename_server_file>,
          {},
-         kVolatile | NativeFunction::kCalledOnNull}};
+         NativeFunction::kVolatile | NativeFunction::kCalledOnNull}};
     extension.script = R"(
         CREATE FUNCTION pg_file_rename(text, text) RETURNS bool STRICT
             RETURN pg_catalog.pg_file_rename($1, $2, NULL::text);

@@ -13,9 +13,7 @@
 #include "functions/vectorise.h"
 #include "session/session_function.h"
 #include "session/settings/log_file.h"
-#include "types/array/array.h"
 #include "types/datetime/epoch.h"
-#include "types/record/record.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
 
@@ -58,32 +56,13 @@ Error server_file_error(int code, std::string_view failure) {
     return error(state, "{}: {}", failure, std::generic_category().message(code));
 }
 
-bool is_option_true(const std::vector<Value>& arguments, std::size_t at) {
+bool is_option_true(std::span<const Value> arguments, std::size_t at) {
     return at < arguments.size() && arguments[at].as<bool>();
 }
 
 Value file_timestamp(std::int64_t seconds) {
-    return Value::of<std::int64_t>({type_oid::kTimestamptz},
-                                   seconds * 1'000'000 - kUnixMicrosAt2000);
+    return unix_time_value(seconds * 1'000'000);
 }
-
-/// Builds the result of a set-returning function as an array of records.
-class FileRows {
-  public:
-    void add(const std::vector<Value>& row) {
-        RecordBuilder record(row.size());
-        for (const Value& value : row) record.add("", Vector::constant(value), 0);
-        rows_.add(Datum::of(record.bytes()));
-    }
-    Value finish() const {
-        std::string bytes;
-        rows_.finish(bytes);
-        return Value::of<std::string_view>({type_info(type_oid::kRecord).array}, bytes);
-    }
-
-  private:
-    ArrayBuilder rows_{type_oid::kRecord};
-};
 
 constexpr std::int64_t kMaxFileValueBytes = 0x3FFFFFFF - 4;
 
@@ -149,21 +128,21 @@ Result<Value> read_text_server_file(SessionContext& session, const std::vector<V
     return content;
 }
 
-Result<Value> stat_server_file(SessionContext& session, const std::vector<Value>& arguments) {
+SetRows stat_server_file(SessionContext& session, std::span<const Value> arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const std::string path = TRY(permitted_server_path(session, name));
     const Value no_time = Value::null({type_oid::kTimestamptz});
-    FileRows rows;
+    PendingRows rows;
     if (struct stat file; stat(path.c_str(), &file) == 0)
-        rows.add({Value::int8(file.st_size), file_timestamp(file.st_atime),
-                  file_timestamp(file.st_mtime), file_timestamp(file.st_ctime), no_time,
-                  Value::boolean(S_ISDIR(file.st_mode))});
+        rows.push_back({Value::int8(file.st_size), file_timestamp(file.st_atime),
+                        file_timestamp(file.st_mtime), file_timestamp(file.st_ctime), no_time,
+                        Value::boolean(S_ISDIR(file.st_mode))});
     else if (const int code = errno; code == ENOENT && is_option_true(arguments, 1))
-        rows.add({Value::null({type_oid::kInt8}), no_time, no_time, no_time, no_time,
-                  Value::null({type_oid::kBool})});
+        rows.push_back({Value::null({type_oid::kInt8}), no_time, no_time, no_time, no_time,
+                        Value::null({type_oid::kBool})});
     else
         return server_file_error(code, fmt::format("could not stat file \"{}\"", name));
-    return rows.finish();
+    return listed_rows(std::move(rows));
 }
 
 Result<std::vector<std::string>> server_directory_entries(const std::string& path,
@@ -180,69 +159,70 @@ Result<std::vector<std::string>> server_directory_entries(const std::string& pat
 }
 
 /// The arguments are the name, and optionally missing_ok and include_dot_dirs.
-Result<Value> list_server_directory(SessionContext& session, const std::vector<Value>& arguments) {
+SetRows list_server_directory(SessionContext& session, std::span<const Value> arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const std::string path = TRY(permitted_server_path(session, name));
     Result<std::vector<std::string>> names = server_directory_entries(path, name);
-    FileRows rows;
+    PendingRows rows;
     if (!names.ok()) {
         if (names.error().state() == SqlState::kUndefinedFile && is_option_true(arguments, 1))
-            return rows.finish();
+            return listed_rows(std::move(rows));
         return names.take_error();
     }
     if (is_option_true(arguments, 2)) names->insert(names->end(), {".", ".."});
-    for (const std::string& entry : *names) rows.add({Value::text(entry)});
-    return rows.finish();
+    for (const std::string& entry : *names) rows.push_back({Value::text(entry)});
+    return listed_rows(std::move(rows));
 }
 
-Result<Value> list_regular_files(StatementContext& session, const ServerPath& directory) {
+/// Lists all files at once, because they can change during the scan.
+SetRows list_regular_files(StatementContext& session, const ServerPath& directory) {
     const ServerPath path = session.data_directory() / directory;
     const std::vector<std::string> names = TRY(server_directory_entries(path, directory.string()));
-    FileRows rows;
+    PendingRows rows;
     for (const std::string& name : names)
         if (struct stat file;
             name[0] != '.' && stat((path / name).c_str(), &file) == 0 && S_ISREG(file.st_mode))
-            rows.add({Value::text(name), Value::int8(file.st_size), file_timestamp(file.st_mtime)});
-    return rows.finish();
+            rows.push_back(
+                {Value::text(name), Value::int8(file.st_size), file_timestamp(file.st_mtime)});
+    return listed_rows(std::move(rows));
 }
 
-Result<Value> list_log_files(SessionContext& session, const std::vector<Value>&) {
+SetRows list_log_files(SessionContext& session) {
     return list_regular_files(session, server_log_directory(session));
 }
 
-Result<Value> list_wal_segments(StatementContext& session, const std::vector<Value>&) {
+SetRows list_wal_segments(StatementContext& session) {
     return list_regular_files(session, "log");
 }
 
 /// There is no control file, so the columns that describe one are NULL.
-Result<Value> control_system_row(CatalogView& session, const std::vector<Value>&) {
+SetRows control_system_row(CatalogView& session) {
     const std::int64_t identifier = TRY(timeline_of(session.storage()));
     const Value no_version = Value::null({type_oid::kInt4});
-    FileRows rows;
-    rows.add(
+    PendingRows rows;
+    rows.push_back(
         {no_version, no_version, Value::int8(identifier), Value::null({type_oid::kTimestamptz})});
-    return rows.finish();
+    return listed_rows(std::move(rows));
 }
 
 /// A node accepts sessions only after its recovery, and is never a standby.
-Result<Value> control_recovery_row(CatalogView&, const std::vector<Value>&) {
-    constexpr Oid kLogPositionType = 3220;  // pg_lsn
-    const Value none = Value::of<std::int64_t>({kLogPositionType}, 0);
-    FileRows rows;
-    rows.add({none, Value::int4(0), none, none, Value::boolean(false)});
-    return rows.finish();
+SetRows control_recovery_row() {
+    const Value none = lsn_value(0);
+    PendingRows rows;
+    rows.push_back({none, Value::int4(0), none, none, Value::boolean(false)});
+    return listed_rows(std::move(rows));
 }
 
 /// The directory is empty, as in PostgreSQL with archive_mode off.
-Result<Value> list_archive_status(CatalogView&, const std::vector<Value>&) {
-    return FileRows().finish();
+SetRows list_archive_status() {
+    return listed_rows({});
 }
 
-Result<Value> list_temporary_files(StatementContext& session, const std::vector<Value>& arguments) {
+SetRows list_temporary_files(StatementContext& session, std::span<const Value> arguments) {
     const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
     if (tablespace == kDefaultTablespace || tablespace == kGlobalTablespace)
         return list_regular_files(session, "tmp");
-    if (existing_tablespace(tablespace, session.catalog())) return FileRows().finish();
+    if (existing_tablespace(tablespace, session.catalog())) return listed_rows({});
     return error(SqlState::kUndefinedObject, "tablespace with OID {} does not exist", tablespace);
 }
 
@@ -260,35 +240,6 @@ Result<Value> current_log_file(Instance::Parts& node, const std::vector<Value>& 
     return path.empty() ? no_text() : Value::text(path);
 }
 
-/// Calls `call`, which returns all rows at once, because files can change during the scan.
-template <auto call>
-Result<std::unique_ptr<SetSource>> open_file_rows(EvalContext& context,
-                                                  std::span<const Value> arguments) {
-    const std::vector<Value> values(arguments.begin(), arguments.end());
-    const Value result = TRY(call_with_components(call, *TRY(context.session()), values));
-    const ArrayView records(result.as<std::string_view>());
-    PendingRows rows;
-    for (ArrayView::Cursor record = records.elements(); record.next();) {
-        std::vector<Value>& row = rows.emplace_back();
-        for (const RecordField& field : read_record(record.datum().as<std::string_view>()))
-            row.push_back(field.is_null ? Value::null({field.type})
-                                        : Value::from({field.type}, physical_of_type(field.type),
-                                                      field.value));
-    }
-    return listed_rows(std::move(rows));
-}
-
-template <auto call>
-constexpr SetFunctionSpec file_set(Oid oid, std::string_view signature, std::string_view summary,
-                                   std::span<const std::pair<std::string_view, Oid>> columns = {}) {
-    return {.oid = oid,
-            .signature = signature,
-            .summary = summary,
-            .columns = columns,
-            .volatility = Volatility::kVolatile,
-            .open = open_file_rows<call>};
-}
-
 /// Formats a position as PostgreSQL 15 does on timeline 1 with segments of 16 MB. A boundary belongs to the earlier one.
 Status wal_file_name(EvalContext&, std::int64_t position, std::string& out) {
     const std::uint64_t segment = (static_cast<std::uint64_t>(position) - 1) >> 24;
@@ -296,27 +247,25 @@ Status wal_file_name(EvalContext&, std::int64_t position, std::string& out) {
     return {};
 }
 
-constexpr std::pair<std::string_view, Oid> kFileColumns[] = {
+constexpr SetColumn kFileColumns[] = {
     {"name", type_oid::kText}, {"size", type_oid::kInt8}, {"modification", type_oid::kTimestamptz}};
-constexpr std::pair<std::string_view, Oid> kFileStatusColumns[] = {
-    {"size", type_oid::kInt8},
-    {"access", type_oid::kTimestamptz},
-    {"modification", type_oid::kTimestamptz},
-    {"change", type_oid::kTimestamptz},
-    {"creation", type_oid::kTimestamptz},
-    {"isdir", type_oid::kBool}};
-constexpr std::pair<std::string_view, Oid> kControlSystemColumns[] = {
+constexpr SetColumn kFileStatusColumns[] = {{"size", type_oid::kInt8},
+                                            {"access", type_oid::kTimestamptz},
+                                            {"modification", type_oid::kTimestamptz},
+                                            {"change", type_oid::kTimestamptz},
+                                            {"creation", type_oid::kTimestamptz},
+                                            {"isdir", type_oid::kBool}};
+constexpr SetColumn kControlSystemColumns[] = {
     {"pg_control_version", type_oid::kInt4},
     {"catalog_version_no", type_oid::kInt4},
     {"system_identifier", type_oid::kInt8},
     {"pg_control_last_modified", type_oid::kTimestamptz}};
 
-constexpr Oid kLogPositionType = 3220;  // pg_lsn
-constexpr std::pair<std::string_view, Oid> kControlRecoveryColumns[] = {
-    {"min_recovery_end_lsn", kLogPositionType},
+constexpr SetColumn kControlRecoveryColumns[] = {
+    {"min_recovery_end_lsn", type_oid::kPgLsn},
     {"min_recovery_end_timeline", type_oid::kInt4},
-    {"backup_start_lsn", kLogPositionType},
-    {"backup_end_lsn", kLogPositionType},
+    {"backup_start_lsn", type_oid::kPgLsn},
+    {"backup_end_lsn", type_oid::kPgLsn},
     {"end_of_backup_record_required", type_oid::kBool}};
 
 constexpr FunctionSpec kServerFileCalls[] = {
@@ -330,30 +279,25 @@ constexpr FunctionSpec kServerFileCalls[] = {
                        "Size and timestamps of a file that may be missing.")),
     volatile_(function(2623, "pg_stat_file(text) -> record", row_kernel<2623>,
                        "Size and timestamps of a file on this node.")),
-    volatile_(function(3826, "pg_read_file(text) -> text",
-                       strict_session_kernel<read_text_server_file>,
-                       "Reads a text file on this node.")),
-    volatile_(function(6208, "pg_read_file(text, boolean) -> text",
-                       strict_session_kernel<read_text_server_file>,
-                       "Reads a text file that may be missing.")),
-    volatile_(function(2624, "pg_read_file(text, bigint, bigint) -> text",
-                       strict_session_kernel<read_text_server_file>,
-                       "Reads a byte range of a text file on this node.")),
-    volatile_(function(3293, "pg_read_file(text, bigint, bigint, boolean) -> text",
-                       strict_session_kernel<read_text_server_file>,
-                       "Reads a byte range of a text file that may be missing.")),
-    volatile_(function(3828, "pg_read_binary_file(text) -> bytea",
-                       strict_session_kernel<read_binary_server_file>,
-                       "Reads a binary file on this node.")),
-    volatile_(function(6209, "pg_read_binary_file(text, boolean) -> bytea",
-                       strict_session_kernel<read_binary_server_file>,
-                       "Reads a binary file that may be missing.")),
-    volatile_(function(3827, "pg_read_binary_file(text, bigint, bigint) -> bytea",
-                       strict_session_kernel<read_binary_server_file>,
-                       "Reads a byte range of a binary file on this node.")),
-    volatile_(function(3295, "pg_read_binary_file(text, bigint, bigint, boolean) -> bytea",
-                       strict_session_kernel<read_binary_server_file>,
-                       "Reads a byte range of a binary file that may be missing.")),
+    volatile_call<read_text_server_file>(3826, "pg_read_file(text) -> text",
+                                         "Reads a text file on this node."),
+    volatile_call<read_text_server_file>(6208, "pg_read_file(text, boolean) -> text",
+                                         "Reads a text file that may be missing."),
+    volatile_call<read_text_server_file>(2624, "pg_read_file(text, bigint, bigint) -> text",
+                                         "Reads a byte range of a text file on this node."),
+    volatile_call<read_text_server_file>(3293,
+                                         "pg_read_file(text, bigint, bigint, boolean) -> text",
+                                         "Reads a byte range of a text file that may be missing."),
+    volatile_call<read_binary_server_file>(3828, "pg_read_binary_file(text) -> bytea",
+                                           "Reads a binary file on this node."),
+    volatile_call<read_binary_server_file>(6209, "pg_read_binary_file(text, boolean) -> bytea",
+                                           "Reads a binary file that may be missing."),
+    volatile_call<read_binary_server_file>(3827,
+                                           "pg_read_binary_file(text, bigint, bigint) -> bytea",
+                                           "Reads a byte range of a binary file on this node."),
+    volatile_call<read_binary_server_file>(
+        3295, "pg_read_binary_file(text, bigint, bigint, boolean) -> bytea",
+        "Reads a byte range of a binary file that may be missing."),
     volatile_(on_null(function(3800, "pg_current_logfile() -> text",
                                session_kernel<current_log_file>, "Path of this node's log file."))),
     volatile_(
@@ -362,30 +306,31 @@ constexpr FunctionSpec kServerFileCalls[] = {
 };
 
 constexpr SetFunctionSpec kServerFileSets[] = {
-    file_set<control_recovery_row>(3443, "pg_control_recovery() -> record", {},
-                                   kControlRecoveryColumns),
-    file_set<list_archive_status>(
+    session_set<control_recovery_row>(3443, "pg_control_recovery() -> record", {},
+                                      kControlRecoveryColumns),
+    session_set<list_archive_status>(
         5031, "pg_ls_archive_statusdir() -> setof record",
         "Lists the status files of archive_command, of which there are none.", kFileColumns),
-    file_set<control_system_row>(3441, "pg_control_system() -> record", {}, kControlSystemColumns),
-    file_set<list_wal_segments>(3354, "pg_ls_waldir() -> setof record",
-                                "Lists the segments of the write-ahead log on this node.",
-                                kFileColumns),
-    file_set<stat_server_file>(2623, "pg_stat_file(text) -> record", {}, kFileStatusColumns),
-    file_set<stat_server_file>(3307, "pg_stat_file(text, boolean) -> record", {},
-                               kFileStatusColumns),
-    file_set<list_server_directory>(2625, "pg_ls_dir(text) -> setof text",
-                                    "Lists a directory on this node."),
-    file_set<list_server_directory>(
+    session_set<control_system_row>(3441, "pg_control_system() -> record", {},
+                                    kControlSystemColumns),
+    session_set<list_wal_segments>(3354, "pg_ls_waldir() -> setof record",
+                                   "Lists the segments of the write-ahead log on this node.",
+                                   kFileColumns),
+    session_set<stat_server_file>(2623, "pg_stat_file(text) -> record", {}, kFileStatusColumns),
+    session_set<stat_server_file>(3307, "pg_stat_file(text, boolean) -> record", {},
+                                  kFileStatusColumns),
+    session_set<list_server_directory>(2625, "pg_ls_dir(text) -> setof text",
+                                       "Lists a directory on this node."),
+    session_set<list_server_directory>(
         3297, "pg_ls_dir(text, boolean, boolean) -> setof text",
         "Lists a directory that may be missing, optionally with its dot entries."),
-    file_set<list_log_files>(3353, "pg_ls_logdir() -> setof record",
-                             "Lists the log files on this node.", kFileColumns),
-    file_set<list_temporary_files>(5029, "pg_ls_tmpdir() -> setof record",
-                                   "Lists the temporary files on this node.", kFileColumns),
-    file_set<list_temporary_files>(5030, "pg_ls_tmpdir(oid) -> setof record",
-                                   "Lists the temporary files of a tablespace on this node.",
-                                   kFileColumns),
+    session_set<list_log_files>(3353, "pg_ls_logdir() -> setof record",
+                                "Lists the log files on this node.", kFileColumns),
+    session_set<list_temporary_files>(5029, "pg_ls_tmpdir() -> setof record",
+                                      "Lists the temporary files on this node.", kFileColumns),
+    session_set<list_temporary_files>(5030, "pg_ls_tmpdir(oid) -> setof record",
+                                      "Lists the temporary files of a tablespace on this node.",
+                                      kFileColumns),
 };
 
 }  // namespace

@@ -162,12 +162,8 @@ Result<std::vector<Value>> parse_statistics_values(std::string_view text, const 
     for (ArrayView::Cursor cursor = view.elements(); cursor.next();) {
         if (cursor.is_null())
             return Error(SqlState::kNullValueNotAllowed, "statistics must not contain null values");
-        std::string bytes;
-        const Datum datum =
-            TRY(type.parse(cursor.datum().as<std::string_view>(), -1, format, bytes));
-        values.push_back(Value::from(
-            {type.oid}, type.physical,
-            type.physical == Physical::kBytes ? Datum::of(std::string_view(bytes)) : datum));
+        values.push_back(
+            TRY(parse_typed(cursor.datum().as<std::string_view>(), {type.oid}, format)));
     }
     return values;
 }

@@ -41,7 +41,7 @@ Result<Value> last_time(SessionContext& session, SessionStatistics& statistics,
                         const std::vector<Value>& arguments) {
     const std::int64_t time = of(session, statistics, arguments)[count];
     if (time == 0) return Value::null({type_oid::kTimestamptz});
-    return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosAt2000);
+    return unix_time_value(time);
 }
 
 template <Count count>
@@ -101,7 +101,7 @@ Result<Value> statistics_snapshot_time(SessionContext& session, SessionStatistic
     const std::int64_t time = statistics.cached_at();
     if (time == 0 || session.settings().value("stats_fetch_consistency") != "snapshot")
         return Value::null({type_oid::kTimestamptz});
-    return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosAt2000);
+    return unix_time_value(time);
 }
 
 Result<Value> live_rows(CatalogView& session, SessionStatistics& statistics,
@@ -135,31 +135,31 @@ Result<Value> nothing_to_do() {
 
 Result<Value> clear_snapshot(SessionStatistics& statistics) {
     statistics.clear_cached_counts();
-    return nothing_to_do();
+    return void_value();
 }
 
 Result<Value> reset_database(SessionStatistics& statistics) {
     statistics.reset(kInvalidOid);
-    return nothing_to_do();
+    return void_value();
 }
 
 Result<Value> reset_relation(SessionStatistics& statistics, const std::vector<Value>& arguments) {
     if (oid_at(arguments, 0) != kInvalidOid) statistics.reset(oid_at(arguments, 0));
-    return nothing_to_do();
+    return void_value();
 }
 
 Result<Value> reset_function(CatalogView& session, SessionStatistics& statistics,
                              const std::vector<Value>& arguments) {
     if (session.catalog().routines().find(oid_at(arguments, 0)))
         statistics.reset(oid_at(arguments, 0));
-    return nothing_to_do();
+    return void_value();
 }
 
 Result<Value> reset_statements(SessionContext& session, const std::vector<Value>& arguments) {
     session.parts().cluster_sessions.reset_statements(
         {oid_at(arguments, 0), oid_at(arguments, 1),
          static_cast<std::uint64_t>(arguments[2].as<std::int64_t>())});
-    return nothing_to_do();
+    return void_value();
 }
 
 Result<Value> statements_info(Instance::Parts& node) {
@@ -171,106 +171,94 @@ Result<Value> statements_info(Instance::Parts& node) {
     return Value::of({type_oid::kRecord}, row.bytes());
 }
 
-constexpr FunctionSpec statistic(Oid oid, std::string_view signature, ScalarKernel kernel) {
-    return stable(internal(oid, signature, kernel));
-}
-
 constexpr FunctionSpec kStatisticsCalls[] = {
     volatile_(on_null(
         internal(2230, "pg_stat_clear_snapshot() -> void", session_kernel<clear_snapshot>))),
     volatile_(on_null(internal(2274, "pg_stat_reset() -> void", session_kernel<reset_database>))),
-    statistic(1941, "pg_stat_get_db_numbackends(oid) -> integer",
-              strict_session_kernel<sessions_in>),
-    statistic(1928, "pg_stat_get_numscans(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kScans>>),
-    statistic(1929, "pg_stat_get_tuples_returned(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kReturned>>),
-    statistic(1930, "pg_stat_get_tuples_fetched(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kFetched>>),
-    statistic(1931, "pg_stat_get_tuples_inserted(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kInserted>>),
-    statistic(1932, "pg_stat_get_tuples_updated(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kUpdated>>),
-    statistic(1933, "pg_stat_get_tuples_deleted(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kDeleted>>),
-    statistic(1942, "pg_stat_get_db_xact_commit(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kCommits>>),
-    statistic(1943, "pg_stat_get_db_xact_rollback(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kRollbacks>>),
-    statistic(2758, "pg_stat_get_db_tuples_returned(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kReturned>>),
-    statistic(2759, "pg_stat_get_db_tuples_fetched(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kFetched>>),
-    statistic(2760, "pg_stat_get_db_tuples_inserted(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kInserted>>),
-    statistic(2761, "pg_stat_get_db_tuples_updated(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kUpdated>>),
-    statistic(2762, "pg_stat_get_db_tuples_deleted(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kDeleted>>),
-    statistic(2781, "pg_stat_get_last_vacuum_time(oid) -> timestamp with time zone",
-              strict_session_kernel<last_time<of_relation, Count::kLastVacuum>>),
-    statistic(2783, "pg_stat_get_last_analyze_time(oid) -> timestamp with time zone",
-              strict_session_kernel<last_time<of_relation, Count::kLastAnalysis>>),
-    statistic(2784, "pg_stat_get_last_autoanalyze_time(oid) -> timestamp with time zone",
-              strict_session_kernel<last_time<of_relation, Count::kLastAutoAnalysis>>),
-    statistic(2878, "pg_stat_get_live_tuples(oid) -> bigint", strict_session_kernel<live_rows>),
-    statistic(2879, "pg_stat_get_dead_tuples(oid) -> bigint", strict_session_kernel<dead_rows>),
-    statistic(2978, "pg_stat_get_function_calls(oid) -> bigint",
-              strict_session_kernel<function_counter<Count::kCalls>>),
-    statistic(2979, "pg_stat_get_function_total_time(oid) -> double precision",
-              strict_session_kernel<function_counter<Count::kTotalNanos>>),
-    statistic(2980, "pg_stat_get_function_self_time(oid) -> double precision",
-              strict_session_kernel<function_counter<Count::kSelfNanos>>),
-    statistic(3040, "pg_stat_get_xact_tuples_inserted(oid) -> bigint",
-              strict_session_kernel<written_in_transaction<Count::kInserted>>),
-    statistic(3041, "pg_stat_get_xact_tuples_updated(oid) -> bigint",
-              strict_session_kernel<written_in_transaction<Count::kUpdated>>),
-    statistic(3042, "pg_stat_get_xact_tuples_deleted(oid) -> bigint",
-              strict_session_kernel<written_in_transaction<Count::kDeleted>>),
-    statistic(3046, "pg_stat_get_xact_function_calls(oid) -> bigint",
-              strict_session_kernel<function_counter_in_transaction<Count::kCalls>>),
-    statistic(3047, "pg_stat_get_xact_function_total_time(oid) -> double precision",
-              strict_session_kernel<function_counter_in_transaction<Count::kTotalNanos>>),
-    statistic(3048, "pg_stat_get_xact_function_self_time(oid) -> double precision",
-              strict_session_kernel<function_counter_in_transaction<Count::kSelfNanos>>),
-    statistic(3054, "pg_stat_get_vacuum_count(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kVacuums>>),
-    statistic(3056, "pg_stat_get_analyze_count(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kAnalyses>>),
-    statistic(3057, "pg_stat_get_autoanalyze_count(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kAutoAnalyses>>),
-    statistic(3074, "pg_stat_get_db_stat_reset_time(oid) -> timestamp with time zone",
-              strict_session_kernel<last_time<of_database, Count::kLastReset>>),
-    statistic(3150, "pg_stat_get_db_temp_files(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kTempFiles>>),
-    statistic(3151, "pg_stat_get_db_temp_bytes(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kTempBytes>>),
-    statistic(3152, "pg_stat_get_db_deadlocks(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kDeadlocks>>),
-    statistic(3177, "pg_stat_get_mod_since_analyze(oid) -> bigint",
-              strict_session_kernel<counted<of_relation, Count::kChanged>>),
-    statistic(3788, "pg_stat_get_snapshot_timestamp() -> timestamp with time zone",
-              strict_session_kernel<statistics_snapshot_time>),
-    statistic(6186, "pg_stat_get_db_active_time(oid) -> double precision",
-              strict_session_kernel<active_time>),
-    statistic(6188, "pg_stat_get_db_sessions(oid) -> bigint",
-              strict_session_kernel<counted<of_database, Count::kSessions>>),
-    statistic(6310, "pg_stat_get_lastscan(oid) -> timestamp with time zone",
-              strict_session_kernel<last_time<of_relation, Count::kLastScan>>),
-    stable(internal(15885, "aerolith.last_index_scan(oid) -> timestamp with time zone",
-                    strict_session_kernel<last_time<of_indexes, Count::kLastScan>>,
-                    "Time of the latest scan of any index of a table.")),
-    volatile_(internal(3776, "pg_stat_reset_single_table_counters(oid) -> void",
-                       strict_session_kernel<reset_relation>)),
-    volatile_(internal(3777, "pg_stat_reset_single_function_counters(oid) -> void",
-                       strict_session_kernel<reset_function>)),
-    volatile_(internal(6230, "pg_stat_have_stats(text, oid, oid) -> boolean",
-                       strict_session_kernel<has_statistics>)),
-    volatile_(internal(2137, "pg_stat_force_next_flush() -> void", session_kernel<nothing_to_do>)),
-    volatile_(internal(
+    stable_call<sessions_in>(1941, "pg_stat_get_db_numbackends(oid) -> integer"),
+    stable_call<counted<of_relation, Count::kScans>>(1928, "pg_stat_get_numscans(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kReturned>>(
+        1929, "pg_stat_get_tuples_returned(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kFetched>>(1930,
+                                                       "pg_stat_get_tuples_fetched(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kInserted>>(
+        1931, "pg_stat_get_tuples_inserted(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kUpdated>>(1932,
+                                                       "pg_stat_get_tuples_updated(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kDeleted>>(1933,
+                                                       "pg_stat_get_tuples_deleted(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kCommits>>(1942,
+                                                       "pg_stat_get_db_xact_commit(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kRollbacks>>(
+        1943, "pg_stat_get_db_xact_rollback(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kReturned>>(
+        2758, "pg_stat_get_db_tuples_returned(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kFetched>>(
+        2759, "pg_stat_get_db_tuples_fetched(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kInserted>>(
+        2760, "pg_stat_get_db_tuples_inserted(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kUpdated>>(
+        2761, "pg_stat_get_db_tuples_updated(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kDeleted>>(
+        2762, "pg_stat_get_db_tuples_deleted(oid) -> bigint"),
+    stable_call<last_time<of_relation, Count::kLastVacuum>>(
+        2781, "pg_stat_get_last_vacuum_time(oid) -> timestamp with time zone"),
+    stable_call<last_time<of_relation, Count::kLastAnalysis>>(
+        2783, "pg_stat_get_last_analyze_time(oid) -> timestamp with time zone"),
+    stable_call<last_time<of_relation, Count::kLastAutoAnalysis>>(
+        2784, "pg_stat_get_last_autoanalyze_time(oid) -> timestamp with time zone"),
+    stable_call<live_rows>(2878, "pg_stat_get_live_tuples(oid) -> bigint"),
+    stable_call<dead_rows>(2879, "pg_stat_get_dead_tuples(oid) -> bigint"),
+    stable_call<function_counter<Count::kCalls>>(2978, "pg_stat_get_function_calls(oid) -> bigint"),
+    stable_call<function_counter<Count::kTotalNanos>>(
+        2979, "pg_stat_get_function_total_time(oid) -> double precision"),
+    stable_call<function_counter<Count::kSelfNanos>>(
+        2980, "pg_stat_get_function_self_time(oid) -> double precision"),
+    stable_call<written_in_transaction<Count::kInserted>>(
+        3040, "pg_stat_get_xact_tuples_inserted(oid) -> bigint"),
+    stable_call<written_in_transaction<Count::kUpdated>>(
+        3041, "pg_stat_get_xact_tuples_updated(oid) -> bigint"),
+    stable_call<written_in_transaction<Count::kDeleted>>(
+        3042, "pg_stat_get_xact_tuples_deleted(oid) -> bigint"),
+    stable_call<function_counter_in_transaction<Count::kCalls>>(
+        3046, "pg_stat_get_xact_function_calls(oid) -> bigint"),
+    stable_call<function_counter_in_transaction<Count::kTotalNanos>>(
+        3047, "pg_stat_get_xact_function_total_time(oid) -> double precision"),
+    stable_call<function_counter_in_transaction<Count::kSelfNanos>>(
+        3048, "pg_stat_get_xact_function_self_time(oid) -> double precision"),
+    stable_call<counted<of_relation, Count::kVacuums>>(3054,
+                                                       "pg_stat_get_vacuum_count(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kAnalyses>>(3056,
+                                                        "pg_stat_get_analyze_count(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kAutoAnalyses>>(
+        3057, "pg_stat_get_autoanalyze_count(oid) -> bigint"),
+    stable_call<last_time<of_database, Count::kLastReset>>(
+        3074, "pg_stat_get_db_stat_reset_time(oid) -> timestamp with time zone"),
+    stable_call<counted<of_database, Count::kTempFiles>>(
+        3150, "pg_stat_get_db_temp_files(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kTempBytes>>(
+        3151, "pg_stat_get_db_temp_bytes(oid) -> bigint"),
+    stable_call<counted<of_database, Count::kDeadlocks>>(3152,
+                                                         "pg_stat_get_db_deadlocks(oid) -> bigint"),
+    stable_call<counted<of_relation, Count::kChanged>>(
+        3177, "pg_stat_get_mod_since_analyze(oid) -> bigint"),
+    stable_call<statistics_snapshot_time>(
+        3788, "pg_stat_get_snapshot_timestamp() -> timestamp with time zone"),
+    stable_call<active_time>(6186, "pg_stat_get_db_active_time(oid) -> double precision"),
+    stable_call<counted<of_database, Count::kSessions>>(6188,
+                                                        "pg_stat_get_db_sessions(oid) -> bigint"),
+    stable_call<last_time<of_relation, Count::kLastScan>>(
+        6310, "pg_stat_get_lastscan(oid) -> timestamp with time zone"),
+    stable_call<last_time<of_indexes, Count::kLastScan>>(
+        15885, "aerolith.last_index_scan(oid) -> timestamp with time zone",
+        "Time of the latest scan of any index of a table."),
+    volatile_call<reset_relation>(3776, "pg_stat_reset_single_table_counters(oid) -> void"),
+    volatile_call<reset_function>(3777, "pg_stat_reset_single_function_counters(oid) -> void"),
+    volatile_call<has_statistics>(6230, "pg_stat_have_stats(text, oid, oid) -> boolean"),
+    volatile_call<nothing_to_do>(2137, "pg_stat_force_next_flush() -> void"),
+    volatile_call<reset_statements>(
         15960, "aerolith.reset_statements(oid, oid, bigint) -> void",
-        strict_session_kernel<reset_statements>,
-        "Discards the statement statistics for a role, database and query ID; 0 matches any.")),
+        "Discards the statement statistics for a role, database and query ID; 0 matches any."),
 };
 
 }  // namespace
@@ -307,14 +295,10 @@ FROM aerolith.statements GROUP BY userid, dbid, statement, toplevel)";
     BuiltInExtension extension{"pg_stat_statements", "1.10", extension_comment::pg_stat_statements};
     extension.trusted = false;
     extension.functions = {
-        {"pg_stat_statements_reset(userid oid = 0, dbid oid = 0, queryid int8 = 0) -> void",
-         strict_session_kernel<reset_statements>,
-         {},
-         NativeFunction::kVolatile},
-        {"pg_stat_statements_info(OUT dealloc int8, OUT stats_reset timestamptz) -> record",
-         strict_session_kernel<statements_info>,
-         {},
-         NativeFunction::kVolatile}};
+        extension_call<reset_statements>(
+            "pg_stat_statements_reset(userid oid = 0, dbid oid = 0, queryid int8 = 0) -> void"),
+        extension_call<statements_info>(
+            "pg_stat_statements_info(OUT dealloc int8, OUT stats_reset timestamptz) -> record")};
     extension.script = fmt::format(R"(
         CREATE VIEW pg_stat_statements AS {};
         CREATE FUNCTION pg_stat_statements(showtext boolean) RETURNS SETOF pg_stat_statements STRICT

@@ -5,8 +5,9 @@
 namespace aerolith {
 
 std::span<const FunctionSpec> origin_calls();
-Result<std::string> execute_subscription(const ast::Statement& statement, SessionContext& session,
-                                         SessionTransaction& transaction, RoutineCalls& routines);
+Result<std::string> execute_subscription(const ast::Statement& statement, std::string_view text,
+                                         SessionContext& session, SessionTransaction& transaction,
+                                         SessionFeatures& features);
 /// If the session has an origin, tags its transaction with it and advances the origin atomically with the commit. With
 /// `prepares`, fails with 0A000 if the origin would advance.
 Status record_origin(CatalogView& session, ReplayState& replay, bool prepares);
@@ -50,11 +51,13 @@ class OriginHooks final : public SessionHooks {
 }  // namespace
 
 Feature subscriptions_feature() {
+    using enum ast::StatementKind;
+    const auto statement = [](ast::StatementKind kind) -> FeatureStatement {
+        return {.kind = kind, .handler = with_components<execute_subscription>, .is_ddl = true};
+    };
     return {.functions = {origin_calls()},
-            .statements =
-                {{ast::StatementKind::kCreateSubscription, with_components<execute_subscription>},
-                 {ast::StatementKind::kAlterSubscription, with_components<execute_subscription>},
-                 {ast::StatementKind::kDropSubscription, with_components<execute_subscription>}},
+            .statements = {statement(kCreateSubscription), statement(kAlterSubscription),
+                           statement(kDropSubscription)},
             .jobs = {{kSubscriptionJob, with_components<resume_subscription>}},
             .node_hooks = make_node_hooks<SubscriptionScheduler>,
             .session_hooks = make_session_hooks<OriginHooks, SessionContext, ReplayState>};

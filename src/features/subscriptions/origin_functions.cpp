@@ -11,9 +11,8 @@ namespace {
 using OriginArguments = std::vector<Value>;
 
 Value origin_lsn_value(const std::optional<OriginRecord>& origin) {
-    constexpr Oid kPgLsnType = 3220;
-    if (!origin || origin->remote_lsn == 0) return Value::null({kPgLsnType});
-    return Value::of({kPgLsnType}, static_cast<std::int64_t>(origin->remote_lsn));
+    if (!origin || origin->remote_lsn == 0) return Value::null({type_oid::kPgLsn});
+    return lsn_value(origin->remote_lsn);
 }
 
 Result<OriginRecord> origin_named(const Value& argument, CatalogView& session) {
@@ -63,7 +62,7 @@ Result<Value> origin_create(CatalogView& session, const OriginArguments& argumen
         return error(SqlState::kReservedName, "replication origin name \"{}\" is reserved", name)
             .detail("Origin names starting with \"pg_\" are reserved.");
     const std::uint32_t id = TRY(SubscriptionStore(session.transaction()).create_origin(name));
-    return Value::of({type_oid::kOid}, static_cast<std::int32_t>(id));
+    return oid_value(id);
 }
 
 Result<Value> origin_drop(CatalogView& session, ReplayState& replay,
@@ -81,8 +80,7 @@ Result<Value> origin_drop(CatalogView& session, ReplayState& replay,
 Result<Value> origin_oid(CatalogView& session, const OriginArguments& arguments) {
     const auto found = TRY(
         SubscriptionStore(session.transaction()).find_origin(arguments[0].as<std::string_view>()));
-    return found ? Value::of({type_oid::kOid}, static_cast<std::int32_t>(found->id))
-                 : Value::null({type_oid::kOid});
+    return found ? oid_value(found->id) : Value::null({type_oid::kOid});
 }
 
 Result<Value> origin_session_setup(CatalogView& session, ReplayState& replay,
@@ -159,37 +157,31 @@ Result<Value> reset_subscription_stats(CatalogView& session, const OriginArgumen
 }
 
 constexpr FunctionSpec kOriginCalls[] = {
-    volatile_(internal(6003, "pg_replication_origin_create(text) -> oid",
-                       strict_session_kernel<origin_create>, "Creates a replication origin.")),
-    volatile_(internal(6004, "pg_replication_origin_drop(text) -> void",
-                       strict_session_kernel<origin_drop>, "Drops a replication origin.")),
-    stable(internal(6005, "pg_replication_origin_oid(text) -> oid",
-                    strict_session_kernel<origin_oid>,
-                    "Returns the identifier of a replication origin.")),
-    volatile_(internal(6006, "pg_replication_origin_session_setup(text) -> void",
-                       strict_session_kernel<origin_session_setup>,
-                       "Marks the session as replaying from an origin.")),
-    volatile_(internal(6007, "pg_replication_origin_session_reset() -> void",
-                       strict_session_kernel<origin_session_reset>,
-                       "Detaches the session from its origin.")),
-    volatile_(internal(6008, "pg_replication_origin_session_is_setup() -> boolean",
-                       strict_session_kernel<origin_session_is_setup>,
-                       "Returns whether the session has an origin.")),
-    volatile_(internal(6009, "pg_replication_origin_session_progress(boolean) -> pg_lsn",
-                       strict_session_kernel<origin_session_progress>,
-                       "Returns the position of the session's origin.")),
-    volatile_(internal(6010, "pg_replication_origin_xact_setup(pg_lsn, timestamptz) -> void",
-                       strict_session_kernel<origin_xact_setup>,
-                       "Sets the position and time of the replayed commit.")),
-    volatile_(internal(6011, "pg_replication_origin_xact_reset() -> void",
-                       strict_session_kernel<origin_xact_reset>,
-                       "Clears the position and time of the replayed commit.")),
-    volatile_(internal(6012, "pg_replication_origin_advance(text, pg_lsn) -> void",
-                       strict_session_kernel<origin_advance>,
-                       "Sets the position of a replication origin.")),
-    volatile_(internal(6013, "pg_replication_origin_progress(text, boolean) -> pg_lsn",
-                       strict_session_kernel<origin_progress>,
-                       "Returns the position of a replication origin.")),
+    volatile_call<origin_create>(6003, "pg_replication_origin_create(text) -> oid",
+                                 "Creates a replication origin."),
+    volatile_call<origin_drop>(6004, "pg_replication_origin_drop(text) -> void",
+                               "Drops a replication origin."),
+    stable_call<origin_oid>(6005, "pg_replication_origin_oid(text) -> oid",
+                            "Returns the identifier of a replication origin."),
+    volatile_call<origin_session_setup>(6006, "pg_replication_origin_session_setup(text) -> void",
+                                        "Marks the session as replaying from an origin."),
+    volatile_call<origin_session_reset>(6007, "pg_replication_origin_session_reset() -> void",
+                                        "Detaches the session from its origin."),
+    volatile_call<origin_session_is_setup>(6008,
+                                           "pg_replication_origin_session_is_setup() -> boolean",
+                                           "Returns whether the session has an origin."),
+    volatile_call<origin_session_progress>(
+        6009, "pg_replication_origin_session_progress(boolean) -> pg_lsn",
+        "Returns the position of the session's origin."),
+    volatile_call<origin_xact_setup>(
+        6010, "pg_replication_origin_xact_setup(pg_lsn, timestamptz) -> void",
+        "Sets the position and time of the replayed commit."),
+    volatile_call<origin_xact_reset>(6011, "pg_replication_origin_xact_reset() -> void",
+                                     "Clears the position and time of the replayed commit."),
+    volatile_call<origin_advance>(6012, "pg_replication_origin_advance(text, pg_lsn) -> void",
+                                  "Sets the position of a replication origin."),
+    volatile_call<origin_progress>(6013, "pg_replication_origin_progress(text, boolean) -> pg_lsn",
+                                   "Returns the position of a replication origin."),
     volatile_(
         on_null(internal(6232, "pg_stat_reset_subscription_stats(oid) -> void",
                          session_kernel<reset_subscription_stats>,

@@ -36,9 +36,8 @@ std::string publisher_identifiers(const std::vector<std::string>& names) {
 }  // namespace
 
 Result<std::uint64_t> parse_remote_lsn(std::string_view text) {
-    constexpr Oid kPgLsnType = 3220;
     return static_cast<std::uint64_t>(
-        TRY(value_of_text(text, {kPgLsnType}, FormatSettings())).as<std::int64_t>());
+        TRY(value_of_text(text, {type_oid::kPgLsn}, FormatSettings())).as<std::int64_t>());
 }
 
 Result<ForeignOptions> publisher_options(const SubscriptionRecord& subscription,

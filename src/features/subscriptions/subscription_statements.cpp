@@ -3,7 +3,6 @@
 #include "ddl/command_tag.h"
 #include "ddl/subscriptions/dumped_options.h"
 #include "ddl/subscriptions/subscription_objects.h"
-#include "features/event_triggers/event_triggers.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/subscriptions/publisher.h"
 #include "features/subscriptions/subscription_options.h"
@@ -11,7 +10,7 @@
 #include "jobs/job_scheduler.h"
 #include "parser/ast/subscription.h"
 #include "replication/stream/lsn.h"
-#include "session/routines/routine_calls.h"
+#include "session/state/session_hooks.h"
 #include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 
@@ -267,25 +266,25 @@ class SubscriptionCommand {
 
 }  // namespace
 
-Result<std::string> execute_subscription(const ast::Statement& statement, SessionContext& session,
-                                         SessionTransaction& transaction, RoutineCalls& routines) {
+Result<std::string> execute_subscription(const ast::Statement& statement, std::string_view text,
+                                         SessionContext& session, SessionTransaction& transaction,
+                                         SessionFeatures& features) {
     const std::string tag = event_tag(statement);
     TRY(require_writable(tag, session));
     transaction.has_queried = true;
     transaction.committed_steps.clear();
-    return with_event_triggers(
-        statement, session, transaction, routines, [&]() -> Result<std::string> {
-            TRY(session.transaction().begin_statement());
-            SubscriptionCommand command(session);
-            if (const auto* create = statement.try_as<ast::CreateSubscriptionStatement>())
-                TRY(command.create(*create));
-            else if (const auto* alter = statement.try_as<ast::AlterSubscriptionStatement>())
-                TRY(command.alter(*alter));
-            else
-                TRY(command.drop(statement.as<ast::DropSubscriptionStatement>()));
-            if (const auto& scheduler = session.parts().job_scheduler) scheduler->expect_job();
-            return tag;
-        });
+    return features.wrap(&SessionHooks::around_ddl, statement, text, [&]() -> Result<std::string> {
+        TRY(session.transaction().begin_statement());
+        SubscriptionCommand command(session);
+        if (const auto* create = statement.try_as<ast::CreateSubscriptionStatement>())
+            TRY(command.create(*create));
+        else if (const auto* alter = statement.try_as<ast::AlterSubscriptionStatement>())
+            TRY(command.alter(*alter));
+        else
+            TRY(command.drop(statement.as<ast::DropSubscriptionStatement>()));
+        if (const auto& scheduler = session.parts().job_scheduler) scheduler->expect_job();
+        return tag;
+    });
 }
 
 }  // namespace aerolith

@@ -8,6 +8,7 @@
 #include "session/backend/dependency_guard.h"
 #include "session/feature.h"
 #include "session/names.h"
+#include "session/settings/setting_values.h"
 #include "session/state/stream_access.h"
 #include "session/state/temporary_tables.h"
 #include "session/statements/session_statements.h"
@@ -85,24 +86,21 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         settings().set_internal("search_path", value);
         catalog_state().resolve_search_path();
     }
-    // Before the session's first statement the value is not validated, as in PostgreSQL.
-    if (spec.name == "default_text_search_config" && transaction_.is_open() &&
-        catalog_state().current() && !settings().is_restoring()) {
+    // Before the session's first statement the names of objects are not validated, as in PostgreSQL.
+    const bool validates =
+        transaction_.is_open() && catalog_state().current() && !settings().is_restoring();
+    if (spec.name == "default_text_search_config" && validates) {
         const Result<std::vector<std::string>> name =
             split_name(value, NameKind::kInSchema, database_name());
         if (!name.ok() ||
             !get_text_search_object(fts::kRegconfig, *name, catalog(), search_path()).ok())
-            return error(SqlState::kInvalidParameterValue,
-                         "invalid value for parameter \"{}\": \"{}\"", spec.name, value);
+            return invalid_setting(spec, value);
     }
-    if (spec.name == "default_tablespace" && !value.empty() && transaction_.is_open() &&
-        catalog_state().current() && !settings().is_restoring() &&
+    if (spec.name == "default_tablespace" && !value.empty() && validates &&
         !find_tablespace(value, catalog()))
-        return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                     spec.name, value)
+        return invalid_setting(spec, value)
             .detail(fmt::format("Tablespace \"{}\" does not exist.", value));
-    if (spec.name == "default_table_access_method" && transaction_.is_open() &&
-        catalog_state().current() && !settings().is_restoring())
+    if (spec.name == "default_table_access_method" && validates)
         TRY(check_default_access_method(value, *this));
     if (spec.name.starts_with("transaction_") && transaction_.is_open()) {
         TransactionOptions options = transaction().options();

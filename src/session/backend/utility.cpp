@@ -3,7 +3,6 @@
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/command_tag.h"
-#include "ddl/tables/ledger_tables.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/maintenance.h"

@@ -75,11 +75,16 @@ ClusterSessions::FromNodes<JobRecord> ClusterSessions::all_jobs(CancelToken& can
     return all;
 }
 
+Result<std::string> ClusterSessions::send(RaftNode node, CancelToken& cancel,
+                                          const auto&... fields) {
+    FieldWriter request;
+    request(fields...);
+    return ask(*node_, node, request.take(), cancel);
+}
+
 bool ClusterSessions::any_other_node_confirms(CancelToken& cancel, const auto&... fields) {
     return std::ranges::any_of(other_nodes(), [&](RaftNode node) {
-        FieldWriter request;
-        request(fields...);
-        const Result<std::string> answer = ask(*node_, node, request.take(), cancel);
+        const Result<std::string> answer = send(node, cancel, fields...);
         return answer.ok() && *answer == "\1";
     });
 }
@@ -174,11 +179,7 @@ CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
 }
 
 void ClusterSessions::send_to_other_nodes(SessionRequest what, const auto& body) {
-    for (RaftNode node : other_nodes()) {
-        FieldWriter request;
-        request(what, body);
-        (void)ask(*node_, node, request.take(), statement_cancel_token());
-    }
+    for (RaftNode node : other_nodes()) (void)send(node, statement_cancel_token(), what, body);
 }
 
 void ClusterSessions::reset_counts_on_other_nodes(const std::vector<CountReset>& resets) {
@@ -190,14 +191,10 @@ void ClusterSessions::end_prepared_counts(const PreparedCounts::Key& key, bool c
         reset_counts_on_other_nodes(*resets);
         return;
     }
-    const auto send = [&](RaftNode node, const auto&... fields) {
-        FieldWriter request;
-        request(fields...);
-        return ask(*node_, node, request.take(), statement_cancel_token());
-    };
+    CancelToken& cancel = statement_cancel_token();
     for (RaftNode holder : other_nodes()) {
         const Result<std::string> answer =
-            send(holder, SessionRequest::kEndPrepared, key, committed);
+            send(holder, cancel, SessionRequest::kEndPrepared, key, committed);
         if (!answer.ok() || answer->empty()) continue;
         FieldReader reader(*answer);
         std::vector<CountReset> resets;
@@ -205,7 +202,7 @@ void ClusterSessions::end_prepared_counts(const PreparedCounts::Key& key, bool c
         if (!reader.finish().ok() || resets.empty()) return;
         apply_count_resets(resets, parts_.counts);
         for (RaftNode node : other_nodes())
-            if (node != holder) (void)send(node, SessionRequest::kResetCounts, resets);
+            if (node != holder) (void)send(node, cancel, SessionRequest::kResetCounts, resets);
         return;
     }
 }

@@ -41,12 +41,7 @@ ActivityRecord ActivityRecord::of(std::int32_t process_id, Activity& activity) {
 }
 
 std::vector<ActivityRecord> ClusterSessions::own() {
-    std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> sessions;
-    {
-        std::lock_guard lock(parts_.sessions_mutex);
-        for (const auto& [process_id, entry] : parts_.sessions)
-            sessions.emplace_back(process_id, entry.activity);
-    }
+    const auto sessions = parts_.activities();
     std::vector<ActivityRecord> records;
     records.reserve(sessions.size());
     for (const auto& [process_id, activity] : sessions)

@@ -110,6 +110,7 @@ class ClusterSessions final : public SessionRequests {
     template <class Record>
     FromNodes<Record> collect_from_all_nodes(SessionRequest what, std::vector<Record> own,
                                              CancelToken& cancel);
+    Result<std::string> send(RaftNode node, CancelToken& cancel, const auto&... fields);
     bool any_other_node_confirms(CancelToken& cancel, const auto&... fields);
     void send_to_other_nodes(SessionRequest what, const auto& body);
     Result<std::string> serve_report_request(SessionRequest what, std::string_view body);

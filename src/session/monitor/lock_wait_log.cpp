@@ -40,22 +40,12 @@ void log_session_lock_waits(std::int32_t process_id, Activity& activity, bool fi
     }
 }
 
-void log_lock_waits(Instance::Parts& node) {
-    std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> sessions;
-    {
-        const std::lock_guard lock(node.sessions_mutex);
-        for (const auto& [process_id, entry] : node.sessions)
-            sessions.emplace_back(process_id, entry.activity);
-    }
-    for (const auto& [process_id, activity] : sessions)
-        log_session_lock_waits(process_id, *activity, true, node);
-}
-
 }  // namespace
 
 std::unique_ptr<Service> start_lock_wait_logger(Instance::Parts& node) {
     return thread_scheduler().start_service({"lockwaits", {}, std::chrono::seconds(1)}, [&node] {
-        log_lock_waits(node);
+        for (const auto& [process_id, activity] : node.activities())
+            log_session_lock_waits(process_id, *activity, true, node);
         return false;
     });
 }

@@ -114,6 +114,18 @@ Oid changed_table(const DeferredEvent& queued) {
     return (event.partition ? event.partition : event.use.referenced)->oid;
 }
 
+/// Replaces the definitions in `use` with those of `catalog`. Returns false if the constraint is gone.
+bool update_definitions(ForeignKeyUse& use, const Catalog& catalog) {
+    const RelationPtr table = catalog.relation(use.table->oid);
+    if (!table) return false;
+    const auto found =
+        std::ranges::find(table->constraints, use.constraint().oid, &ConstraintDescriptor::oid);
+    if (found == table->constraints.end()) return false;
+    use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
+                          catalog);
+    return true;
+}
+
 /// The transaction can have renamed or dropped something since the event was queued, and the SQL of
 /// a check names tables and columns. Returns nullopt if the constraint or trigger is gone.
 std::optional<DeferredEvent> with_present_definitions(DeferredEvent event, const Catalog& catalog) {
@@ -124,14 +136,7 @@ std::optional<DeferredEvent> with_present_definitions(DeferredEvent event, const
             return std::nullopt;
         return event;
     }
-    ForeignKeyUse& use = std::get<ConstraintEvent>(event).use;
-    const RelationPtr table = catalog.relation(use.table->oid);
-    if (!table) return std::nullopt;
-    const auto found =
-        std::ranges::find(table->constraints, use.constraint().oid, &ConstraintDescriptor::oid);
-    if (found == table->constraints.end()) return std::nullopt;
-    use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
-                          catalog);
+    if (!update_definitions(std::get<ConstraintEvent>(event).use, catalog)) return std::nullopt;
     return event;
 }
 
@@ -155,15 +160,7 @@ Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
     TRY(session_.transaction().hold_relations(tables));
     if (session_.catalog_state().is_newest()) return true;
     TRY(session_.catalog_state().load());
-    const RelationPtr table = session_.catalog().relation(use.table->oid);
-    if (!table) return false;
-    const Oid constraint = use.constraint().oid;
-    const auto found =
-        std::ranges::find(table->constraints, constraint, &ConstraintDescriptor::oid);
-    if (found == table->constraints.end()) return false;
-    use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
-                          session_.catalog());
-    return true;
+    return update_definitions(use, session_.catalog());
 }
 
 /// Constraints must see rows that other transactions have committed since the snapshot, at every isolation level.

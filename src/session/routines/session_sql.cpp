@@ -38,7 +38,7 @@ void SessionSql::restore_snapshot(const std::optional<Snapshot>& before) {
     session_.frame().snapshot = before;
 }
 
-void SessionSql::audit_error(const Error& failure) {
+void SessionSql::note_caught(const Error& failure) {
     features_.notify(&SessionHooks::on_error, failure);
 }
 

@@ -44,12 +44,12 @@ class SessionSql final : public FunctionSql {
                          const std::string& direction) override;
     std::size_t begin_subtransaction() override;
     Status end_subtransaction(std::size_t subtransaction, bool undo) override;
+    void note_caught(const Error& failure) override;
     Status end_transaction(bool commit, bool chain) override;
 
   private:
     std::optional<Snapshot> take_own_snapshot() override;
     void restore_snapshot(const std::optional<Snapshot>& before) override;
-    void audit_error(const Error& failure) override;
     /// Runs the EXPLAIN or SHOW of `portal` to its end and stores the rows in the portal.
     Status materialize_utility_rows(Portal& portal);
 

@@ -29,11 +29,11 @@ class StatementRun {
         kInRoutine,  ///< at once, as a statement of a function
     };
 
-    /// Replans the statement if needed, locks its tables, checks privileges and audits it. Describe the result columns
-    /// only afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
+    /// Replans the statement if needed, locks its tables, checks privileges and calls the hooks. Describe the result
+    /// columns only afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
     static Result<StatementRun> begin(Prepared& prepared, StatementRunner& runner,
                                       Start start = Start::kLater);
-    /// Like begin(), but writes no audit records. For a plan that is only explained.
+    /// Like begin(), but does not call the hooks. For a plan that is only explained.
     static Result<StatementRun> begin_without_hooks(Prepared& prepared, StatementRunner& runner,
                                                     Start start = Start::kLater);
     /// Creates a run that can be opened only with open_at().

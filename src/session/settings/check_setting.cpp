@@ -4,6 +4,7 @@
 #include "plpgsql/extra_checks.h"
 #include "session/feature.h"
 #include "session/settings/preload_libraries.h"
+#include "session/settings/setting_values.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
 #include "types/text/encoding.h"
@@ -12,20 +13,13 @@ namespace aerolith {
 
 namespace {
 
-Status check_encoding(const SettingSpec& spec, std::string_view value) {
-    if (find_encoding(value)) return {};
-    return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                 spec.name, value);
-}
-
 /// Checks a list of key words. Case and surrounding spaces are ignored.
 Status check_key_words(const SettingSpec& spec, std::string_view value,
                        std::initializer_list<std::string_view> known) {
     for (const std::string_view word : split_names(value)) {
         if (std::ranges::any_of(known, [&](auto each) { return same_setting_word(word, each); }))
             continue;
-        return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                     spec.name, value)
+        return invalid_setting(spec, value)
             .detail(fmt::format("Unrecognized key word: \"{}\".", word));
     }
     return {};
@@ -46,7 +40,8 @@ Status check_format_locale(const SettingSpec& spec, std::string_view value) {
 }  // namespace
 
 Status check_setting(const SettingSpec& spec, std::string_view value) {
-    if (spec.name == "client_encoding") return check_encoding(spec, value);
+    if (spec.name == "client_encoding")
+        return find_encoding(value) ? Status() : invalid_setting(spec, value);
     if (spec.name == "default_with_oids" && value == "on")
         return Error(SqlState::kFeatureNotSupported, "tables declared WITH OIDS are not supported");
     if (spec.name == "restrict_nonsystem_relation_kind")

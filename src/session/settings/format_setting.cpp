@@ -1,3 +1,4 @@
+#include "session/settings/setting_values.h"
 #include "session/settings/settings.h"
 #include "types/datetime/calendar.h"
 #include "types/datetime/interval.h"
@@ -5,11 +6,6 @@
 
 namespace aerolith {
 namespace {
-
-Error invalid_setting(const SettingSpec& spec, std::string_view value) {
-    return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                 spec.name, value);
-}
 
 std::string lower_case(std::string_view text) {
     std::string lower;

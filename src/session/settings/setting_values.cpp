@@ -42,11 +42,6 @@ std::string_view trim(std::string_view text) {
     return text;
 }
 
-Error invalid(const SettingSpec& spec, std::string_view text) {
-    return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                 spec.name, text);
-}
-
 Result<std::string> parse_bool(const SettingSpec& spec, std::string_view text) {
     if (std::optional<bool> truth = parse_boolean_word(text))
         return std::string(*truth ? "on" : "off");
@@ -61,13 +56,13 @@ Result<double> parse_number(const SettingSpec& spec, std::string_view text) {
     auto number = static_cast<double>(std::strtoll(digits.c_str(), &end, 0));
     if (*end == '.' || *end == 'e' || *end == 'E' || std::abs(number) > 0x1p62)
         number = std::strtod(digits.c_str(), &end);
-    if (end == digits.c_str() || !std::isfinite(number)) return invalid(spec, text);
+    if (end == digits.c_str() || !std::isfinite(number)) return invalid_setting(spec, text);
     std::string_view rest = trim(end);
     if (rest.empty()) return number;
-    if (spec.unit.empty()) return invalid(spec, text);
+    if (spec.unit.empty()) return invalid_setting(spec, text);
     const Unit* unit = find_unit(spec, rest);
     if (!unit) {
-        return invalid(spec, text)
+        return invalid_setting(spec, text)
             .hint(fmt::format("Valid units for this parameter are {}.",
                               is_memory(spec)
                                   ? "\"B\", \"kB\", \"MB\", \"GB\", and \"TB\""
@@ -94,7 +89,7 @@ Result<std::string> parse_integer(const SettingSpec& spec, std::string_view text
     const double number = std::rint(TRY(parse_number(spec, text)));
     using Limits = std::numeric_limits<std::int32_t>;
     if (number < Limits::min() || number > Limits::max())
-        return invalid(spec, text).hint("Value exceeds integer range.");
+        return invalid_setting(spec, text).hint("Value exceeds integer range.");
     std::string kept = std::to_string(static_cast<std::int64_t>(number));
     if (!is_in_range(spec, number)) return out_of_range(spec, kept);
     return kept;
@@ -120,10 +115,15 @@ Result<std::string> parse_choice(const SettingSpec& spec, std::string_view text)
     }
     if (std::optional<bool> truth = parse_boolean_word(text); truth && has_truth)
         return std::string(*truth ? "on" : "off");
-    return invalid(spec, text).hint(fmt::format("Available values: {}.", list));
+    return invalid_setting(spec, text).hint(fmt::format("Available values: {}.", list));
 }
 
 }  // namespace
+
+Error invalid_setting(const SettingSpec& spec, std::string_view value) {
+    return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
+                 spec.name, value);
+}
 
 Result<std::string> canonical_setting(const SettingSpec& spec, std::string_view text) {
     switch (spec.type) {

@@ -128,6 +128,11 @@ bool is_custom_name(std::string_view name) {
 
 }  // namespace
 
+Result<const SettingSpec*> Settings::get(std::string_view name) const {
+    if (const SettingSpec* spec = find(name)) return spec;
+    return no_such_setting(name);
+}
+
 Result<const SettingSpec*> Settings::get_or_declare(std::string_view name) {
     if (const SettingSpec* spec = find_or_declare(name)) return spec;
     if (name.find('.') == name.npos || is_custom_name(name)) return no_such_setting(name);

@@ -82,6 +82,8 @@ class Settings {
     /// Returns the setting `name`, ignoring case, or nullptr if there is none. Includes the session's custom settings,
     /// such as "my.own".
     const SettingSpec* find(std::string_view name) const;
+    /// Like find(), but fails with 42704.
+    Result<const SettingSpec*> get(std::string_view name) const;
     /// Like find(), but creates a custom setting if `name` contains a dot and does not start with "aerolith.".
     const SettingSpec* find_or_declare(std::string_view name);
     /// Like find_or_declare(), but fails with 42602 for a malformed custom name, and with 42704 for an unknown one.

@@ -16,6 +16,7 @@ struct FinishedDefinition;
 struct Prepared;
 struct RelationAccess;
 struct RelationDescriptor;
+struct RoleDescriptor;
 struct SettingSpec;
 
 /// A command that can reach any table without a query plan.
@@ -59,6 +60,11 @@ class SessionHooks {
     }
     /// Called in each transaction of a DDL statement, after its changes.
     virtual Status after_definition(const FinishedDefinition&) { return {}; }
+    /// Called before a function changes a role without a utility statement. `detail` names the changed part.
+    virtual Status before_role_change(std::string_view /*command*/, const RoleDescriptor&,
+                                      std::string_view /*detail*/) {
+        return {};
+    }
     /// REQUIRES: the database has no sessions.
     virtual Status before_drop_database(const DatabaseDescriptor&) { return {}; }
     /// Called before a setting of the session changes, also in a rollback.

@@ -9,6 +9,7 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/hide_secrets.h"
+#include "session/feature.h"
 #include "session/state/backend_process.h"
 #include "session/state/portals.h"
 #include "session/state/session_settings.h"
@@ -50,17 +51,16 @@ StatementLevel level_of(const ast::Statement& statement, PreparedStatements& pre
             });
             return runs ? level_of(*explain.statement, prepared) : StatementLevel::kAll;
         }
-        case Kind::kCreateSubscription:
-        case Kind::kAlterSubscription:
-        case Kind::kDropSubscription:
         case Kind::kAlterSystem:
-        case Kind::kCreateDatabase:
             return StatementLevel::kDdl;
         case Kind::kVacuum:
         case Kind::kCheckpoint:
         case Kind::kReindex:
             return StatementLevel::kAll;
         default:
+            if (const FeatureStatement* added = find_feature_statement(statement.kind);
+                added && added->is_ddl)
+                return StatementLevel::kDdl;
             return find_utility(statement.kind) ? StatementLevel::kDdl : StatementLevel::kAll;
     }
 }

@@ -19,16 +19,6 @@ ResultField text_field(std::string_view name) {
     return {std::string(name), {type_oid::kText}, 0};
 }
 
-Result<const SettingSpec*> setting_named(std::string_view name, SessionSettings& settings,
-                                         bool declare = false) {
-    if (declare) return settings.get_or_declare(name);
-    const SettingSpec* spec = settings.find(name);
-    if (!spec)
-        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
-                     name);
-    return spec;
-}
-
 /// Normalizes the value of SET TIME ZONE INTERVAL '-8' HOUR. An invalid interval is reported later, when it is set.
 std::string interval_text(const ast::SettingValue& value) {
     std::int32_t typmod = -1;
@@ -100,20 +90,20 @@ Result<std::string> execute_set(const ast::Statement& syntax, SessionContext& se
     };
     switch (statement.set_kind) {
         case ast::SetKind::kValue: {
-            const SettingSpec* spec = TRY(setting_named(statement.name, session.settings(), true));
+            const SettingSpec* spec = TRY(session.settings().get_or_declare(statement.name));
             if (statement.is_local) outside_block("SET LOCAL");
             TRY(session.settings().set(*spec, setting_text(statement), statement.is_local));
             return std::string("SET");
         }
         case ast::SetKind::kDefault: {
-            const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
+            const SettingSpec* spec = TRY(session.settings().get(statement.name));
             Settings& settings = session.settings();
             TRY(statement.is_local ? settings.set(*spec, settings.initial_value(*spec), true)
                                    : settings.reset(*spec));
             return std::string("SET");
         }
         case ast::SetKind::kReset: {
-            const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
+            const SettingSpec* spec = TRY(session.settings().get(statement.name));
             TRY(session.settings().reset(*spec));
             return std::string("RESET");
         }
@@ -142,7 +132,7 @@ Result<std::optional<std::string>> value_to_keep(const ast::SetStatement& statem
     (void)settings.find_or_declare(statement.name);  // as in PostgreSQL
     std::optional<std::string> value;
     if (statement.set_kind == ast::SetKind::kCurrent)
-        value = settings.show(*TRY(setting_named(statement.name, settings)));
+        value = settings.show(*TRY(settings.get(statement.name)));
     else if (statement.set_kind == ast::SetKind::kValue)
         value = setting_text(statement);
     return value;
@@ -206,7 +196,7 @@ Result<std::string> execute_show(const ast::Statement& syntax, SessionContext& s
                          std::string(spec.summary)});
         }
     } else {
-        const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
+        const SettingSpec* spec = TRY(session.settings().get(statement.name));
         add_row({TRY(session.roles().shown_setting(*spec))});
     }
     TRY(client.describe_rows(show_fields(statement, session.settings()), {}));

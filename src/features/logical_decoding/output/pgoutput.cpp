@@ -1,13 +1,101 @@
 // The pgoutput plugin (PostgreSQL manual, "Logical Replication Message Formats").
+#include <algorithm>
+
 #include "common/bytes.h"
 #include "ddl/statement_context.h"
-#include "features/logical_decoding/output/pgoutput_options.h"
+#include "features/logical_decoding/output/output_options.h"
 #include "features/logical_decoding/output/published_table.h"
+#include "features/logical_decoding/sender/command_reader.h"
+#include "session/settings/settings.h"
 #include "types/text/wire_text.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
+
+constexpr std::int64_t kMaxPgOutputVersion = 4;
+
+Result<std::vector<std::string>> parse_publication_names(std::string_view text) {
+    Error invalid(SqlState::kInvalidName, "invalid publication_names syntax");
+    std::vector<std::string> names;
+    if (text.empty()) return names;
+    CommandReader reader(text);
+    do {
+        Result<std::string> name = reader.list_element();
+        if (!name.ok()) return invalid;
+        names.push_back(std::move(*name));
+    } while (reader.accept(','));
+    if (!reader.finish().ok()) return invalid;
+    return names;
+}
+
+Result<bool> pgoutput_flag(const OutputOption& option) {
+    Result<bool> truth = option.boolean();
+    if (truth.ok()) return truth;
+    return error(SqlState::kSyntaxError, "{} requires a Boolean value", option.name);
+}
+
+Status check_pgoutput_version(std::int64_t version, bool streams) {
+    constexpr SqlState kState = SqlState::kFeatureNotSupported;
+    if (version > kMaxPgOutputVersion)
+        return error(kState,
+                     "client sent proto_version={} but we only support protocol {} or lower",
+                     version, kMaxPgOutputVersion);
+    if (version < 1)
+        return error(kState,
+                     "client sent proto_version={} but we only support protocol 1 or higher",
+                     version);
+    if (streams && version < 2)
+        return error(SqlState::kInvalidParameterValue,
+                     "requested proto_version={} does not support streaming, need 2 or higher",
+                     version);
+    return {};
+}
+
+/// The options of the pgoutput plugin (PostgreSQL manual, "Logical Streaming Replication Parameters").
+struct PgOutputOptions {
+    /// Fails with 0A000 for two_phase. `streaming` only permits the server to send unfinished transactions, which it
+    /// never does.
+    static Result<PgOutputOptions> parse(const OutputOptions& options) {
+        constexpr SqlState kInvalid = SqlState::kInvalidParameterValue;
+        TRY(check_distinct_options(options));
+        PgOutputOptions parsed;
+        std::int64_t version = 0;
+        bool streams = false;
+        for (const OutputOption& option : options) {
+            const std::string value = option.value.value_or("");
+            if (option.name == "proto_version") {
+                version = option.integer().value_or(-1);
+                if (version < 0) return Error(kInvalid, "invalid proto_version");
+            } else if (option.name == "publication_names") {
+                parsed.publications = TRY(parse_publication_names(value));
+            } else if (option.name == "binary") {
+                parsed.binary = TRY(pgoutput_flag(option));
+            } else if (option.name == "messages") {
+                parsed.messages = TRY(pgoutput_flag(option));
+            } else if (option.name == "streaming") {
+                streams = same_setting_word(value, "parallel") || TRY(pgoutput_flag(option));
+            } else if (option.name == "two_phase") {
+                if (TRY(pgoutput_flag(option))) return not_supported("two-phase decoding");
+            } else if (option.name == "origin") {
+                parsed.only_local = same_setting_word(value, "none");
+                if (!parsed.only_local && !same_setting_word(value, "any"))
+                    return error(kInvalid, "unrecognized origin value: \"{}\"", value);
+            } else {
+                return error(kInvalid, "unrecognized pgoutput option: {}", option.name);
+            }
+        }
+        TRY(check_pgoutput_version(version, streams));
+        if (parsed.publications.empty())
+            return Error(kInvalid, "publication_names parameter missing");
+        return parsed;
+    }
+
+    std::vector<std::string> publications;
+    bool binary = false;
+    bool messages = false;
+    bool only_local = false;  ///< origin = none
+};
 
 /// Returns the schema of a type for a Type message, in which an empty string means pg_catalog.
 std::string published_type_schema(const TypeInfo& type, const Catalog& catalog) {

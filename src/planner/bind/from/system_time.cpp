@@ -27,8 +27,10 @@ Result<RelationPtr> find_ledger_table(BindContext& context, const ast::RelationN
 Result<SetFunctionItem> bind_versions_call(BindContext& context, const ast::RelationRef& ref,
                                            Oid table, const Scope& scope) {
     constexpr Type kTime{type_oid::kTimestamptz};
+    const auto functions = Registry::instance().sets("aerolith_ledger_versions");
+    if (functions.empty()) return not_supported("FOR SYSTEM_TIME without the ledger feature");
     SetFunctionItem call;
-    call.function = Registry::instance().sets("aerolith_ledger_versions").front();
+    call.function = functions.front();
     call.is_defined = true;
     call.arguments.push_back(make_oid_constant(table));
     call.arguments.push_back(make_constant(Value::boolean(ref.only)));
