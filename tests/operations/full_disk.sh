@@ -32,9 +32,10 @@ metric() { sql "SELECT value FROM aerolith.node_metrics WHERE name = '$1'"; }
 has_reserve() { [[ $(metric disk_reserved_bytes) == $((64 << 20)) ]]; }
 store_megabytes() { { du -sm "$work/disk/data/store" 2>/dev/null || true; } | cut -f1; }
 restart() { kill -9 $server; wait $server 2>/dev/null || true; start; }
-# Inserts incompressible rows into the table until the server rejects them.
+# Inserts incompressible rows into the table until the server rejects them. The deletions give VACUUM FULL work.
 grow() {
-    while answer=$(sql "INSERT INTO $1 SELECT gen_random_bytes(1000) FROM generate_series(1, 4000)"); do :; done
+    while answer=$(sql "DELETE FROM $1 WHERE ctid = (SELECT ctid FROM $1 LIMIT 1);
+                        INSERT INTO $1 SELECT gen_random_bytes(1000) FROM generate_series(1, 4000)"); do :; done
     expect 53100 "$answer"
 }
 
@@ -82,7 +83,8 @@ await has_reserve
 
 # The procedure of the runbook, on a disk that the database has filled and another program has topped up.
 sql "CREATE EXTENSION pgcrypto; CREATE ROLE plain LOGIN PASSWORD 'p';
-     CREATE TABLE dropped (b bytea); CREATE TABLE truncated (b bytea, tags int[]); CREATE INDEX ON truncated USING gin (tags)"
+     CREATE TABLE dropped (b bytea); ALTER TABLE dropped OWNER TO plain;
+     CREATE TABLE truncated (b bytea, tags int[]); CREATE INDEX ON truncated USING gin (tags)"
 for removal in 'DROP TABLE dropped' 'TRUNCATE truncated'; do
     table=${removal##* }
     # In the second round, every login and statement needs an audit record.
@@ -99,6 +101,10 @@ for removal in 'DROP TABLE dropped' 'TRUNCATE truncated'; do
     expect 'then run VACUUM' "$(psql -Xc "COPY t FROM STDIN" 2>&1 </dev/null)"
     expect_rows
     [[ $table == dropped ]] || expect 'is full' "$(PGHOST=127.0.0.1 PGUSER=plain PGPASSWORD=p sql 'SELECT 1')"
+    # This compaction runs out of space, unless an automatic one has just done its work. That must not block the repair.
+    if [[ $table == dropped ]]; then
+        answer=$(psql -Xq -v VERBOSITY=sqlstate -c 'SET ROLE plain' -c 'VACUUM FULL dropped' 2>&1) || expect 53100 "$answer"
+    fi
     sql "$removal"
     psql -Xq -c 'SET ROLE plain' -c 'VACUUM pg_class'
     expect "$rows" "$(sql "SELECT count(*) FROM t AS OF SYSTEM TIME '$before'")"
