@@ -20,7 +20,7 @@ script search <<< $'\\set tag random(1, 1000)\nSELECT count(*) FROM tagged WHERE
 script loop <<< $'\\set low :client_id * 10000\nSELECT touch_rows(:low, 200)'
 script routine <<< 'SELECT collatz(837799)'
 script range <<< $'\\set low :client_id * 10000 + 1\nBEGIN ISOLATION LEVEL REPEATABLE READ;\nSELECT 1;\nUPDATE pgbench_accounts SET abalance = 1 WHERE aid BETWEEN :low AND :low + 999;\nROLLBACK'
-declare -A workloads=([apply_during_sync]=update [btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
+declare -A workloads=([btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
     [direct_read]=hot [index_ceiling]=append [inline_commit]=update [lock_lease]=loop [operator_reuse]=append [polling]=hot
     [read_ahead]=cold [row_cache]=select [scalar_code]=routine [short_scan_cache]=search [unchanged_index]=range)
 

@@ -31,7 +31,6 @@ struct Workload {
 
 /// The paths that depend on timing, such as polling, are only measured: see bench/fast_paths.sh.
 constexpr Workload kWorkloads[] = {
-    {"apply_during_sync", "UPDATE items SET n = n WHERE id = 1 RETURNING n", "1"},
     {"btree_memtable", "CHECKPOINT", ""},
     {"deleted_ranges", "SELECT min(id) FROM queue", "5000"},
     {"index_ceiling", "SELECT count_found(4991, 6000)", "10"},

@@ -61,10 +61,9 @@ void LocalReplica::propose(std::string entry, ProposeOptions options, OnApplied 
     if (!options.lends_thread) writer_->wake();
 }
 
-void LocalReplica::logged(std::span<LogItem> items, bool is_syncing) {
+void LocalReplica::logged(std::span<LogItem> items) {
     CancelToken never;
     (void)failpoint("log.entries_written", never);
-    if (is_syncing) store_.run_ahead_of_log(machine_.visible());
     std::vector<LogRecord> entries;
     while (!items.empty()) {
         entries.clear();

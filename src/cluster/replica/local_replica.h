@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// The replica of a standalone node: an entry is committed once it is in the local log. Entries are applied while the
-/// log is still being synced, so the store's `sync_log` callback must sync this log.
+/// The replica of a standalone node: an entry is committed once it is in the local log. It is applied and
+/// acknowledged only after the log has been synced, unless it is an asynchronous commit.
 class LocalReplica final : public StoredReplica, public LogGroup {
   public:
     LocalReplica(std::uint64_t group, MvccStore& store, LogStore& log, Runtime& runtime)
@@ -39,7 +39,7 @@ class LocalReplica final : public StoredReplica, public LogGroup {
     static constexpr std::size_t kApplyBytes = 1u << 20;
     static constexpr std::size_t kReplayBytes = 4u << 20;
 
-    void logged(std::span<LogItem> items, bool is_syncing) override;
+    void logged(std::span<LogItem> items) override;
     void refused(std::span<LogItem> items, const Error& error) override;
 
     std::uint64_t group_;

@@ -35,7 +35,6 @@ class HeldLog final : public LogStore {
         durable_ = std::max(durable_, written);
         return {};
     }
-    void begin_sync() override {}
     Status replay(const std::function<Status(const LogRecord&)>&) override { return {}; }
     Status drop_below(const std::map<std::uint64_t, std::uint64_t>&) override { return {}; }
     Status prepare() override { return {}; }
@@ -106,7 +105,7 @@ struct ReplicaOverHeldLog {
     LocalReplica replica{1, store, log, runtime};
 };
 
-TEST_CASE("nobody hears of a commit that is applied while its log is synced") {
+TEST_CASE("a commit is not applied or acknowledged before its log entry is synced") {
     ReplicaOverHeldLog node;
     std::future<std::size_t> first = node.commit(1);
     node.log_thread.step();
@@ -116,17 +115,12 @@ TEST_CASE("nobody hears of a commit that is applied while its log is synced") {
     const std::jthread writing(node.log_thread.step);
     CHECK(node.log.await_syncs(1));
     RowBuffer row;
-    CHECK(node.store.get(node.key(2), {2}, row).value());
+    CHECK_FALSE(node.store.latest(node.key(2), row).value().found);
     CHECK(node.replica.visible() == Timestamp{1});
     CHECK(node.store.latest(node.key(1), row).value().found);
-    auto newest = std::async(std::launch::async, [&] {
-        RowBuffer own;
-        return node.store.latest(node.key(2), own).value().found && node.log.durable() == 2;
-    });
-    CHECK(node.log.await_syncs(2));
     node.log.hold(false);
-    CHECK(newest.get());
     CHECK(second.get() == 2);
+    CHECK(node.store.latest(node.key(2), row).value().found);
     CHECK(node.replica.visible() == Timestamp{2});
 }
 

@@ -54,8 +54,6 @@ class LogStore {
     virtual Status append(std::span<const LogRecord> records, bool sync) = 0;
     /// Makes all appended records durable.
     virtual Status sync() = 0;
-    /// Starts asynchronous writeback to shorten the next sync().
-    virtual void begin_sync() = 0;
     /// Calls `each` for every record in append order. REQUIRES: called once, before the first append().
     virtual Status replay(const std::function<Status(const LogRecord&)>& each) = 0;
     /// Declares that each Raft group's entries at or below the given index are no longer needed. Recycles the oldest

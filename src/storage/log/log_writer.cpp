@@ -115,23 +115,18 @@ void LogWriter::write(std::span<LogItem> items) {
         sync |= item.sync;
         records_.push_back({LogRecordKind::kEntry, group_id_, item.index, 1, item.data});
     }
-    const bool overlaps = sync && is_enabled(FastPath::kApplyDuringSync);
-    Status appended = log_.append(records_, sync && !overlaps);
+    Status appended = log_.append(records_, sync);
     if (!appended.ok()) {
         group_.refused(items, appended.error());
         return;
     }
     last_index_ = index;
-    if (overlaps) {
-        count_hit(FastPath::kApplyDuringSync);
-        log_.begin_sync();
-    }
     if (sync) {
         unsynced_since_ = 0;
     } else if (unsynced_since_ == 0) {
         unsynced_since_ = clock_.monotonic_nanos();
     }
-    group_.logged(items, overlaps);
+    group_.logged(items);
 }
 
 }  // namespace aerolith

@@ -31,10 +31,9 @@ struct LogItem {
 class LogGroup {
   public:
     virtual ~LogGroup() = default;
-    /// Reports that `items` have been written. Items are reported in log order, without gaps. `is_syncing` means that
-    /// an item requested a sync and writeback has only been started: the group may apply the items meanwhile, but must
-    /// sync the log before it acknowledges any of them.
-    virtual void logged(std::span<LogItem> items, bool is_syncing) = 0;
+    /// Reports that `items` have been written, and synced if one of them requested it. Items are reported in log order,
+    /// without gaps.
+    virtual void logged(std::span<LogItem> items) = 0;
     /// Reports that `items` could not be written. Their indexes will be reused.
     virtual void refused(std::span<LogItem> items, const Error& error) = 0;
 };

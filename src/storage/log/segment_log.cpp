@@ -30,7 +30,6 @@ class SegmentLog final : public LogStore {
     Status open();
     Status append(std::span<const LogRecord> records, bool sync) override;
     Status sync() override;
-    void begin_sync() override;
     Status replay(const std::function<Status(const LogRecord&)>& each) override;
     Status drop_below(const std::map<std::uint64_t, std::uint64_t>& index_by_group) override;
     Status prepare() override;
@@ -210,16 +209,6 @@ Status SegmentLog::sync() {
         written = next_sequence_ - 1;
     }
     return sync_up_to(written);
-}
-
-void SegmentLog::begin_sync() {
-    SegmentPointer segment;
-    {
-        std::lock_guard lock(mutex_);
-        if (segments_.empty()) return;
-        segment = segments_.back();
-    }
-    segment->file().begin_sync();
 }
 
 Status SegmentLog::sync_up_to(std::uint64_t sequence) {

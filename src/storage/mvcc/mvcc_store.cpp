@@ -137,7 +137,6 @@ Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) 
 Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& out) {
     if (!TRY(rows_->get(key, out.bytes()))) return Version{};
     VersionHead head = TRY(read_version_head(out.bytes()));
-    if (head.timestamp.value > ahead_above_.load()) sync_log_();
     out.set_from_bytes(VersionHead::kBytes);
     return Version{true, head.deleted, head.timestamp};
 }
@@ -151,12 +150,6 @@ bool MvccStore::may_have_changed(std::string_view key, Timestamp snapshot) const
 
 void MvccStore::expect_unordered_commits() {
     newest_writes_->disable();
-}
-
-void MvccStore::await_log() {
-    if (ahead_above_.load() == kNotAhead) return;
-    sync_log_();
-    ahead_above_.store(kNotAhead);
 }
 
 Result<bool> MvccStore::keys_kept_since(std::string_view key, Timestamp at) {
@@ -350,8 +343,6 @@ Status ApplyBatch::commit() {
     store_.segments_->note(changes_);
     store_.feed_->note(changes_);
     store_.deleted_->written(changes_);
-    // Until the log is durable, snapshots need the older versions that are still in the cache.
-    store_.await_log();
     update_row_cache(*store_.rows_, changes_);
     for (const KeySpan& span : dropped_) store_.invalidate_rows(span);
     // If this fails, a compaction frees the space later.

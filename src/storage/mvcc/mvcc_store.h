@@ -105,7 +105,7 @@ class ApplyBatch {
     /// Adds an entry of the `rows` or `history` family as another store has it.
     /// REQUIRES: this batch has dropped the entries of the key, and no write() follows.
     Status copy_version(Family family, std::string_view key, std::string_view stored);
-    /// Writes the batch atomically, waits for the log with MvccStore::await_log(), and resets the batch for reuse.
+    /// Writes the batch atomically and resets it for reuse.
     Status commit();
 
   private:
@@ -185,12 +185,6 @@ class MvccStore {
     /// Splits `span` into about `parts` consecutive spans of roughly equal size in bytes.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
 
-    /// Declares that row versions newer than `shown`, the newest visible commit, will be applied while their log
-    /// records are still being synced. latest() syncs the log before it returns such a version, and no snapshot may
-    /// include them before await_log(). Called by the thread that applies the log.
-    void run_ahead_of_log(Timestamp shown) { ahead_above_.store(shown.value); }
-    /// Waits until the log is durable if run_ahead_of_log() is in effect, and ends that mode.
-    void await_log();
     /// Blocks until the log records of all applied writes are durable.
     void sync_log() {
         if (sync_log_) sync_log_();
@@ -257,8 +251,6 @@ class MvccStore {
     std::array<std::atomic<std::uint64_t>, 1024> collected_{};
     std::mutex apply_mutex_;
     std::atomic<std::uint64_t> replacements_{0}, rewrites_{0};
-    static constexpr std::uint64_t kNotAhead = UINT64_MAX;
-    std::atomic<std::uint64_t> ahead_above_{kNotAhead};
     const std::function<void()> sync_log_;
     // Declared after the GC horizons, because the engine's compaction threads read them.
     std::unique_ptr<OrderedStore> engine_;
