@@ -21,7 +21,7 @@ script loop <<< $'\\set low :client_id * 10000\nSELECT touch_rows(:low, 200)'
 script routine <<< 'SELECT collatz(837799)'
 script range <<< $'\\set low :client_id * 10000 + 1\nBEGIN ISOLATION LEVEL REPEATABLE READ;\nSELECT 1;\nUPDATE pgbench_accounts SET abalance = 1 WHERE aid BETWEEN :low AND :low + 999;\nROLLBACK'
 declare -A workloads=([btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
-    [direct_read]=hot [index_ceiling]=append [inline_commit]=update [lock_lease]=loop [operator_reuse]=append [polling]=hot
+    [direct_read]=hot [index_ceiling]=append [inline_commit]=update [lock_lease]=loop [polling]=hot
     [read_ahead]=cold [row_cache]=select [scalar_code]=routine [short_scan_cache]=search [unchanged_index]=range)
 
 run_pgbench ours -i -s 10 -q 2> /dev/null

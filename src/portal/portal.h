@@ -16,8 +16,6 @@
 
 namespace aerolith {
 
-class PlanInstance;
-
 /// Describes a statement that the server generated to enforce a constraint; see InternalQueries.
 struct GeneratedFor {
     std::vector<Oid> tables;  ///< empty for a user's statement
@@ -61,7 +59,6 @@ struct Prepared {
     std::vector<Value> known_values;  ///< if not empty, the plan is valid only for these parameters
     std::int64_t generic_runs = 0, custom_runs = 0;
     RestartBackoff restarts;
-    std::shared_ptr<PlanInstance> instance;  // execution state kept from the last run
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
     std::vector<ObjectAccess> objects;

@@ -34,7 +34,6 @@ constexpr Workload kWorkloads[] = {
     {"btree_memtable", "CHECKPOINT", ""},
     {"deleted_ranges", "SELECT min(id) FROM queue", "5000"},
     {"index_ceiling", "SELECT count_found(4991, 6000)", "10"},
-    {"operator_reuse", "SELECT count_found(1, 10)", "10"},
     {"row_cache", "SELECT count_found(1, 10)", "10"},
     {"scalar_code", "DO $$ DECLARE n int := 1; BEGIN n := n + 1; ASSERT n = 2; END $$", ""},
     {"short_scan_cache", "SELECT sum((SELECT count(*) FROM tiny WHERE id BETWEEN g / 100 AND 2)) FROM generate_series(1, 99) g", "198"},

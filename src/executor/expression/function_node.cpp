@@ -74,8 +74,8 @@ class FunctionNode final : public Evaluator {
         return out_;
     }
 
-    /// Evaluates one row without allocating or retaining a full vector. Used within a plan, whose operators may outlive
-    /// the statement (operators/reusable.h), and for the first call, which is usually the only one.
+    /// Evaluates one row without allocating or retaining a full vector. Used within a plan, and for the first call,
+    /// which is usually the only one.
     Result<Vector> call_for_one() {
         Vector value(type_, kFewRows);
         Status status = call_function(function_, context_.eval, arguments_, 1, value);

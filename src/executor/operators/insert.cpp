@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-class InsertOperator final : public ReusableOperator, RowInserter {
+class InsertOperator final : public Operator, RowInserter {
   public:
     InsertOperator(const PhysicalInsert& node, ExecContext& context)
         : RowInserter(node, context),
@@ -13,7 +13,6 @@ class InsertOperator final : public ReusableOperator, RowInserter {
           values_(make_evaluators(node.values, context)) {}
 
     Status run(PushTarget& target) override {
-        begin_statement();
         PacedSink sink(pace_, [&](const Chunk& chunk) -> Status {
             TRY(context_.eval.check_interrupts());
             std::vector<Vector> values = TRY(evaluate_all(values_, chunk));
@@ -25,21 +24,11 @@ class InsertOperator final : public ReusableOperator, RowInserter {
         // If functions or triggers may read the table meanwhile, each row must be written immediately.
         const bool is_alone = !context_.statement.in_turn && context_.statement.ctes.empty() &&
                               !node_.has_returning && !triggers_.fires_before(Change::kInsert);
-        if (is_alone && !updates) writer_->begin_load();
+        if (is_alone && !updates) writer_.begin_load();
         TRY(child_->run(sink));
-        TRY(writer_->end_load());
+        TRY(writer_.end_load());
         if (updates) TRY(triggers_.after_statement(Change::kUpdate));
         return triggers_.after_statement(Change::kInsert);
-    }
-
-    bool is_reusable() const override {
-        return can_reuse_for_table() && can_reuse(*child_) && can_reuse(node_.values) &&
-               can_reuse(node_.conflict_assignments) &&
-               (!node_.conflict_where || can_reuse(*node_.conflict_where));
-    }
-    void end_statement() override {
-        end_statement_of(*child_);
-        RowInserter::end_statement();
     }
 
   private:

@@ -1,12 +1,11 @@
 #include "executor/expression/evaluator.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/reusable.h"
 
 namespace aerolith {
 namespace {
 
-class LimitOperator final : public ReusableOperator {
+class LimitOperator final : public Operator {
   public:
     LimitOperator(const PhysicalLimit& node, ExecContext& context)
         : node_(node),
@@ -32,9 +31,6 @@ class LimitOperator final : public ReusableOperator {
         if (window.left == 0) return {};
         return child_->run(window);
     }
-
-    bool is_reusable() const override { return can_reuse(*child_) && ties_.empty(); }
-    void end_statement() override { end_statement_of(*child_); }
 
   private:
     struct Window final : PushTarget {

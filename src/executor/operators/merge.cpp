@@ -268,9 +268,9 @@ class MergeOperator final : public Operator, ModifyBase {
         const std::size_t from = std::exchange(clause.written, clause.written + count);
         if (goes_row_by_row(clause.kind)) return write_one_by_one(clause, from, seen);
         if (clause.kind == Kind::kInsert)
-            return writer_->insert(count == clause.rows.size()
-                                       ? clause.after
-                                       : rows_between(clause.after, from, clause.written));
+            return writer_.insert(count == clause.rows.size()
+                                      ? clause.after
+                                      : rows_between(clause.after, from, clause.written));
         for (std::size_t at = from; at < clause.written; ++at) {
             if (!TRY(changed_.insert(seen.at(clause.rows[at]).as<std::string_view>())))
                 return merged_twice();
@@ -311,7 +311,7 @@ class MergeOperator final : public Operator, ModifyBase {
     Status insert_one(Chunk& row, const Chunk& joined) {
         if (router_) return router_->insert(row, *target_, &joined);
         if (!TRY(admit(Change::kInsert, nullptr, &row))) return {};
-        TRY(writer_->insert(row));
+        TRY(writer_.insert(row));
         TRY(note(Change::kInsert, nullptr, &row));
         return push_returning(row, &joined, *target_);
     }

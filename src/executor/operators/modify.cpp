@@ -13,13 +13,16 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
     : modify_(node),
       context_(context),
       unread_{node.unread, {}},
+      writer_(node.table, context),
       foreign_keys_(node, context),
       triggers_(node.table, node.row, context,
                 captures_child_rows(node.root) ? node.root : nullptr),
       checks_(node, context, origin ? &origin->change.checks_ : nullptr),
       origin_(origin),
       returning_(make_evaluators(node.returning, context)) {
-    begin_statement();
+    writer_.count_in(context.session.changes);
+    writer_.begin_dml(unread_);
+    if (needs_system_columns()) writer_.record(written_);
     if (origin) as_origin_.emplace(*node.table, *origin->change.modify_.table);
     if (node.route)
         router_ = std::make_unique<PartitionRouter>(*node.route, *this, *node.table, context);
@@ -28,29 +31,6 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
 }
 
 ModifyBase::~ModifyBase() = default;
-
-bool ModifyBase::can_reuse_for_table() const {
-    return !modify_.route && !captures_child_rows(modify_.root) &&
-           modify_.table->triggers.empty() && can_reuse(modify_.generated) &&
-           can_reuse(modify_.returning) &&
-           std::ranges::all_of(modify_.checks,
-                               [](const RowCheck& check) { return can_reuse(*check.condition); });
-}
-
-void ModifyBase::begin_statement() {
-    if (writer_) return;
-    command_ = context_.snapshot.visible_before;
-    writer_.emplace(modify_.table, context_);
-    writer_->count_in(context_.session.changes);
-    writer_->begin_dml(unread_);
-    if (needs_system_columns()) writer_->record(written_);
-}
-
-void ModifyBase::end_statement() {
-    writer_.reset();
-    written_.clear();
-    std::exchange(latest_, {});
-}
 
 void ModifyBase::set_updated(std::vector<std::int16_t> columns) {
     triggers_.set_updated(std::move(columns));
@@ -101,7 +81,7 @@ Status ModifyBase::check_old_row(Triggers::Operation operation, std::string_view
     std::vector<Vector> system;
     if (!modify_.system.empty() && modify_.kind != PlanKind::kUpdate) {
         const WrittenRow stored = TRY(stored_row(key));
-        system = system_values(writer_->format(), modify_.system, {&stored, 1});
+        system = system_values(writer_.format(), modify_.system, {&stored, 1});
     }
     return check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, operation, before, system);
 }
@@ -115,7 +95,7 @@ Result<bool> ModifyBase::fire_before(Triggers::Operation operation, std::string_
                                      const Chunk* before, Chunk* after) {
     if (!before || !triggers_read_system_) return triggers_.before_row(operation, before, after);
     const WrittenRow stored = TRY(stored_row(key));
-    const Chunk old_row = with_system_values(*before, writer_->format(), {&stored, 1});
+    const Chunk old_row = with_system_values(*before, writer_.format(), {&stored, 1});
     return triggers_.before_row(operation, &old_row, after);
 }
 
@@ -124,10 +104,10 @@ Status ModifyBase::queue_after(Triggers::Operation operation, const Chunk* befor
                                const Triggers::QueueConstraints& constraints) {
     Chunk old_rows, new_rows;
     if (before && triggers_read_system_)
-        before = &(old_rows = with_system_values(*before, writer_->format(),
-                                                 std::exchange(replaced_, {})));
+        before = &(old_rows =
+                       with_system_values(*before, writer_.format(), std::exchange(replaced_, {})));
     if (after && triggers_read_system_)
-        after = &(new_rows = with_system_values(*after, writer_->format(), written_));
+        after = &(new_rows = with_system_values(*after, writer_.format(), written_));
     return triggers_.after_rows(operation, before, after, of_statement, constraints);
 }
 
@@ -178,7 +158,7 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
     const Chunk moved =
         TRY(unread_.load(after, 0, *modify_.table, modify_.table, context_.transaction));
     TRY(keep_replaced(key));
-    TRY(writer_->erase(key, before, 0, kToOtherPartition));
+    TRY(writer_.erase(key, before, 0, kToOtherPartition));
     TRY(queue_after(Change::kDelete, &before, nullptr, Change::kUpdate));
     const std::optional<Chunk> arrived = TRY(router_->move(moved, extra, target));
     return foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
@@ -264,13 +244,13 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
 
 void ModifyBase::prelock_index_entries(const Chunk& old_rows, const Chunk& new_rows,
                                        const Vector& keys) {
-    if (!writer_->has_unique_entries()) return;
+    if (!writer_.has_unique_entries()) return;
     const VectorView view = keys.view();
     std::vector<std::string_view> row_keys;
     row_keys.reserve(new_rows.size);
     for (std::size_t row = 0; row < new_rows.size; ++row)
         row_keys.push_back(view.get<std::string_view>(row));
-    writer_->lock_new_keys(new_rows, row_keys, false, &old_rows);
+    writer_.lock_new_keys(new_rows, row_keys, false, &old_rows);
 }
 
 Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
@@ -278,17 +258,17 @@ Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const
     if (written.differ(old_rows, new_rows, row))  // a key change needs the stronger lock
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
     TRY(keep_replaced(key));
-    return writer_->update(key, old_rows, new_rows, row);
+    return writer_.update(key, old_rows, new_rows, row);
 }
 
 Status ModifyBase::erase_row(std::string_view key, const Chunk& old_rows, std::size_t row) {
     TRY(keep_replaced(key));
-    return writer_->erase(key, old_rows, row);
+    return writer_.erase(key, old_rows, row);
 }
 
 std::vector<Vector> ModifyBase::system_columns() {
     std::vector<Vector> columns =
-        system_values(writer_->format(), modify_.system, written_, deleter_);
+        system_values(writer_.format(), modify_.system, written_, deleter_);
     written_.clear();
     return columns;
 }

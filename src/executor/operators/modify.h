@@ -2,7 +2,7 @@
 
 #include "executor/expression/evaluator.h"
 #include "executor/foreign_keys/foreign_key_events.h"
-#include "executor/operators/reusable.h"
+#include "executor/operator.h"
 #include "executor/operators/row_checks.h"
 #include "executor/rows/column_order.h"
 #include "executor/rows/key_columns.h"
@@ -36,11 +36,6 @@ class ModifyBase {
 
   protected:
     using Change = TriggerDescriptor;  // kInsert, kUpdate, kDelete
-    /// Returns true if the table allows this operator to be reused for another statement; see ReusableOperator.
-    bool can_reuse_for_table() const;
-    /// Sets up the per-statement state. Does nothing if a statement is already in progress.
-    void begin_statement();
-    void end_statement();
     /// Declares the columns that the statement's updates assign, by attnum.
     void set_updated(std::vector<std::int16_t> columns);
     /// Calls set_updated() for the columns of `assignments`. Adds to `keys` the other columns that an update may change:
@@ -96,11 +91,11 @@ class ModifyBase {
     const PhysicalModify& modify_;
     ExecContext& context_;
     UnreadValues unread_;
-    std::optional<TableWriter> writer_;  // set during a statement
+    TableWriter writer_;
     ForeignKeyEventCollector foreign_keys_;
     Triggers triggers_;
     const RowChecks checks_;
-    CommandId command_{};
+    const CommandId command_ = context_.snapshot.visible_before;
     std::int32_t deleter_ = 0;  // the xmax of written rows
     const BatchSizer pace_{true, context_};
     std::unique_ptr<PartitionRouter> router_;  // set if rows are routed to partitions

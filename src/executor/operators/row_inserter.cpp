@@ -18,12 +18,6 @@ RowInserter::RowInserter(const PhysicalInsert& node, ExecContext& context, RowOr
     if (node.conflict_where) conflict_where_ = make_evaluator(*node.conflict_where, context);
 }
 
-void RowInserter::end_statement() {
-    ModifyBase::end_statement();
-    std::exchange(buffer_, {});
-    touched_.clear();
-}
-
 /// Returns whether the plan yields at most one chunk.
 static bool is_short_list(const PhysicalNode& source) {
     if (source.kind == PlanKind::kProject) return is_short_list(source.child());
@@ -42,10 +36,10 @@ Status RowInserter::lock_expected_rows(LaterRuns& runs) {
     // The check of one run must not wait while the transaction holds the locks of later runs.
     bool is_safe = referenced.ok() && referenced->is_complete;
     if (is_safe && node_.conflict == ConflictClause::Action::kNone) {
-        writer_->lock_with_next_insert(referenced->keys);
-        writer_->lock_expected_rows(rows);
+        writer_.lock_with_next_insert(referenced->keys);
+        writer_.lock_expected_rows(rows);
     } else if (is_safe && referenced->keys.empty()) {  // a row that conflicts references no row
-        runs.conflicts = writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
+        runs.conflicts = writer_.prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
     }
     const auto is_locked = [&](const std::string& key) { return transaction.has_locked(key); };
     if (!is_safe || !std::ranges::all_of(referenced->keys, is_locked))
@@ -89,8 +83,8 @@ Status RowInserter::write(const Chunk& rows, PushTarget& target) {
     // The checks take these locks after all others, so the statement must have no more rows to wait for.
     if (!node_.children.empty() && triggers_.empty() && !context_.statement.in_turn &&
         context_.statement.ctes.empty() && is_short_list(node_.child()))
-        writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_rows(rows, false)).keys);
-    TRY(writer_->insert(rows));
+        writer_.lock_with_next_insert(TRY(foreign_keys_.referenced_rows(rows, false)).keys);
+    TRY(writer_.insert(rows));
     TRY(note(Change::kInsert, nullptr, &rows));
     return push_returning(rows, nullptr, target);
 }
@@ -100,11 +94,11 @@ Status RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
     if (!by_row) TRY(check_rows(Change::kInsert, rows));
     const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
     if (by_row)  // a trigger can change the keys
-        writer_->use_conflicts(nullptr);
+        writer_.use_conflicts(nullptr);
     else if (const LaterRuns* runs = context_.statement.pipeline; runs && runs->conflicts)
-        writer_->use_conflicts(runs->conflicts);
+        writer_.use_conflicts(runs->conflicts);
     else
-        writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
+        writer_.prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
     for (std::size_t row = 0; row < rows.size; ++row) {
         TRY(context_.eval.check_interrupts());
         Chunk one = row_at(rows, row);
@@ -117,7 +111,7 @@ Status RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
             continue;
         }
         if (!locks_others && TRY(is_excluded(one))) continue;
-        TRY(writer_->insert(one));
+        TRY(writer_.insert(one));
         TRY(note(Change::kInsert, nullptr, &one));
         TRY(remember(one));
         TRY(push_returning(one, nullptr, target));
@@ -127,10 +121,10 @@ Status RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
 
 Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Chunk& one) {
     for (;;) {
-        auto conflict = TRY(writer_->find_conflict(one, 0, node_.arbiters, lock_of_conflicts()));
+        auto conflict = TRY(writer_.find_conflict(one, 0, node_.arbiters, lock_of_conflicts()));
         if (!conflict || node_.conflict == ConflictClause::Action::kNothing) return conflict;
         TRY(context_.transaction.lock_row(conflict->row_key, conflict_lock_));
-        if (TRY(writer_->persists(*conflict))) return conflict;
+        if (TRY(writer_.persists(*conflict))) return conflict;
         TRY(context_.eval.check_interrupts());
     }
 }
@@ -141,7 +135,7 @@ Result<bool> RowInserter::is_excluded(const Chunk& one) {
         if (constraint.operators.empty() ||
             (!node_.arbiters.empty() && std::ranges::count(node_.arbiters, constraint.index) == 0))
             continue;
-        TRY(writer_->end_load());  // the search must see the earlier rows of the statement
+        TRY(writer_.end_load());  // the search must see the earlier rows of the statement
         std::vector<Value> row;
         for (const std::int16_t number : constraint.columns)
             row.push_back(
@@ -157,10 +151,10 @@ Result<bool> RowInserter::is_excluded(const Chunk& one) {
 }
 
 Status RowInserter::remember(const Chunk& one) {
-    if (node_.conflict != ConflictClause::Action::kUpdate || writer_->format().has_hidden_key())
+    if (node_.conflict != ConflictClause::Action::kUpdate || writer_.format().has_hidden_key())
         return {};
     std::string key;
-    writer_->format().encode_key(one, 0, 0, key);
+    writer_.format().encode_key(one, 0, 0, key);
     TRY(touched_.insert(key));
     return {};
 }
@@ -202,8 +196,8 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     for (std::int16_t number : node_.row) types.push_back(node_.table->column(number).type);
     std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
     Chunk existing;
-    TRY(writer_->format().decode(keys, rows, 1, node_.row, types, existing));
-    OverflowReader values(writer_->format(), node_.row, context_.transaction, node_.unread);
+    TRY(writer_.format().decode(keys, rows, 1, node_.row, types, existing));
+    OverflowReader values(writer_.format(), node_.row, context_.transaction, node_.unread);
     TRY(values.read_latest(existing, {&latest, 1}));
     if (context_.worker.statistics)
         (*context_.worker.statistics)[&node_].large_values_read += values.values_read();

@@ -14,10 +14,6 @@ class RowInserter : protected ModifyBase {
     /// Inserts `rows`, which have the table's live columns, and pushes RETURNING to `target`.
     Status insert(Chunk rows, PushTarget& target);
 
-  protected:
-    // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): never called through the base
-    void end_statement();
-
   private:
     /// Takes the locks of rows that the later statements of a pipeline insert.
     Status lock_expected_rows(LaterRuns& runs);

@@ -2,7 +2,6 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/reusable.h"
 #include "executor/operators/row_scan.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/parallel/morsels.h"
@@ -11,7 +10,7 @@ namespace aerolith {
 namespace {
 
 /// Reads each piece of its key spans from a columnar segment if one exists, and otherwise from the row store.
-class ScanOperator final : public ReusableOperator {
+class ScanOperator final : public Operator {
   public:
     ScanOperator(const PhysicalScan& node, ExecContext& context)
         : node_(node),
@@ -46,12 +45,6 @@ class ScanOperator final : public ReusableOperator {
             if (!TRY(run_span(std::move(span), target))) break;
         }
         return {};
-    }
-
-    bool is_reusable() const override { return node_.unique_lookup && can_reuse(node_.filter); }
-    void end_statement() override {
-        rows_.reset();
-        counter_.reset();
     }
 
   private:

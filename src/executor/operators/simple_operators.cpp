@@ -1,24 +1,20 @@
 #include "executor/expression/evaluator.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/reusable.h"
 
 namespace aerolith {
 namespace {
 
-class EmptyOperator final : public ReusableOperator {
+class EmptyOperator final : public Operator {
   public:
     Status run(PushTarget& target) override {
         Chunk row{{}, 1};
         TRY(target.push(row));
         return {};
     }
-
-    bool is_reusable() const override { return true; }
-    void end_statement() override {}
 };
 
-class ValuesOperator final : public ReusableOperator {
+class ValuesOperator final : public Operator {
   public:
     ValuesOperator(const PhysicalValues& node, ExecContext& context)
         : node_(node), context_(context) {}
@@ -45,9 +41,6 @@ class ValuesOperator final : public ReusableOperator {
         return {};
     }
 
-    bool is_reusable() const override { return !node_.from_copy && node_.tuples.size() == 1; }
-    void end_statement() override {}
-
   private:
     Status run_copy(PushTarget& target) {
         for (;;) {
@@ -63,7 +56,7 @@ class ValuesOperator final : public ReusableOperator {
     ExecContext& context_;
 };
 
-class ProjectOperator final : public ReusableOperator {
+class ProjectOperator final : public Operator {
   public:
     ProjectOperator(const PhysicalProject& node, ExecContext& context)
         : node_(node),
@@ -77,9 +70,6 @@ class ProjectOperator final : public ReusableOperator {
                                   [&](const Chunk& chunk) { return project(chunk, target); });
         return child_->run(transform);
     }
-
-    bool is_reusable() const override { return can_reuse(*child_) && can_reuse(node_.exprs); }
-    void end_statement() override { end_statement_of(*child_); }
 
   private:
     /// Evaluates and pushes fewer rows at a time if the values are large.
@@ -135,7 +125,7 @@ class ProjectOperator final : public ReusableOperator {
     std::size_t narrow_ = 0;  // slices since slice_ last shrank
 };
 
-class FilterOperator final : public ReusableOperator {
+class FilterOperator final : public Operator {
   public:
     FilterOperator(const PhysicalFilter& node, ExecContext& context)
         : node_(node),
@@ -153,9 +143,6 @@ class FilterOperator final : public ReusableOperator {
                                   [&](Chunk& chunk) { return predicate_.push(chunk, target); });
         return child_->run(transform);
     }
-
-    bool is_reusable() const override { return can_reuse(*child_) && can_reuse(node_.conditions); }
-    void end_statement() override { end_statement_of(*child_); }
 
   private:
     const PhysicalFilter& node_;

@@ -9,12 +9,13 @@
 namespace aerolith {
 namespace {
 
-class UpdateOperator final : public ReusableOperator, ModifyBase {
+class UpdateOperator final : public Operator, ModifyBase {
   public:
     UpdateOperator(const PhysicalUpdate& node, ExecContext& context)
         : ModifyBase(node, context),
           node_(node),
           child_(make_operator_tree(node.child(), context)),
+          locker_(node.mark, node.recheck, RowLocker::For::kUpdate, context),
           keys_(*node.table, node.row) {
         for (const auto& [position, value] : node.assignments) {
             if (keys_.add(position) && volatility_of(*value) != Volatility::kVolatile)
@@ -26,7 +27,7 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
 
     Status run(PushTarget& target) override {
         PacedSink sink(pace_, [&](Chunk& chunk) -> Status {
-            TRY(locker_->lock(chunk, may_repeat_rows(node_.child()), strengths_for(chunk)));
+            TRY(locker_.lock(chunk, may_repeat_rows(node_.child()), strengths_for(chunk)));
             if (!triggers_.fires_before(Change::kUpdate)) return update(chunk, target);
             for (std::size_t row = TRY(update_batched(chunk, target)); row < chunk.size; ++row) {
                 TRY(context_.eval.check_interrupts());
@@ -34,8 +35,6 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
             }
             return {};
         });
-        begin_statement();
-        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kUpdate, context_);
         // An update that may change a key must not hold a weaker lock while it waits, which could cause a deadlock.
         const auto locking = lock_on_read(node_.child(),
                                           node_.mark.strength == RowLockStrength::kUpdate
@@ -43,15 +42,6 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
                                               : std::optional(RowLockMode::kNoKeyUpdate),
                                           context_);
         return run_between(Change::kUpdate, *child_, sink);
-    }
-
-    bool is_reusable() const override {
-        return can_reuse_for_table() && can_reuse(*child_) && can_reuse(node_.assignments);
-    }
-    void end_statement() override {
-        end_statement_of(*child_);
-        locker_.reset();
-        ModifyBase::end_statement();
     }
 
   private:
@@ -66,8 +56,7 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         const auto kept = std::make_shared<Selection>();
         const VectorView keys = chunk.columns[node_.mark.row_key_slot].view();
         for (std::uint32_t row = 0; row < chunk.size; ++row)
-            if (!TRY(locker_->written_by_cte(keys.get<std::string_view>(row))))
-                kept->push_back(row);
+            if (!TRY(locker_.written_by_cte(keys.get<std::string_view>(row)))) kept->push_back(row);
         if (kept->size() < chunk.size)
             for (Chunk* rows : {&chunk, &old_rows, &new_rows}) rows->select(kept);
         return {};
@@ -156,39 +145,31 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
 
     const PhysicalUpdate& node_;
     OperatorPtr child_;
-    std::optional<RowLocker> locker_;
+    RowLocker locker_;
     std::vector<EvaluatorPtr> assignments_;
     KeyColumns keys_;
     std::vector<std::size_t> predictable_;  // non-volatile assignments to key columns
     std::vector<RowLockStrength> strengths_;
 };
 
-class DeleteOperator final : public ReusableOperator, ModifyBase {
+class DeleteOperator final : public Operator, ModifyBase {
   public:
     DeleteOperator(const PhysicalDelete& node, ExecContext& context)
         : ModifyBase(node, context),
           node_(node),
-          child_(make_operator_tree(node.child(), context)) {}
+          child_(make_operator_tree(node.child(), context)),
+          locker_(node.mark, node.recheck, RowLocker::For::kDelete, context) {}
 
     Status run(PushTarget& target) override {
         CallbackSink sink([&](Chunk& chunk) -> Status {
-            TRY(locker_->lock(chunk, may_repeat_rows(node_.child())));
+            TRY(locker_.lock(chunk, may_repeat_rows(node_.child())));
             if (!triggers_.fires_before(Change::kDelete)) return erase(chunk, target);
             for (std::size_t row = 0; row < chunk.size; ++row)
                 TRY(erase(row_at(chunk, row), target));
             return {};
         });
-        begin_statement();
-        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kDelete, context_);
         const auto locking = lock_on_read(node_.child(), RowLockMode::kUpdate, context_);
         return run_between(Change::kDelete, *child_, sink);
-    }
-
-    bool is_reusable() const override { return can_reuse_for_table() && can_reuse(*child_); }
-    void end_statement() override {
-        end_statement_of(*child_);
-        locker_.reset();
-        ModifyBase::end_statement();
     }
 
   private:
@@ -209,13 +190,17 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
 
     const PhysicalDelete& node_;
     OperatorPtr child_;
-    std::optional<RowLocker> locker_;
+    RowLocker locker_;
 };
 
-class LockRowsOperator final : public ReusableOperator {
+class LockRowsOperator final : public Operator {
   public:
     LockRowsOperator(const PhysicalLockRows& node, ExecContext& context)
-        : node_(node), context_(context), child_(make_operator_tree(node.child(), context)) {}
+        : node_(node), context_(context), child_(make_operator_tree(node.child(), context)) {
+        for (const PhysicalRowMark& mark : node.marks)
+            lockers_.push_back(
+                std::make_unique<RowLocker>(mark, node.recheck, RowLocker::For::kSelect, context));
+    }
 
     Status run(PushTarget& target) override {
         CallbackTarget transform([&](const Chunk& chunk) -> Result<bool> {
@@ -232,23 +217,12 @@ class LockRowsOperator final : public ReusableOperator {
             }
             return true;
         });
-        if (lockers_.empty()) {
-            for (const PhysicalRowMark& mark : node_.marks)
-                lockers_.push_back(std::make_unique<RowLocker>(mark, node_.recheck,
-                                                               RowLocker::For::kSelect, context_));
-        }
         const bool locks_all = target.wanted() == UINT64_MAX && node_.marks.size() == 1 &&
                                node_.marks[0].strength > RowLockStrength::kKeyShare;
         const auto locking = lock_on_read(
             node_.child(),
             locks_all ? std::optional(lock_mode(node_.marks[0].strength)) : std::nullopt, context_);
         return child_->run(transform);
-    }
-
-    bool is_reusable() const override { return can_reuse(*child_); }
-    void end_statement() override {
-        end_statement_of(*child_);
-        lockers_.clear();
     }
 
   private:

@@ -23,11 +23,6 @@ Result<bool> SeenKeys::contains(std::string_view key) {
     return recent_->find(key) != KeyTable::kNone || TRY(is_spilled(key));
 }
 
-void SeenKeys::clear() {
-    recent_->clear();
-    older_.reset();
-}
-
 Result<bool> SeenKeys::insert(std::string_view key) {
     if (TRY(is_spilled(key)) || !recent_->insert(key).inserted) return false;
     if (recent_->bytes() > context_.settings.hash_mem_bytes)

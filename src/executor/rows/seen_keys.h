@@ -16,7 +16,6 @@ class SeenKeys {
     /// Adds the key. Returns false if it was there already.
     Result<bool> insert(std::string_view key);
     Result<bool> contains(std::string_view key);
-    void clear();
 
   private:
     Result<bool> is_spilled(std::string_view key);

@@ -37,13 +37,13 @@ bool suits_provisional_snapshot(const PhysicalPlan& plan) {
            plan.cost < kMaxCost && plan.root->rows < kMaxHeldRows / 2;
 }
 
-Result<bool> run_provisionally(PlanInstance& instance, PushTarget& target) {
-    ExecContext& context = instance.context();
+Result<bool> run_provisionally(ExecContext& context, PushTarget& target,
+                               absl::FunctionRef<Status(PushTarget&)> run) {
     Transaction& transaction = context.transaction;
     const SavepointId mark = transaction.mark_statement();
     auto ctes = context.statement.ctes;
     HeldRows rows;
-    Status outcome = transaction.with_provisional_reads([&] { return instance.run(rows); });
+    Status outcome = transaction.with_provisional_reads([&] { return run(rows); });
     if (outcome.ok() || !is_read_restart(outcome.error())) {
         transaction.keep_statement(mark);
         TRY(rows.release(target));

@@ -6,9 +6,9 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
 #include "planner/custom_plans.h"
+#include "planner/physical/plan.h"
 #include "runtime/fiber.h"
 #include "session/run/local_reads.h"
-#include "session/run/plan_instance.h"
 #include "session/run/provisional_run.h"
 #include "session/run/statement_runner.h"
 #include "session/state/concealment.h"
@@ -18,7 +18,9 @@
 #include "session/system_time.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
+#include "types/user_defined/transient_key.h"
 
 namespace aerolith {
 
@@ -109,10 +111,6 @@ Result<StatementRun> StatementRun::begin_without_hooks(Prepared& prepared, State
 
 StatementRun::StatementRun(PhysicalPlanPtr plan, StatementRunner& runner)
     : runner_(runner), session_(runner.session_), plan_(std::move(plan)) {}
-
-StatementRun::~StatementRun() {
-    if (instance_) instance_->close();
-}
 
 Status StatementRun::plan_and_hold_tables() {
     SessionCatalog& catalog = session_.catalog_state();
@@ -277,13 +275,8 @@ void StatementRun::choose_plan(std::span<const Value> values) {
 
 ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Value> values) {
     if (prepared_) choose_plan(values);
-    if (prepared_ && prepared_->instance && prepared_->instance->is_free_for(plan_)) {
-        instance_ = prepared_->instance;
-    } else {
-        instance_ = std::make_shared<PlanInstance>(plan_);
-        if (prepared_ && plan_ == prepared_->plan) prepared_->instance = instance_;
-    }
-    ExecContext& context = instance_->open(runner_.exec_context(snapshot));
+    context_ = std::make_unique<ExecContext>(runner_.exec_context(snapshot));
+    ExecContext& context = *context_;
     context.worker.correlations.resize(plan_->correlation_count);
     context.statement.in_turn = plan_->in_turn;
     runner_.tables_in_use_.add(context, plan_);
@@ -294,26 +287,33 @@ void StatementRun::allow_workers() {
     // A routine may write, and no other thread may read the transaction's data while it does.
     if (prepared_->routines.empty() &&
         (session_.settings().hot().parallel || session_.storage().cluster()))
-        instance_->context().node.workers = session_.parts().workers.get();
+        context_->node.workers = session_.parts().workers.get();
 }
 
-Status StatementRun::run_instance(PushTarget& target) {
-    if (source_ != SnapshotSource::kProvisional) return instance_->run(target);
-    if (TRY(run_provisionally(*instance_, target))) {
+Status StatementRun::run_once(PushTarget& target) {
+    const TransientKeyScope keys;
+    const OperatorPtr root = make_operator_tree(*plan_->root, *context_);
+    return catch_bound_failure([&] { return root->run(target); });
+}
+
+Status StatementRun::run_with_restart(PushTarget& target) {
+    if (source_ != SnapshotSource::kProvisional) return run_once(target);
+    const auto attempt = [this](PushTarget& held) { return run_once(held); };
+    if (TRY(run_provisionally(*context_, target, attempt))) {
         prepared_->restarts.note_success();
         return {};
     }
     prepared_->restarts.note_restart();
-    session_.frame().snapshot = instance_->context().snapshot = TRY(take_snapshot());
-    return instance_->run(target);
+    session_.frame().snapshot = context_->snapshot = TRY(take_snapshot());
+    return run_once(target);
 }
 
 Status StatementRun::run(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(session_.frame().snapshot,
-                                                         instance_->context().snapshot);
+                                                         context_->snapshot);
     const auto execute = [&]() -> Status {
-        TRY(run_instance(target));
-        return process_statement_events(instance_->context());
+        TRY(run_with_restart(target));
+        return process_statement_events(*context_);
     };
     if (!plan_->changes_stored_rows) return execute();
     return runner_.concealment_.run_change(*plan_, execute);
@@ -321,9 +321,9 @@ Status StatementRun::run(PushTarget& target) {
 
 Result<EventQueue> StatementRun::run_operators(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(session_.frame().snapshot,
-                                                         instance_->context().snapshot);
-    TRY(instance_->run(target));
-    return std::move(instance_->context().statement.events);
+                                                         context_->snapshot);
+    TRY(run_once(target));
+    return std::move(context_->statement.events);
 }
 
 }  // namespace aerolith

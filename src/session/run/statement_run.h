@@ -39,8 +39,6 @@ class StatementRun {
     /// Creates a run that can be opened only with open_at().
     /// REQUIRES: the plan's tables are locked and its privileges are checked.
     StatementRun(PhysicalPlanPtr plan, StatementRunner& runner);
-    StatementRun(StatementRun&&) = default;
-    ~StatementRun();
 
     /// Makes open() use this timestamp, or else one from the oracle. REQUIRES: the transaction has had it as the snapshot
     /// of a statement on the same tables.
@@ -84,8 +82,10 @@ class StatementRun {
     /// Returns the cheapest source of a snapshot for the statement, provided that the catalog lease is valid.
     SnapshotSource choose_snapshot_source();
     Result<Snapshot> take_snapshot_from_source(const std::vector<Value>& parameters);
+    /// Builds the plan's operators and runs them.
+    Status run_once(PushTarget& target);
     /// Runs the operators, and again if a provisional snapshot turns out to be outdated.
-    Status run_instance(PushTarget& target);
+    Status run_with_restart(PushTarget& target);
     /// Returns the snapshot to read. If it is a historical one (AS OF SYSTEM TIME), plans the statement for the catalog
     /// of that time.
     Result<Snapshot> prepare_snapshot(const std::vector<Value>& parameters);
@@ -104,8 +104,8 @@ class StatementRun {
     SnapshotSource source_ = SnapshotSource::kOracle;
     std::optional<PointStatement> point_;  // for kPointRead
     Start start_ = Start::kLater;
-    bool is_nested_ = false;                  // whether the statement is inside a function
-    std::shared_ptr<PlanInstance> instance_;  // set when the run is opened
+    bool is_nested_ = false;                // whether the statement is inside a function
+    std::unique_ptr<ExecContext> context_;  // set when the run is opened
 };
 
 }  // namespace aerolith
