@@ -43,7 +43,8 @@ struct RaisedState {
     SourceLocation source;
 };
 
-/// Distinguishes the errors that a caller treats differently from others with their SQLSTATE. It stays on its node.
+/// Distinguishes the errors that a caller treats differently from others with their SQLSTATE. It is sent to other
+/// nodes as a number, so add new reasons at the end.
 enum class ErrorReason : std::uint8_t {
     kNone,
     kReadRestart,          ///< see read_restart()
@@ -54,6 +55,11 @@ enum class ErrorReason : std::uint8_t {
     kResultTypeChanged,
     kUnknownStatement,
     kAssignmentType,
+    // The messages of these can contain any value.
+    kRaised,        ///< from RAISE in PL/pgSQL
+    kRemoteServer,  ///< from the server of a foreign table or of dblink
+
+    kNoSuchColumn,  ///< a column reference matches no column in scope
 };
 
 /// Everything a PostgreSQL ErrorResponse or NoticeResponse can carry

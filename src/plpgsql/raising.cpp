@@ -78,9 +78,8 @@ class RaiseStep final : public Step {
             return Flow::kNext;
         }
         Error raised(diagnostic.state, "");
-        // The source fields stay empty: by that, masks and the audit log recognize a message with user data.
         raised.diagnostic() = std::move(diagnostic);
-        return raised;
+        return std::move(raised).because(ErrorReason::kRaised);
     }
 
     std::string level, condition;

@@ -19,8 +19,8 @@ bool is_operational_failure(const Error& failure) {
 
 std::optional<Error> without_values(const Error& failure) {
     const Diagnostic& full = failure.diagnostic();
-    // RAISE can pair any SQLSTATE with any text. It records no place in the server's code.
-    if (full.source.line == 0 && !full.context.empty()) return std::nullopt;
+    // RAISE can pair any SQLSTATE with any text.
+    if (full.reason == ErrorReason::kRaised) return std::nullopt;
     // Within a function, dynamic SQL can make even the name of an object depend on a value.
     const bool only_names_objects =
         full.context.empty() &&

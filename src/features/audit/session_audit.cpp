@@ -33,8 +33,8 @@ Digest audit_record_key(const AuditRecord& record) {
 
 /// The message of RAISE or of another server can contain any value.
 bool has_built_in_message(const Error& failure) {
-    const std::string_view file = failure.diagnostic().source.file;
-    return !file.empty() && !file.ends_with("remote_connection.cpp");
+    return failure.reason() != ErrorReason::kRaised &&
+           failure.reason() != ErrorReason::kRemoteServer;
 }
 
 /// The users of JWTs share sessions. SQL can change the setting with their claims, but not its initial value.

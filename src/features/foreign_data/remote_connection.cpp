@@ -113,7 +113,8 @@ Error remote_error(const PGresult* result) {
     return Error(sqlstate_of_code(code).value_or(SqlState::kRaiseException),
                  field(PG_DIAG_MESSAGE_PRIMARY))
         .detail(field(PG_DIAG_MESSAGE_DETAIL))
-        .hint(field(PG_DIAG_MESSAGE_HINT));
+        .hint(field(PG_DIAG_MESSAGE_HINT))
+        .because(ErrorReason::kRemoteServer);
 }
 
 /// Returns the statements that select output formats with the same meaning under all local settings, if any are needed.

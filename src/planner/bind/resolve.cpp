@@ -96,19 +96,19 @@ std::vector<CandidateSignature> fitting_candidates(std::vector<FunctionCandidate
     return fitting;
 }
 
-Error function_missing(std::string_view call, int location) {
-    return error(SqlState::kUndefinedFunction, "function {} does not exist", call)
-        .hint(
-            "No function matches the given name and argument types. You might need to add explicit "
-            "type casts.")
+Error function_missing(std::string_view noun, std::string_view call, int location) {
+    return error(SqlState::kUndefinedFunction, "{} {} does not exist", noun, call)
+        .hint(fmt::format("No {} matches the given name and argument types. You might need to add "
+                          "explicit type casts.",
+                          noun))
         .at(location);
 }
 
-Error function_ambiguous(std::string_view call, int location) {
-    return error(SqlState::kAmbiguousFunction, "function {} is not unique", call)
-        .hint(
-            "Could not choose a best candidate function. You might need to add explicit type "
-            "casts.")
+Error function_ambiguous(std::string_view noun, std::string_view call, int location) {
+    return error(SqlState::kAmbiguousFunction, "{} {} is not unique", noun, call)
+        .hint(fmt::format(
+            "Could not choose a best candidate {}. You might need to add explicit type casts.",
+            noun))
         .at(location);
 }
 
@@ -151,7 +151,8 @@ void keep_domains(std::vector<Oid> declared, const FunctionCandidate& function,
 }
 
 Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const Signature& signature,
-                          std::span<const Oid> actual, std::string_view name, int location) {
+                          std::span<const Oid> actual, std::string_view noun, std::string_view name,
+                          int location) {
     call.argument_types = std::move(chosen.arguments);
     call.result = signature.result;
     call.has_polymorphic_default =
@@ -176,7 +177,7 @@ Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const S
                              "could not determine polymorphic type because input has type unknown");
             }
         }
-        return function_missing(call_signature_text("", name, actual, call.names), location);
+        return function_missing(noun, call_signature_text("", name, actual, call.names), location);
     }
     if (call.variadic_from >= 0) {
         call.variadic_element = call.argument_types[static_cast<std::size_t>(call.variadic_from)];
@@ -287,15 +288,16 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     std::vector<CandidateSignature> fitting =
         fitting_candidates(all, actual.size(), names, variadic_call);
     if (routines) drop_hidden(fitting, all, routines->search_path);
+    const std::string_view noun = routines ? routines->noun : "function";
     auto call_text = [&] { return call_signature_text(schema, name, actual, names); };
     auto finish = [&](CandidateSignature& chosen) -> Result<ResolvedCall> {
         FunctionCandidate& candidate = all[chosen.index];
         // As in PostgreSQL, the argument marked VARIADIC must be written at its parameter's position.
         if (variadic_call && !names.empty() && candidate.call.positions.back() + 1 != names.size())
-            return function_missing(call_text(), location);
+            return function_missing(noun, call_text(), location);
         keep_domains(chosen.arguments, candidate, written, actual);
         TRY(resolve_call_types(candidate.call, std::move(chosen), *candidate.signature, actual,
-                               name, location));
+                               noun, name, location));
         if (symbols) symbols->note(key, candidate.call.oid());
         return candidate.call;
     };
@@ -304,7 +306,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         if (exact == fitting.end()) continue;
         if (all[exact->index].schema != kPgCatalogSchema &&
             std::ranges::count(fitting, *types, &CandidateSignature::arguments) > 1)
-            return function_ambiguous(call_text(), location);
+            return function_ambiguous(noun, call_text(), location);
         return finish(*exact);
     }
     // Discard candidates whose polymorphic types are inconsistent.
@@ -315,14 +317,14 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         return !has_unknown && !resolve_polymorphic(declared, result, actual);
     });
     std::vector<CandidateSignature> left = select_candidates(std::move(fitting), actual, coercer);
-    if (left.empty()) return function_missing(call_text(), location);
+    if (left.empty()) return function_missing(noun, call_text(), location);
     if (left.size() > 1) {
         // Prefer plain signatures to expanded variadic ones.
         std::erase_if(left, [&](const CandidateSignature& candidate) {
             return all[candidate.index].call.variadic_from >= 0 && left.size() > 1;
         });
     }
-    if (left.size() != 1) return function_ambiguous(call_text(), location);
+    if (left.size() != 1) return function_ambiguous(noun, call_text(), location);
     return finish(left.front());
 }
 

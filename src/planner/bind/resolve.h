@@ -50,6 +50,7 @@ struct ResolvedCall {
 struct RoutineScope {
     const Catalog& catalog;
     std::span<const Oid> search_path;
+    std::string_view noun = "function";  ///< for the errors of resolve_function()
 
     /// Returns the routines named `name` in `schema`. If `schema` is empty, searches the search path in order and omits
     /// routines hidden by an earlier schema.

@@ -169,12 +169,12 @@ Status deduce_void_parameters(BindContext& context, const ast::FunctionCall& cal
 }  // namespace
 
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
-                                  std::span<const ExprPtr> arguments) {
+                                  std::span<const ExprPtr> arguments, std::string_view noun) {
     const ast::ObjectName& name = call.name;
     std::vector<std::string_view> names = TRY(written_argument_names(call));
     // WITHIN GROUP adds arguments.
     if (!names.empty()) names.resize(arguments.size());
-    const RoutineScope routines{context.environment.catalog, context.environment.search_path};
+    const RoutineScope routines{context.environment.catalog, context.environment.search_path, noun};
     const std::string_view schema = name.qualified() ? name.parts[0] : std::string_view{};
     if (!call.sql_syntax) TRY(context.names.use_schema_of(name));
     ResolvedCall resolved = TRY(resolve_function(schema, name.base(), arguments, call.variadic,
@@ -311,17 +311,7 @@ Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call)
     for (const ast::FunctionArgument& argument : call.arguments)
         arguments.push_back(
             TRY(bind_expr(context, *argument.value, scope, ExprPlace::kCallArgument)));
-    Result<ResolvedCall> found = resolve_call(context, call, arguments);
-    if (!found.ok()) {
-        Error failure = found.take_error();
-        std::string& message = failure.diagnostic().message;
-        if (message.starts_with("function ")) message.replace(0, 8, "procedure");
-        std::string& hint = failure.diagnostic().hint;
-        if (const std::size_t at = hint.find("function"); at != std::string::npos)
-            hint.replace(at, 8, "procedure");
-        return failure;
-    }
-    ResolvedCall resolved = std::move(*found);
+    ResolvedCall resolved = TRY(resolve_call(context, call, arguments, "procedure"));
     const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
     if (!routine || !routine->is_procedure()) {
         return error(SqlState::kWrongObjectType, "{} is not a procedure",

@@ -12,9 +12,10 @@ struct ResolvedCall;
 
 /// Resolves a call among the built-in functions and the user-defined functions on the search path, and records the
 /// privileges it needs. `arguments` are in the written order. Only a name that the parser generated may refer to an
-/// internal function; otherwise that fails with 42501.
+/// internal function; otherwise that fails with 42501. Errors refer to the routine as a `noun`.
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
-                                  std::span<const ExprPtr> arguments);
+                                  std::span<const ExprPtr> arguments,
+                                  std::string_view noun = "function");
 Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
                               const Scope& scope, ExprPlace place);
 /// Binds (value).name as a field of `value` or, if there is no such field, as the call name(value).

@@ -82,8 +82,9 @@ Result<std::vector<ProjectItem>> bind_returning_list(BindContext& context,
     TRY(add_row_versions(syntax, scope, make_version));
     auto items = bind();
     // The first error has the better hint for a misspelt column, which now has three candidates.
-    if (failure && !items.ok() &&
-        items.error().diagnostic().message == failure->diagnostic().message)
+    if (failure && !items.ok() && failure->reason() == ErrorReason::kNoSuchColumn &&
+        items.error().reason() == ErrorReason::kNoSuchColumn &&
+        items.error().diagnostic().position == failure->diagnostic().position)
         return std::move(*failure);
     return items;
 }

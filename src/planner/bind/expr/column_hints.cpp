@@ -91,7 +91,7 @@ Error no_such_column(std::string_view alias, std::string_view name, const Scope&
             : error(SqlState::kUndefinedColumn, "column {}.{} does not exist", alias, name);
     std::string hint = column_hint(alias, name, scope);
     if (!hint.empty()) missing = std::move(missing).hint(std::move(hint));
-    return std::move(missing).at(location);
+    return std::move(missing).because(ErrorReason::kNoSuchColumn).at(location);
 }
 
 Error no_such_result_column(const ast::SelectStatement& select, std::string_view name,
