@@ -1,14 +1,11 @@
 #include "catalog/table_options.h"
 
-#include "catalog/toast_tables.h"
 #include "functions/text/text_functions.h"
 
 namespace aerolith {
 
 std::vector<std::string> table_options(const RelationDescriptor& table, const Catalog& catalog) {
     std::vector<std::string> options = table.options;
-    std::erase_if(options,
-                  [](const std::string& each) { return each.starts_with(kToastNameOptions); });
     if (table.sharding.is_hashed()) options.push_back("sharding=hash");
     if (table.sharding.shards > 0)
         options.push_back(fmt::format("shards={}", table.sharding.shards));

@@ -7,25 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::string_view kDefaultToastName = "pg_toast_";
-
-std::string toast_name_option(bool is_index) {
-    return std::string(kToastNameOptions) + (is_index ? "index" : "table");
-}
-
-Oid oid_in_toast_name(std::string_view name) {
-    Oid oid = kInvalidOid;
-    if (name.starts_with(kDefaultToastName))
-        std::from_chars(name.data() + kDefaultToastName.size(), name.data() + name.size(), oid);
-    return oid;
-}
-
-ToastRelation toast_of_table(const RelationPtr& main, std::string_view name) {
-    if (!main || main->overflow == 0) return {};
-    for (const bool is_index : {false, true})
-        if (ToastRelation toast{main, is_index}; toast.name() == name) return toast;
-    return {};
-}
+constexpr std::string_view kToastNamePrefix = "pg_toast_";
 
 void add_toast_column(RelationDescriptor& table, std::string_view name, Oid type, bool is_key) {
     ColumnDescriptor& column = table.columns.emplace_back();
@@ -47,21 +29,8 @@ SchemaPtr toast_schema() {
                          "reserved schema for TOAST tables"});
 }
 
-std::string ToastRelation::default_name() const {
-    return fmt::format("{}{}{}", kDefaultToastName, main->oid, is_index ? "_index" : "");
-}
-
 std::string ToastRelation::name() const {
-    const std::string_view given = main->option(toast_name_option(is_index));
-    return given.empty() ? default_name() : std::string(given);
-}
-
-RelationDescriptor ToastRelation::renamed(std::string_view new_name) const {
-    RelationDescriptor changed = *main;
-    const std::string key = toast_name_option(is_index) + "=";
-    std::erase_if(changed.options, [&](const std::string& each) { return each.starts_with(key); });
-    if (new_name != default_name()) changed.options.push_back(key + std::string(new_name));
-    return changed;
+    return fmt::format("{}{}{}", kToastNamePrefix, main->oid, is_index ? "_index" : "");
 }
 
 RelationPtr ToastRelation::table() const {
@@ -94,17 +63,13 @@ ToastRelation find_toast(Oid oid, const Catalog& catalog) {
 }
 
 ToastRelation find_toast(std::string_view name, const Catalog& catalog) {
-    if (const Oid main = oid_in_toast_name(name))
-        return toast_of_table(catalog.relation(main), name);
-    for (const auto& [oid, main] : catalog.relations())
-        for (const std::string& option : main->options)
-            if (option.starts_with(kToastNameOptions))
-                if (ToastRelation toast = toast_of_table(main, name)) return toast;
-    return {};
-}
-
-bool is_default_toast_name(std::string_view name) {
-    return oid_in_toast_name(name) != kInvalidOid;
+    if (!name.starts_with(kToastNamePrefix)) return {};
+    Oid oid = kInvalidOid;
+    std::from_chars(name.data() + kToastNamePrefix.size(), name.data() + name.size(), oid);
+    const RelationPtr main = catalog.relation(oid);
+    if (!main || main->overflow == 0) return {};
+    const ToastRelation toast{main, name.ends_with("_index")};
+    return toast.name() == name ? toast : ToastRelation();
 }
 
 std::vector<RelationPtr> toast_tables(const ObjectFilter& filter, const Catalog& catalog) {

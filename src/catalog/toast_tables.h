@@ -9,8 +9,6 @@
 namespace aerolith {
 
 inline constexpr Oid kToastSchema = 99;
-/// The prefix of the main table's internal options that hold the names of renamed TOAST relations.
-inline constexpr std::string_view kToastNameOptions = "toast_name.";
 
 /// Returns the schema pg_toast, which every database has without storing it.
 SchemaPtr toast_schema();
@@ -24,10 +22,6 @@ struct ToastRelation {
     /// Returns the OID, which changes when the main table is rewritten or truncated.
     Oid oid() const { return is_index ? main->storage : main->overflow; }
     std::string name() const;
-    /// Returns the name that the relation has unless it is renamed.
-    std::string default_name() const;
-    /// Returns the main table's descriptor after renaming this relation.
-    RelationDescriptor renamed(std::string_view new_name) const;
     /// Returns a new descriptor of the TOAST table, including its index. It is not suitable for reading rows.
     RelationPtr table() const;
 };
@@ -36,8 +30,6 @@ struct ToastRelation {
 ToastRelation find_toast(Oid oid, const Catalog& catalog);
 /// Returns the relation with this name in pg_toast.
 ToastRelation find_toast(std::string_view name, const Catalog& catalog);
-/// Returns true if `name` begins like a default name: with pg_toast_ and an OID.
-bool is_default_toast_name(std::string_view name);
 /// Returns the descriptors of at least those TOAST tables for which `filter` accepts the table or its index.
 std::vector<RelationPtr> toast_tables(const ObjectFilter& filter, const Catalog& catalog);
 

@@ -6,7 +6,6 @@
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
-#include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
 #include "ddl/objects/built_in_objects.h"
 #include "ddl/objects/tablespace.h"
@@ -28,8 +27,6 @@ class Reindexing {
     Status run() {
         TRY(read_options());
         if (concurrently_) TRY(outside_block("REINDEX CONCURRENTLY", context_));
-        if (const ToastRelation toast = TRY(find_named_toast(statement_.relation, context_)))
-            return reindex_toast_relation(toast);
         using Kind = ast::ReindexKind;
         switch (statement_.target) {
             case Kind::kIndex:
@@ -60,23 +57,6 @@ class Reindexing {
                     .at(option.location);
         }
         return {};
-    }
-
-    Status reindex_toast_relation(const ToastRelation& toast) {
-        if (toast.is_index != (statement_.target == ast::ReindexKind::kIndex))
-            return error(SqlState::kWrongObjectType, "\"{}\" is not {}", toast.name(),
-                         toast.is_index ? "a table or materialized view" : "an index");
-        const std::string index = ToastRelation{toast.main, true}.name();
-        if (tablespace_)
-            return error(SqlState::kFeatureNotSupported, "cannot move system relation \"{}\"",
-                         index);
-        TRY(reindex_toast(toast, context_));
-        report_reindexed(index);
-        return {};
-    }
-
-    void report_reindexed(std::string_view index) {
-        if (verbose_) context_.notice(Severity::kInfo, "index \"{}\" was reindexed", index);
     }
 
     Status reindex_index() {
@@ -202,7 +182,10 @@ class Reindexing {
         else
             for (Oid index : stale) TRY(rebuild_index(oid, index, context_));
         if (tablespace_) TRY(move_indexes(oid, chosen));
-        for (Oid index : chosen) report_reindexed(table->find_index(index)->name);
+        if (verbose_)
+            for (Oid index : chosen)
+                context_.notice(Severity::kInfo, "index \"{}\" was reindexed",
+                                table->find_index(index)->name);
         return {};
     }
 

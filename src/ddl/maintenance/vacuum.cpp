@@ -1,5 +1,3 @@
-#include "ddl/maintenance/vacuum.h"
-
 #include "catalog/authority.h"
 #include "catalog/index_methods.h"
 #include "catalog/inheritance.h"
@@ -11,7 +9,6 @@
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
 #include "ddl/maintenance/analyze.h"
-#include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
 #include "ddl/objects/built_in_objects.h"
 #include "ddl/tables/storage_clauses.h"
@@ -146,6 +143,19 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
     std::string names;
     for (const RelationPtr& table : tables) names += (names.empty() ? "" : ", ") + table->name;
     return names;
+}
+
+/// Garbage-collects the keys with these prefixes, or the whole store if `prefixes` is empty. With `is_full`, compacts
+/// all of them, and not only the ranges with much garbage.
+Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
+                       StatementContext& context) {
+    Status status;
+    run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
+        status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
+    });
+    TRY(std::move(status));
+    TRY(failpoint("vacuum.storage_collected", context.cancel_token()));
+    return context.eval().check_interrupts();
 }
 
 /// The rows first, then the indexes.
@@ -305,42 +315,7 @@ Result<std::vector<RelationPtr>> update_table_statistics(const std::vector<Relat
     return done;
 }
 
-/// Collects only the out-of-line values of a table, in a transaction of its own. They have no statistics.
-Status vacuum_toast(const ToastRelation& toast, const ast::VacuumStatement& statement,
-                    const VacuumOptions& options, StatementContext& context) {
-    if (toast.is_index || !statement.is_vacuum) {
-        skip_non_table(toast.name(), statement, context);
-        return {};
-    }
-    if (!may_vacuum(*toast.main, context)) {
-        skip_unowned(toast.name(), "vacuum", context);
-        return {};
-    }
-    const WaitPolicy policy = options.skip_locked ? WaitPolicy::kSkipLocked : WaitPolicy::kBlock;
-    if (const ToastRelation locked = TRY(lock_toast(toast.main->oid, policy, context))) {
-        report_vacuuming(*locked.table(), options, context);
-        TRY(collect_garbage({locked.table()}, options, context));
-    } else {
-        skip_table(
-            context, options.skip_locked ? SqlState::kLockNotAvailable : SqlState::kUndefinedTable,
-            fmt::format("skipping vacuum of \"{}\" --- {}", toast.name(),
-                        options.skip_locked ? "lock not available" : "relation no longer exists"));
-    }
-    return context.next_transaction();
-}
-
 }  // namespace
-
-Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
-                       StatementContext& context) {
-    Status status;
-    run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
-        status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
-    });
-    TRY(std::move(status));
-    TRY(failpoint("vacuum.storage_collected", context.cancel_token()));
-    return context.eval().check_interrupts();
-}
 
 Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
                                    StatementContext& context) {
@@ -353,10 +328,6 @@ Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
         if (is_system_table(named.relation, context)) {
             if (!named.columns.empty())
                 return not_supported("ANALYZE of columns of a system table");
-            continue;
-        }
-        if (const ToastRelation toast = TRY(find_named_toast(named.relation, context))) {
-            TRY(vacuum_toast(toast, statement, options, context));
             continue;
         }
         RelationPtr table = TRY(find_relation(named.relation, context));

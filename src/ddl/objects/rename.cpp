@@ -1,8 +1,8 @@
 #include "catalog/system_columns.h"
+#include "catalog/toast_tables.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
-#include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
 #include "ddl/objects/object_kind.h"
@@ -197,12 +197,6 @@ Result<std::string> execute_rename(const ast::RenameStatement& statement,
                        statement.object_type == ast::ObjectType::kTableConstraint;
     const bool is_relation = relation_kind_of(statement.object_type).has_value();
     if (!of_relation && !is_relation) return not_supported("renaming this kind of object");
-    if (const ToastRelation toast = TRY(find_named_toast(statement.relation, context));
-        toast && (statement.object_type == ast::ObjectType::kTable ||
-                  statement.object_type == ast::ObjectType::kIndex)) {
-        TRY(rename_toast(toast, statement.new_name, context));
-        return alter_tag(statement.object_type);
-    }
     if (statement.object_type == ast::ObjectType::kIndex ||
         (is_relation && !TRY(find_relation(statement.relation, context, true)))) {
         Catalog::IndexLocation place = TRY(find_index(statement.relation, context, true));

@@ -7,7 +7,6 @@
 #include "catalog/conflict_resolution.h"
 #include "catalog/incremental_view.h"
 #include "catalog/index_methods.h"
-#include "catalog/toast_tables.h"
 #include "common/qualified_name.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
@@ -222,8 +221,7 @@ Status check_reset(ast::List<ast::Option> options) {
     for (const ast::Option& option : options) {
         if (option.type != ast::Option::Type::kNone)
             return Error(SqlState::kSyntaxError, "RESET must not include values for parameters");
-        if (const std::string key = stored_option_key(option);
-            key.starts_with(kViewStateOption) || key.starts_with(kToastNameOptions))
+        if (const std::string key = stored_option_key(option); key.starts_with(kViewStateOption))
             return error(SqlState::kInvalidParameterValue,
                          "unrecognized parameter namespace \"{}\"", key.substr(0, key.find('.')));
     }

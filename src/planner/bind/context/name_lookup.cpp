@@ -113,7 +113,7 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
             return catalog.find_relation(schema, name.name);
         return error(SqlState::kFeatureNotSupported, "cannot access TOAST relation \"{}\" directly",
                      name.name)
-            .detail("TOAST relations support only VACUUM, REINDEX and RENAME.")
+            .hint("Run the command on the table that owns the TOAST relation.")
             .at(name.location);
     };
     if (!name.schema.empty()) {
