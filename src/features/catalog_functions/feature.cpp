@@ -2,7 +2,6 @@
 
 namespace aerolith {
 
-std::span<const FunctionSpec> catalog_lock_calls();
 std::span<const FunctionSpec> catalog_update_calls();
 std::span<const FunctionSpec> change_stream_calls();
 std::span<const FunctionSpec> comment_functions();
@@ -27,10 +26,10 @@ std::span<const SetFunctionSpec> system_information_sets();
 
 Feature catalog_functions_feature() {
     return {
-        .functions = {catalog_lock_calls(), catalog_update_calls(), change_stream_calls(),
-                      comment_functions(), cursor_calls(), definition_functions(),
-                      index_property_functions(), inverted_index_calls(), lookup_functions(),
-                      node_functions(), partition_calls(), privilege_functions(), privilege_tests(),
+        .functions = {catalog_update_calls(), change_stream_calls(), comment_functions(),
+                      cursor_calls(), definition_functions(), index_property_functions(),
+                      inverted_index_calls(), lookup_functions(), node_functions(),
+                      partition_calls(), privilege_functions(), privilege_tests(),
                       routine_definition_functions(), sequence_functions(), signal_functions(),
                       system_information_calls(), transaction_id_calls(), visibility_functions()},
         .set_functions = {change_stream_sets(), partition_sets(), system_information_sets()}};

@@ -1,10 +1,7 @@
 #include "planner/bind/query/locking.h"
 
 #include "catalog/column_masks.h"
-#include "catalog/lockable_catalogs.h"
 #include "catalog/virtual_table.h"
-#include "functions/misc/lock_catalog_row.h"
-#include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/query/select_level.h"
@@ -12,36 +9,6 @@
 
 namespace aerolith {
 namespace {
-
-ExprPtr catalog_lock_call(const VirtualTable& catalog, const ScopeColumn& object,
-                          const ast::LockingClause& clause) {
-    return make_function_call(
-        {Registry::instance().scalar(kLockCatalogRowFunction)}, {type_oid::kBool},
-        expr_list(make_constant(Value::text(catalog.name)), make_column(object.id, object.type),
-                  make_constant(Value::int4(static_cast<int>(clause.strength))),
-                  make_constant(Value::int4(static_cast<int>(clause.wait)))));
-}
-
-/// `lock` is computed in a projection. As a condition, it could run before the query's own, and so lock all rows.
-LogicalPtr keep_locked_rows(BindContext& context, ExprPtr lock, LogicalPtr rows) {
-    const OutputColumn locked = context.new_output("locked", lock->type);
-    return filter_by(with_column(std::move(rows), {locked, std::move(lock)}), make_column(locked));
-}
-
-/// Adds operators on top of `plan` that lock the rows of the system catalogs in `scope`, as `scope.locking` specifies.
-/// Only the catalogs of kLockableCatalogs are locked.
-void bind_catalog_locking(BindContext& context, const Scope& scope, LogicalPtr& plan) {
-    for (const ScopeTable& table : scope.tables) {
-        const VirtualTable* catalog = table.relation ? nullptr : VirtualTables::find(table.source);
-        if (!catalog || !find_lockable_catalog(catalog->name)) continue;
-        for (const ast::LockingClause& clause : locks_on(table.alias, scope)) {
-            context.uses.access(catalog->oid).needed |= privilege::kUpdate;
-            plan = keep_locked_rows(context,
-                                    catalog_lock_call(*catalog, table.columns.front(), clause),
-                                    std::move(plan));
-        }
-    }
-}
 
 std::string_view clause_name(const ast::LockingClause& clause) {
     static constexpr std::string_view kNames[] = {"FOR KEY SHARE", "FOR SHARE", "FOR NO KEY UPDATE",
@@ -62,6 +29,10 @@ Status lock_table(BindContext& context, const ast::LockingClause& clause, Scope&
         RowLockStrength::kKeyShare, RowLockStrength::kShare, RowLockStrength::kNoKeyUpdate,
         RowLockStrength::kUpdate};
     const ScopeTable& entry = scope.tables[table];
+    if (const VirtualTable* system = entry.relation ? nullptr : VirtualTables::find(entry.source);
+        system && system->schema == "pg_catalog")
+        return error(SqlState::kFeatureNotSupported, "cannot lock rows in system catalog \"{}\"",
+                     system->name);
     if (!entry.scan && !entry.family) return {};
     if (entry.relation->has_query())
         return error(SqlState::kWrongObjectType, "cannot lock rows in materialized view \"{}\"",
@@ -184,7 +155,6 @@ Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan) {
         lock->recheck = conditions_to_recheck(*plan);
         put_on_top(std::move(lock), plan);
     }
-    bind_catalog_locking(context, scope, plan);
     return {};
 }
 
