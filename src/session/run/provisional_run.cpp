@@ -38,7 +38,7 @@ bool suits_provisional_snapshot(const PhysicalPlan& plan) {
 }
 
 Result<bool> run_provisionally(ExecContext& context, PushTarget& target,
-                               absl::FunctionRef<Status(PushTarget&)> run) {
+                               const std::function<Status(PushTarget&)>& run) {
     Transaction& transaction = context.transaction;
     const SavepointId mark = transaction.mark_statement();
     auto ctes = context.statement.ctes;

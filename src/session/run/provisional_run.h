@@ -1,6 +1,6 @@
 #pragma once
 
-#include <absl/functional/function_ref.h>
+#include <functional>
 
 #include "executor/operator.h"
 
@@ -13,6 +13,6 @@ bool suits_provisional_snapshot(const PhysicalPlan& plan);
 /// `target` before all reads have been checked. Returns false if the statement must run again: its changes are then
 /// undone, and the context is ready for another snapshot. See docs/internals/provisional-snapshots.md.
 Result<bool> run_provisionally(ExecContext& context, PushTarget& target,
-                               absl::FunctionRef<Status(PushTarget&)> run);
+                               const std::function<Status(PushTarget&)>& run);
 
 }  // namespace aerolith

@@ -33,7 +33,6 @@ class SharedFileHandle final : public File {
         return file_->write(bytes, used, offset);
     }
     Status sync_data() override { return file_->sync(); }
-    void begin_sync() override { file_->image()->raw()->begin_sync(); }
     Result<std::uint64_t> size() override { return file_->image()->size(); }
     Status truncate(std::uint64_t size) override { return file_->resize(&File::truncate, size); }
     Status fill_zero(std::uint64_t size) override { return file_->resize(&File::fill_zero, size); }
