@@ -1,19 +1,16 @@
 #include "ddl/objects/large_object.h"
 
-#include <charconv>
-
 #include "ddl/access/authorize.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 
 Result<LargeObjectDescriptor> lock_large_object(const ast::ObjectReference& named,
                                                 StatementContext& context) {
-    const std::string_view text = named.name.base();
-    Oid oid = kInvalidOid;
-    if (std::from_chars(text.begin(), text.end(), oid).ptr != text.end())
-        return error(SqlState::kInvalidTextRepresentation,
-                     "invalid input syntax for type oid: \"{}\"", text);
-    return LargeObjectStore(context).lock(oid);
+    std::string buffer;
+    const Datum oid =
+        TRY(type_info(type_oid::kOid).parse(named.name.base(), -1, context.format(), buffer));
+    return LargeObjectStore(context).lock(static_cast<Oid>(oid.as<std::int32_t>()));
 }
 
 Status require_owner(const LargeObjectDescriptor& object, StatementContext& context) {

@@ -158,7 +158,10 @@ ast::ObjectReference qualified_reference(BuildContext& b, Cursor& c) {
 
 ast::ObjectReference number_reference(BuildContext& b, Cursor& c) {
     const int location = b.place(c.token());
-    const std::string_view number = b.arena().copy(number_text(b, c.take_token()));
+    Cursor digits = c.enter();
+    const char* sign = digits.accept(sql::MINUS) ? "-" : "";
+    digits.accept(sql::PLUS);
+    const std::string_view number = b.arena().copy(sign + number_text(b, digits.token()));
     return {.name = plain_name(b, number, location), .location = location};
 }
 
