@@ -15,10 +15,8 @@ std::string failpoint_directory;
 void wait_until_unlinked(int file, CancelToken& cancel) {
     constexpr std::chrono::milliseconds kPollInterval{5};
     struct stat status {};
-    while (::fstat(file, &status) == 0 && status.st_nlink > 0) {
-        Event never;
-        if (wait(never, Deadline::after(kPollInterval), &cancel) == WaitResult::kCancelled) return;
-    }
+    while (::fstat(file, &status) == 0 && status.st_nlink > 0)
+        if (!pause_for(kPollInterval, &cancel).ok()) return;
 }
 
 }  // namespace

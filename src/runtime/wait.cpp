@@ -189,6 +189,12 @@ WaitResult wait(Event& event, Deadline deadline, CancelToken* cancel) {
     return WaitNode(cancel).run(event, deadline);
 }
 
+Status pause_for(std::chrono::nanoseconds delay, CancelToken* cancel) {
+    Event never;
+    if (wait(never, Deadline::after(delay), cancel) != WaitResult::kCancelled) return {};
+    return cancel->error();
+}
+
 void wait_uninterrupted(Event& event) {
     if (!event.is_set()) (void)wait(event);
 }

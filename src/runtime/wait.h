@@ -93,6 +93,9 @@ enum class WaitResult : std::uint8_t { kReady, kTimeout, kCancelled };
 /// and a timeout takes precedence over a cancellation only if it came first.
 WaitResult wait(Event& event, Deadline deadline = Deadline::never(), CancelToken* cancel = nullptr);
 
+/// Waits like wait() until `delay` has passed. Returns the error of `cancel` if that ends the wait.
+Status pause_for(std::chrono::nanoseconds delay, CancelToken* cancel = nullptr);
+
 /// Waits for `event` without a timeout or cancellation, for example for a commit that is already in the log.
 void wait_uninterrupted(Event& event);
 
