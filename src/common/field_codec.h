@@ -32,8 +32,8 @@ class BasicFieldWriter {
     void operator()(const T&... values) {
         (static_cast<Derived&>(*this).write(values), ...);
     }
-    /// Appends fields that are already serialized.
-    void append_encoded(std::string_view bytes) { out_.append(bytes); }
+    /// Writes the last field without a size.
+    void remainder(std::string_view bytes) { out_.append(bytes); }
     /// Moves the output out of the writer.
     std::string take() { return std::move(out_); }
 
@@ -86,6 +86,8 @@ class BasicFieldReader {
     void operator()(T&... values) {
         (static_cast<Derived&>(*this).read(values), ...);
     }
+    /// Reads the last field, which has no size and extends to the end of the input.
+    void remainder(std::string_view& bytes) { bytes = consume(rest_.size()); }
     /// Marks the input as malformed. Further numbers are read as zero, and strings and containers as empty.
     void fail() {
         failed_ = true;

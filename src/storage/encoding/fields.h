@@ -32,4 +32,21 @@ class FieldReader : public BasicFieldReader<FieldReader> {
     void read(Timestamp& timestamp) { read(timestamp.value); }
 };
 
+/// Returns the serialized form of the values.
+std::string encode_fields(const auto&... values) {
+    FieldWriter writer;
+    writer(values...);
+    return writer.take();
+}
+
+/// Decodes the result of encode_fields() for one value. Fails with 08P01 if it is malformed.
+template <class T>
+Result<T> decode_fields(std::string_view bytes) {
+    FieldReader reader(bytes);
+    T value;
+    reader(value);
+    TRY(reader.finish());
+    return value;
+}
+
 }  // namespace aerolith

@@ -6,9 +6,7 @@ namespace aerolith {
 
 /// Returns the serialized form of one value.
 std::string encode_stored_fields(const auto& value) {
-    FieldWriter writer;
-    writer(value);
-    return writer.take();
+    return encode_fields(value);
 }
 
 /// Decodes the result of encode_stored_fields(). Fails with XX001 if it is malformed.

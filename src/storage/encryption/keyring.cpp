@@ -22,9 +22,7 @@ Result<Keyring> Keyring::read(Disk& disk, const std::string& directory) {
 }
 
 Status Keyring::write(Disk& disk, const std::string& directory) const {
-    FieldWriter writer;
-    writer(*this);
-    const std::string body = writer.take();
+    const std::string body = encode_fields(*this);
     return disk.replace_file(directory + "/keyring", sha256(body) + body);
 }
 

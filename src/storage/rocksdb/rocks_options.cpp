@@ -2,15 +2,53 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/flush_block_policy.h>
+#include <rocksdb/slice.h>
 #include <rocksdb/statistics.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_buffer_manager.h>
 
 #include "common/machine.h"
-#include "storage/rocksdb/block_cuts.h"
+#include "runtime/background_work.h"
 #include "storage/rocksdb/rocks_memtable.h"
 
 namespace aerolith {
+
+namespace {
+
+/// Ends a block after `bytes`, and puts each row of that size in its own block. Otherwise every lookup of a
+/// neighbouring row would decompress the long row too, because blocks that large are not cached.
+class CutAtSize final : public rocksdb::FlushBlockPolicy {
+  public:
+    explicit CutAtSize(std::size_t bytes) : bytes_(bytes) {}
+
+    bool Update(const rocksdb::Slice& key, const rocksdb::Slice& value) override {
+        BackgroundWork::maybe_yield();
+        const std::size_t added = key.size() + value.size();
+        const bool is_full = filled_ > 0 && (filled_ >= bytes_ || added >= bytes_);
+        filled_ = is_full ? added : filled_ + added;
+        return is_full;
+    }
+
+  private:
+    const std::size_t bytes_;
+    std::size_t filled_ = 0;
+};
+
+class CutAtSizeFactory final : public rocksdb::FlushBlockPolicyFactory {
+  public:
+    explicit CutAtSizeFactory(std::size_t bytes) : bytes_(bytes) {}
+    const char* Name() const override { return "AerolithCutAtSize"; }
+    rocksdb::FlushBlockPolicy* NewFlushBlockPolicy(const rocksdb::BlockBasedTableOptions&,
+                                                   const rocksdb::BlockBuilder&) const override {
+        return new CutAtSize(bytes_);
+    }
+
+  private:
+    const std::size_t bytes_;
+};
+
+}  // namespace
 
 /// The indexes and filters of some 400 million keys fit in a cache of this size.
 static constexpr std::size_t kMinCacheForPinning = 1u << 30;
@@ -45,7 +83,7 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     rocksdb::BlockBasedTableOptions table;
     table.block_cache = cache;
     table.block_size = 16 * 1024;
-    table.flush_block_policy_factory = cut_blocks_at(table.block_size);
+    table.flush_block_policy_factory = std::make_shared<CutAtSizeFactory>(table.block_size);
     table.format_version = 5;
     table.checksum = rocksdb::kXXH3;
     table.cache_index_and_filter_blocks = true;

@@ -84,9 +84,8 @@ Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr
                                   SegmentSizes sizes, StringCompression texts,
                                   SegmentCheckpoint* checkpoint) {
     auto segment = std::make_shared<Segment>(Segment{std::move(span), std::move(shape)});
-    FieldWriter form;
-    form(segment->shape->columns(), sizes.block_rows, sizes.block_bytes);
-    const std::string formed = form.take();
+    const std::string formed =
+        encode_fields(segment->shape->columns(), sizes.block_rows, sizes.block_bytes);
     segment->digest = XXH3_64bits(formed.data(), formed.size());
     if (checkpoint) checkpoint->align(segment->span);
     SegmentRows rows;

@@ -74,9 +74,8 @@ Status SegmentCheckpoint::add(const Segment& segment) {
     std::uint64_t bytes = 0;
     for (const SegmentColumnPtr& column : segment.columns)
         bytes += kFrameBytes + column->bytes().size();
-    FieldWriter head;
-    head(segment.span.start, segment.span.end, segment.digest, bytes);
-    TRY(write('s' + head.take(), end_));
+    TRY(write('s' + encode_fields(segment.span.start, segment.span.end, segment.digest, bytes),
+              end_));
     std::uint64_t offset = std::exchange(end_, end_ + bytes);
     for (const SegmentColumnPtr& column : segment.columns) TRY(write(column->bytes(), offset));
     return {};

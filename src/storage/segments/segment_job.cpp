@@ -47,10 +47,8 @@ std::unique_ptr<SegmentJob> SegmentJob::begin(Plan plan, const SegmentOptions& o
 }
 
 Status SegmentJob::store_plan() {
-    FieldWriter stored;
-    stored(StoredPlan{program_, job_.record(), plan_.request.table, plan_.span,
-                      plan_.request.shape->columns()});
-    return checkpoint_->set_plan(stored.take());
+    return checkpoint_->set_plan(encode_fields(StoredPlan{
+        program_, job_.record(), plan_.request.table, plan_.span, plan_.request.shape->columns()}));
 }
 
 Result<std::unique_ptr<SegmentJob>> SegmentJob::resume(const std::string& path,

@@ -12,16 +12,15 @@ constexpr std::uint8_t kReplyVersion = 1;
 std::string encode_reply(Verdict verdict, Timestamp visible, std::string_view body) {
     FieldWriter writer;
     writer(kReplyVersion, verdict, visible);
-    writer.append_encoded(body);
+    writer.remainder(body);
     return writer.take();
 }
 
 std::string encode_failure(const Error& error, Timestamp visible) {
     const Diagnostic& diagnostic = error.diagnostic();
-    FieldWriter writer;
-    writer(kReplyVersion, Verdict::kFailed, visible, std::string(sqlstate_code(diagnostic.state)),
-           diagnostic.message, diagnostic.detail, diagnostic.hint);
-    return writer.take();
+    return encode_fields(kReplyVersion, Verdict::kFailed, visible,
+                         std::string(sqlstate_code(diagnostic.state)), diagnostic.message,
+                         diagnostic.detail, diagnostic.hint);
 }
 
 Result<Reply> decode_reply(std::string_view bytes) {
