@@ -46,19 +46,16 @@ bool ChangeLog::needs_definition(Oid object) {
 }
 
 std::string ChangeLog::id() const {
-    std::string id;
-    append_big(id, static_cast<std::uint64_t>(transaction_.start_wall_micros()));
-    append_big(id, static_cast<std::uint32_t>(transaction_.session().process_id()));
-    append_big(id, transaction_.transaction_id());
-    return id;
+    return with_big_endian({}, static_cast<std::uint64_t>(transaction_.start_wall_micros()),
+                           static_cast<std::uint32_t>(transaction_.session().process_id()),
+                           transaction_.transaction_id());
 }
 
 std::string ChangeLog::head() const {
     const std::string chunk_id = chunks_ > 0 ? id() : std::string();
-    FieldWriter writer;
-    writer(ChangeHead{transaction_.session().locks().database, transaction_.transaction_id(), flags,
-                      origin, chunks_, chunk_id, tail_ ? *tail_ : std::string_view()});
-    return writer.take();
+    return encode_fields(ChangeHead{transaction_.session().locks().database,
+                                    transaction_.transaction_id(), flags, origin, chunks_, chunk_id,
+                                    tail_ ? *tail_ : std::string_view()});
 }
 
 std::uint64_t Transaction::catalog_write_bytes() const {

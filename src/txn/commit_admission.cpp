@@ -7,10 +7,7 @@
 namespace aerolith {
 
 static KeySpan span_of_index_ids(std::uint32_t first, std::uint32_t end) {
-    KeySpan span;
-    append_big(span.start, first);
-    append_big(span.end, end);
-    return span;
+    return {with_big_endian({}, first), with_big_endian({}, end)};
 }
 
 // Changes to the catalog, jobs and retention settings are always admitted, because an operator needs them to free

@@ -71,7 +71,7 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
                      hold.id);
     }
     const std::string table_locks =
-        encode_group_fields(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
+        encode_fields(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
     entry.insert(0, ByteWriter().put(std::string_view(table_locks)).take());
     dropped_indexes_.clear();  // they are dropped by COMMIT PREPARED
     change_log_.reset();
@@ -129,7 +129,7 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     if (!commits) return {};
     ByteReader stored(entry);
     const std::string_view encoded = TRY(stored.get_string());
-    const auto table_locks = TRY(decode_group_fields<std::vector<TableLockCondition>>(encoded));
+    const auto table_locks = TRY(decode_fields<std::vector<TableLockCondition>>(encoded));
     if (basis_) basis_->note_prepared(table_locks, prepared_at);
     return replay_writes(stored.rest());
 }

@@ -39,12 +39,12 @@ Result<std::optional<std::string>> Transaction::export_view(const Snapshot& snap
         TRY(write_set_->scan(span, Direction::kForward, snapshot.visible_before, add));
         if (bytes > kMaxBytes) return std::optional<std::string>();
     }
-    return std::optional(encode_group_fields(view));
+    return std::optional(encode_fields(view));
 }
 
 Result<Snapshot> Transaction::import_view(std::string_view encoded) {
     ASSERT(options_.read_only && !has_snapshot_);
-    const auto view = TRY(decode_group_fields<ExportedView>(encoded));
+    const auto view = TRY(decode_fields<ExportedView>(encoded));
     CommitGroups* groups = manager_.rows_.groups();
     if (view.is_provisional && (!groups || basis_)) return read_restart();
     // This saves the call with which snapshot_as_of() would confirm the timestamp.

@@ -17,7 +17,7 @@ Status for_each_group_commit(const RaftPersisted& log, RaftIndex last,
             continue;
         ByteReader reader(*entry.data);
         if (TRY(reader.get<CommandKind>()) != GroupCommit::kId) continue;
-        const GroupCommit command = TRY(GroupCommit::decode(reader));
+        const GroupCommit command = TRY(decode_body<GroupCommit>(reader));
         TRY(visit(command));
     }
     return {};
@@ -36,7 +36,7 @@ Status for_each_group_record(MvccStore& store, GroupId group, std::string_view k
     const std::string prefix = state_names::group_record(group, kind);
     const auto records = store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
-        const T value = TRY(decode_group_fields<T>(records->value()));
+        const T value = TRY(decode_fields<T>(records->value()));
         TRY(visit(std::string(records->key().substr(prefix.size())), value));
     }
     return records->status();
@@ -91,8 +91,8 @@ Status read_system_votes(MvccStore& store, LogTail& tail) {
         if (head.deleted) {
             if (tail.commits.contains(name)) tail.commits[name].has_effects = true;
         } else if (TailCommit* commit = add_final_vote(tail, kSystemGroup, name, vote)) {
-            commit->participants = TRY(decode_group_fields<std::vector<GroupId>>(
-                rows->value().substr(VersionHead::kBytes)));
+            commit->participants =
+                TRY(decode_fields<std::vector<GroupId>>(rows->value().substr(VersionHead::kBytes)));
         }
     }
     return rows->status();
@@ -103,7 +103,7 @@ Status read_logged_participants(const RaftPersisted& log, LogTail& tail) {
     return for_each_group_commit(log, UINT64_MAX, [&](const GroupCommit& entry) -> Status {
         const auto* record = find_group_record(entry, GroupLeader::kPrepareRecord);
         if (!record || record->value.empty()) return {};
-        const auto pending = TRY(decode_group_fields<PendingCommit>(record->value));
+        const auto pending = TRY(decode_fields<PendingCommit>(record->value));
         if (const auto found = tail.commits.find(pending.id.name()); found != tail.commits.end())
             found->second.participants = pending.share.participants;
         return {};
@@ -144,7 +144,7 @@ Result<Timestamp> newest_logged_vote(const RaftPersisted& log, RaftIndex applied
     const auto note = [&](const GroupCommit& entry) -> Status {
         const auto* prepare = find_group_record(entry, GroupLeader::kPrepareRecord);
         if (prepare && !prepare->value.empty())
-            newest = TRY(decode_group_fields<PendingCommit>(prepare->value)).time.timestamp;
+            newest = TRY(decode_fields<PendingCommit>(prepare->value)).time.timestamp;
         else if (!prepare && find_group_record(entry, GroupLeader::kVoteRecord))
             newest = std::max(newest, entry.commit);
         return {};

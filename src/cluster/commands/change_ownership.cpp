@@ -1,23 +1,8 @@
 #include "cluster/commands/change_ownership.h"
 
-#include "cluster/commands/field_codec.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
-
-static std::string encode_ownership_fields(const auto& value) {
-    FieldWriter writer;
-    writer(value);
-    return writer.take();
-}
-
-void ChangeOwnership::encode(ByteWriter& writer) const {
-    writer.bytes().append(encode_ownership_fields(*this));
-}
-
-Result<ChangeOwnership> ChangeOwnership::decode(ByteReader& reader) {
-    return decode_command_fields<ChangeOwnership>(reader);
-}
 
 /// Returns whether the store has exactly the given newest versions, as a member of the former owner usually does.
 static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) {
@@ -45,11 +30,8 @@ static Result<SpanVersions> take_staged_versions(const SpanVersions& staged,
         encoded += chunk;
     }
     context.erase_states(prefix);
-    SpanVersions rows{staged.span, {}};
-    FieldReader reader(encoded);
-    reader(rows.versions);
-    TRY(reader.finish());
-    return rows;
+    return SpanVersions{staged.span,
+                        TRY(decode_fields<std::vector<SpanVersions::Version>>(encoded))};
 }
 
 Status ChangeOwnership::apply(ApplyContext& context) const {
@@ -79,9 +61,9 @@ Status ChangeOwnership::apply(ApplyContext& context) const {
             TRY(batch.copy_version(is_history ? Family::kHistory : Family::kRows, key, stored));
     context.committed(next.adopted_at);
     context.put_state(state_names::group_record(group, GroupOwnership::kRecord),
-                      encode_ownership_fields(next));
+                      encode_fields(next));
     batch.put_cached_state(state_names::group_record(group, HandoverClock::kRecord),
-                      encode_ownership_fields(HandoverClock{next.clock.counts, context.index()}));
+                           encode_fields(HandoverClock{next.clock.counts, context.index()}));
     return {};
 }
 

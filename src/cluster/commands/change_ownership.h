@@ -28,14 +28,7 @@ struct ChangeOwnership {
     SpanField erased{};
 
     void fields(auto& archive) { archive(next, next.clock, adopted, erased); }
-    void encode(ByteWriter& writer) const;
-    static Result<ChangeOwnership> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 };
-
-inline bool changes_ownership(std::string_view entry) {
-    return entry.size() >= sizeof(CommandKind) &&
-           load_little<CommandKind>(entry.data()) == ChangeOwnership::kId;
-}
 
 }  // namespace aerolith

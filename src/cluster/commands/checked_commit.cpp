@@ -12,12 +12,6 @@ Error malformed_checked_commit() {
     return Error(SqlState::kDataCorrupted, "log entry is not a valid checked commit");
 }
 
-std::string encode_conditions(const CommitConditions& conditions) {
-    FieldWriter writer;
-    writer(conditions);
-    return writer.take();
-}
-
 }  // namespace
 
 bool CommitConditions::valid() const {
@@ -31,7 +25,7 @@ bool CommitConditions::valid() const {
 std::string CheckedCommit::entry() const {
     ByteWriter writer;
     writer.put(kId).put(origin.node).put(origin.number);
-    writer.put(std::string_view(encode_conditions(conditions)));
+    writer.put(std::string_view(encode_fields(conditions)));
     writer.bytes().append(inner);
     return writer.take();
 }

@@ -64,11 +64,6 @@ struct CheckedCommit {
     static Result<CheckedCommit> of_entry(std::string_view entry);
 };
 
-inline bool is_checked_commit(std::string_view entry) {
-    return entry.size() >= sizeof(CommandKind) &&
-           load_little<CommandKind>(entry.data()) == CheckedCommit::kId;
-}
-
 /// Returns the entry without its OriginatedCommand or CheckedCommit wrapper, if it has one.
 Result<std::string_view> without_origin(std::string_view entry);
 

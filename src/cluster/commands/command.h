@@ -18,6 +18,7 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
+#include "storage/encoding/fields.h"
 #include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 
@@ -50,6 +51,10 @@ enum class CommandKind : std::uint16_t {
     kSetGroupPlacement = 30,
     kSetGroupRepairs = 31,
 };
+
+inline bool is_entry_of(CommandKind kind, std::string_view entry) {
+    return entry.size() >= sizeof(CommandKind) && load_little<CommandKind>(entry.data()) == kind;
+}
 
 class PartIngester;
 
@@ -176,23 +181,51 @@ class ApplyContext {
     std::optional<SpanSet> skipped_keys_;
 };
 
-/// A type of log entry. The result of decode() may hold views into the entry.
+/// A command whose body is its fields(archive).
 template <class T>
-concept Command = requires(const T command, ByteReader& reader, ApplyContext& context,
-                           ByteWriter& writer) {
-    { T::kId } -> std::convertible_to<CommandKind>;
+concept CommandWithFields = requires(T command, FieldReader& reader) {
+    command.fields(reader);
+};
+
+/// A command with its own format. The result of decode() may hold views into the entry.
+template <class T>
+concept CommandWithCodec = requires(const T command, ByteReader& reader, ByteWriter& writer) {
     { T::decode(reader) } -> std::same_as<Result<T>>;
     { command.encode(writer) } -> std::same_as<void>;
+};
+
+/// A type of log entry.
+template <class T>
+concept Command = requires(const T command, ApplyContext& context) {
+    requires CommandWithFields<T> || CommandWithCodec<T>;
+    { T::kId } -> std::convertible_to<CommandKind>;
     { command.apply(context) } -> std::same_as<Status>;
 };
 
 /// Returns the log entry for a command: its id followed by its body.
 template <Command T>
 std::string encode_entry(const T& command) {
-    ByteWriter writer;
-    writer.put(T::kId);
-    command.encode(writer);
-    return writer.take();
+    if constexpr (CommandWithFields<T>) {
+        return encode_fields(T::kId, command);
+    } else {
+        ByteWriter writer;
+        writer.put(T::kId);
+        command.encode(writer);
+        return writer.take();
+    }
+}
+
+/// Decodes the rest of `reader` as the body of a command, or as a stored record. The result may hold views into the
+/// input. Fails with XX001 if the body is corrupt.
+template <class T>
+Result<T> decode_body(ByteReader& reader) {
+    if constexpr (CommandWithCodec<T>) {
+        return T::decode(reader);
+    } else {
+        Result<T> body = decode_fields<T>(reader.rest());
+        if (body.ok()) return body;
+        return Error(SqlState::kDataCorrupted, "stored record is truncated");
+    }
 }
 
 }  // namespace aerolith

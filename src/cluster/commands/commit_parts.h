@@ -14,8 +14,6 @@ struct CommitParts {
     std::string_view inner;
 
     void fields(auto& archive) { archive(staged, inner); }
-    void encode(ByteWriter& writer) const;
-    static Result<CommitParts> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 };
 

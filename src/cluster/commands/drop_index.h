@@ -23,27 +23,16 @@ struct DropIndex {
     Timestamp dropped_at;
     std::uint32_t index_id = 0;
 
-    void encode(ByteWriter& writer) const { writer.put(dropped_at.value).put(index_id); }
-    static Result<DropIndex> decode(ByteReader& reader) {
-        DropIndex command;
-        command.dropped_at = {TRY(reader.get<std::uint64_t>())};
-        command.index_id = TRY(reader.get<std::uint32_t>());
-        return command;
-    }
+    void fields(auto& archive) { archive(dropped_at, index_id); }
     Status apply(ApplyContext& context) const {
-        std::string prefix;
-        append_big(prefix, index_id);
-        context.drop_prefix(prefix);
+        context.drop_prefix(with_big_endian({}, index_id));
         context.erase_state(state_names::dropped_index(dropped_at, index_id));
-        std::string here;
-        append_little(here, context.index());
         const Timestamp newest =
             std::max(dropped_at, TRY(read_newest_purge(context.batch().store())));
-        context.put_state(state_names::kIndexesDropped,
-                          ByteWriter().put(context.index()).put(newest.value).take());
+        context.put_state(state_names::kIndexesDropped, encode_fields(context.index(), newest));
         // No snapshot or move brings the rows of a temporary table back, and its id is reused.
         if (index_id < kFirstLocalIndex && TRY(context.read_state(state_names::kCommitGroups)))
-            context.put_state(state_names::erased_index(index_id), here);
+            context.put_state(state_names::erased_index(index_id), encode_fields(context.index()));
         context.erase_state(state_names::index_rule(index_id));
         return {};
     }

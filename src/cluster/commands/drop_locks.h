@@ -11,12 +11,7 @@ struct DropLocks {
 
     std::uint64_t node = 0;
 
-    void encode(ByteWriter& writer) const { writer.put(node); }
-    static Result<DropLocks> decode(ByteReader& reader) {
-        DropLocks command;
-        command.node = TRY(reader.get<std::uint64_t>());
-        return command;
-    }
+    void fields(auto& archive) { archive(node); }
     Status apply(ApplyContext& context) const {
         context.drop_locks(node);
         return {};

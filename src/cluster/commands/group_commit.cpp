@@ -1,7 +1,6 @@
 #include "cluster/commands/group_commit.h"
 
 #include "cluster/commands/checked_commit.h"
-#include "cluster/commands/field_codec.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/group_ownership.h"
@@ -9,14 +8,6 @@
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
-
-void GroupCommit::encode(ByteWriter& writer) const {
-    encode_command_fields(*this, writer);
-}
-
-Result<GroupCommit> GroupCommit::decode(ByteReader& reader) {
-    return decode_command_fields<GroupCommit>(reader);
-}
 
 // A later owner has adopted the rows with the effects of these writes.
 static Result<SpanSet> find_skipped_keys(MvccStore& store, std::uint64_t group) {

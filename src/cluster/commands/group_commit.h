@@ -65,8 +65,6 @@ struct GroupCommit {
     LoggedParts staged{};  ///< further writes of the commit
 
     void fields(auto& archive) { archive(staged, logged, records, commit, writes, erased_prefix); }
-    void encode(ByteWriter& writer) const;
-    static Result<GroupCommit> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 };
 

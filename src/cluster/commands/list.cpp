@@ -7,7 +7,7 @@ namespace {
 template <Command T>
 bool apply_if(CommandKind id, ByteReader& reader, ApplyContext& context, Status& result) {
     if (id != T::kId) return false;
-    Result<T> command = T::decode(reader);
+    Result<T> command = decode_body<T>(reader);
     result = command.ok() ? command->apply(context) : Status(command.take_error());
     return true;
 }

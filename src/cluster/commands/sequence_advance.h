@@ -16,21 +16,10 @@ struct SequenceAdvance {
     std::int64_t last_value = 0;
     bool is_called = false;
 
-    void encode(ByteWriter& writer) const {
-        writer.put(oid).put(generation).put(last_value).put(is_called);
-    }
-    static Result<SequenceAdvance> decode(ByteReader& reader) {
-        SequenceAdvance command;
-        command.oid = TRY(reader.get<std::uint32_t>());
-        command.generation = TRY(reader.get<std::uint64_t>());
-        command.last_value = TRY(reader.get<std::int64_t>());
-        command.is_called = TRY(reader.get<std::uint8_t>()) != 0;
-        return command;
-    }
+    void fields(auto& archive) { archive(oid, generation, last_value, is_called); }
     Status apply(ApplyContext& context) const {
-        ByteWriter value;
-        value.put(last_value).put(is_called);
-        context.put_watched_state(state_names::sequence(oid, generation), value.bytes());
+        context.put_watched_state(state_names::sequence(oid, generation),
+                                  encode_fields(last_value, is_called));
         return {};
     }
 };
@@ -42,13 +31,7 @@ struct SequenceDrop {
     std::uint32_t oid = 0;
     std::uint64_t generation = 0;
 
-    void encode(ByteWriter& writer) const { writer.put(oid).put(generation); }
-    static Result<SequenceDrop> decode(ByteReader& reader) {
-        SequenceDrop command;
-        command.oid = TRY(reader.get<std::uint32_t>());
-        command.generation = TRY(reader.get<std::uint64_t>());
-        return command;
-    }
+    void fields(auto& archive) { archive(oid, generation); }
     Status apply(ApplyContext& context) const {
         context.erase_state(state_names::sequence(oid, generation));
         return {};

@@ -13,13 +13,7 @@ struct SetEvidence {
     std::uint64_t node = 0;
     std::string_view evidence;
 
-    void encode(ByteWriter& writer) const { writer.put(node).put(evidence); }
-    static Result<SetEvidence> decode(ByteReader& reader) {
-        SetEvidence command;
-        command.node = TRY(reader.get<std::uint64_t>());
-        command.evidence = TRY(reader.get_string());
-        return command;
-    }
+    void fields(auto& archive) { archive(node, evidence); }
     Status apply(ApplyContext& context) const {
         context.put_state(state_names::evidence(node), evidence);
         return {};

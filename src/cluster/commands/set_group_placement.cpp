@@ -1,18 +1,9 @@
 #include "cluster/commands/set_group_placement.h"
 
-#include "cluster/commands/field_codec.h"
 #include "cluster/state/group_decisions.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
-
-void SetGroupPlacement::encode(ByteWriter& writer) const {
-    encode_command_fields(*this, writer);
-}
-
-Result<SetGroupPlacement> SetGroupPlacement::decode(ByteReader& reader) {
-    return decode_command_fields<SetGroupPlacement>(reader);
-}
 
 /// A salvaged or restored store can have decisions that name the log indexes of earlier groups.
 static Status erase_inherited_decisions(ApplyContext& context) {
@@ -30,13 +21,10 @@ Status SetGroupPlacement::apply(ApplyContext& context) const {
         context.batch().put_cached_state(state_names::kCommitGroups, directory->encode());
     }
     for (const auto& [index, rule] : rules) {
-        if (rule == IndexRule()) {
+        if (rule == IndexRule())
             context.erase_state(state_names::index_rule(index));
-            continue;
-        }
-        FieldWriter value;
-        value(rule);
-        context.put_state(state_names::index_rule(index), value.take());
+        else
+            context.put_state(state_names::index_rule(index), encode_fields(rule));
     }
     return shards.empty() ? Status() : shards.apply(context);
 }
@@ -45,7 +33,7 @@ Result<RaftConfiguration> first_configuration(std::string_view entry, std::uint6
                                               RaftConfiguration all) {
     ByteReader reader(entry);
     if (TRY(reader.get<CommandKind>()) != SetGroupPlacement::kId) return all;
-    const SetGroupPlacement command = TRY(SetGroupPlacement::decode(reader));
+    const SetGroupPlacement command = TRY(decode_body<SetGroupPlacement>(reader));
     const GroupSpec* spec = command.directory ? command.directory->find(group) : nullptr;
     const auto stores_rows = [&](const RaftMember& member) {
         return member.role == RaftRole::kVoter && spec->members.contains(member.id);

@@ -19,8 +19,6 @@ struct SetGroupPlacement {
     ShardMapChange shards{};
 
     void fields(auto& archive) { archive(directory, rules, shards); }
-    void encode(ByteWriter& writer) const;
-    static Result<SetGroupPlacement> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 };
 

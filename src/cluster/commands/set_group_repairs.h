@@ -34,8 +34,6 @@ struct SetGroupRepairs {
     std::set<RaftNode> removed{};
     void fields(auto& archive) { archive(repairs, removed); }
 
-    void encode(ByteWriter& writer) const;
-    static Result<SetGroupRepairs> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 };
 

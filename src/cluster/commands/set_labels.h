@@ -12,13 +12,7 @@ struct SetLabels {
     std::uint64_t node = 0;
     std::string_view labels;
 
-    void encode(ByteWriter& writer) const { writer.put(node).put(labels); }
-    static Result<SetLabels> decode(ByteReader& reader) {
-        SetLabels command;
-        command.node = TRY(reader.get<std::uint64_t>());
-        command.labels = TRY(reader.get_string());
-        return command;
-    }
+    void fields(auto& archive) { archive(node, labels); }
     Status apply(ApplyContext& context) const {
         context.put_state(state_names::labels(node), labels);
         return {};

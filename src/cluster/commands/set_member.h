@@ -13,13 +13,7 @@ struct SetMember {
     std::uint64_t node = 0;
     std::string_view address;
 
-    void encode(ByteWriter& writer) const { writer.put(node).put(address); }
-    static Result<SetMember> decode(ByteReader& reader) {
-        SetMember command;
-        command.node = TRY(reader.get<std::uint64_t>());
-        command.address = TRY(reader.get_string());
-        return command;
-    }
+    void fields(auto& archive) { archive(node, address); }
     Status apply(ApplyContext& context) const {
         context.put_state(state_names::member(node), address);
         return {};

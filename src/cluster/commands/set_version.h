@@ -11,14 +11,9 @@ struct SetVersion {
 
     std::uint32_t version = 0;
 
-    void encode(ByteWriter& writer) const { writer.put(version); }
-    static Result<SetVersion> decode(ByteReader& reader) {
-        return SetVersion{TRY(reader.get<std::uint32_t>())};
-    }
+    void fields(auto& archive) { archive(version); }
     Status apply(ApplyContext& context) const {
-        std::string value;
-        append_little(value, version);
-        context.put_state(state_names::kVersion, value);
+        context.put_state(state_names::kVersion, encode_fields(version));
         return {};
     }
 };

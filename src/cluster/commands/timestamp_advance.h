@@ -12,18 +12,13 @@ struct TimestampAdvance {
 
     Timestamp high_water;
 
-    void encode(ByteWriter& writer) const { writer.put(high_water.value); }
-    static Result<TimestampAdvance> decode(ByteReader& reader) {
-        return TimestampAdvance{{TRY(reader.get<std::uint64_t>())}};
-    }
+    void fields(auto& archive) { archive(high_water); }
     Status apply(ApplyContext& context) const {
         // The mark never falls: CommitChecker rejects commits at or below it.
         Timestamp mark = high_water;
         if (const auto stored = TRY(context.read_state(state_names::kTimestampHighWater)))
             mark = std::max(mark, Timestamp{TRY(ByteReader(*stored).get<std::uint64_t>())});
-        std::string value;
-        append_little(value, context.close(mark).value);
-        context.put_state(state_names::kTimestampHighWater, value);
+        context.put_state(state_names::kTimestampHighWater, encode_fields(context.close(mark)));
         return {};
     }
 };

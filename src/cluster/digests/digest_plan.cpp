@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/bytes.h"
+#include "storage/encoding/fields.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
@@ -19,18 +20,12 @@ void put_all(ByteWriter& writer, const std::vector<Digest>& digests) {
     for (const Digest& digest : digests) writer.bytes().append(bytes_of(digest));
 }
 
-template <class Octets>
-Status read_into(ByteReader& reader, Octets& octets) {
-    for (std::uint8_t& octet : octets) octet = TRY(reader.get<std::uint8_t>());
-    return {};
-}
-
 Result<std::vector<Digest>> read_all(ByteReader& reader) {
     const auto count = TRY(reader.get<std::uint32_t>());
     if (reader.rest().size() / sizeof(Digest) < count)
         return Error(SqlState::kDataCorrupted, "stored record is truncated");
     std::vector<Digest> digests(count);
-    for (Digest& digest : digests) TRY(read_into(reader, digest));
+    for (Digest& digest : digests) digest = TRY(reader.get<Digest>());
     return digests;
 }
 
@@ -65,11 +60,7 @@ Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, MvccStore& sto
 }
 
 std::string encode_plan(const DigestPlan& plan) {
-    ByteWriter writer;
-    writer.put(static_cast<std::uint32_t>(plan.size()));
-    for (const DigestBucket& bucket : plan)
-        writer.put(bucket.shard.value).put(std::string_view(bucket.start));
-    return writer.take();
+    return encode_fields(plan);
 }
 
 Result<DigestPlan> decode_plan(std::string_view bytes) {
@@ -112,7 +103,7 @@ Result<NodeDigests> decode_digests(std::string_view bytes) {
     digests.rows = TRY(reader.get<std::uint64_t>());
     digests.shards = TRY(read_all(reader));
     digests.buckets = TRY(read_all(reader));
-    TRY(read_into(reader, digests.signature));
+    digests.signature = TRY(reader.get<Ed25519Signature>());
     return digests;
 }
 

@@ -20,6 +20,7 @@ struct DigestBucket {
     ShardId shard;
     std::string start;
     bool operator==(const DigestBucket&) const = default;
+    void fields(auto& archive) { archive(shard, start); }
 };
 /// Buckets that cover all keys, in key order. The first bucket starts at "".
 using DigestPlan = std::vector<DigestBucket>;

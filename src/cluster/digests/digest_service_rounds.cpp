@@ -95,7 +95,6 @@ Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
 Result<RaftIndex> DigestService::take(CancelToken& cancel) {
     const RaftIndex index = TRY(begin_round(cancel));
     DigestRoundMonitor watch(*this, store_, index);
-    Event never;
     for (;;) {
         const DigestQuorum jury = options_.jury();
         for (const DigestRound& round : TRY(stored_rounds(store_))) {
@@ -105,8 +104,7 @@ Result<RaftIndex> DigestService::take(CancelToken& cancel) {
             if (round.is_agreed(jury) || round.answers.size() >= jury.members.size()) return index;
         }
         TRY(watch.check(cancel));
-        if (wait(never, Deadline::after(kRoundPollInterval), &cancel) == WaitResult::kCancelled)
-            return cancel.error();
+        TRY(pause_for(kRoundPollInterval, &cancel));
         if (stopped_.load()) return Error(SqlState::kCannotConnectNow, "the node is stopping");
     }
 }

@@ -54,14 +54,13 @@ ScrubProgress Scrub::progress() const {
 
 Result<ScrubProgress> Scrub::run(CancelToken& cancel) {
     (void)begin();
-    Event never;
     for (;;) {
         ScrubProgress progress = this->progress();
         if (!progress.runs()) return progress;
         if (stopped_.load()) return Error(SqlState::kCannotConnectNow, "the node is stopping");
-        if (wait(never, Deadline::after(kEvery), &cancel) == WaitResult::kCancelled) {
+        if (Status paused = pause_for(kEvery, &cancel); !paused.ok()) {
             this->cancel();
-            return cancel.error();
+            return paused.take_error();
         }
     }
 }

@@ -73,8 +73,7 @@ void LeaderBalancer::even_out(std::int64_t now) {
     // During a transfer, the group accepts no writes until the successor has caught up.
     constexpr std::chrono::milliseconds kMaxLag{50};
     const RaftIndex commit = given->status().commit;
-    Event never;
-    (void)wait(never, Deadline::after(kMaxLag), nullptr);
+    (void)pause_for(kMaxLag);
     // A connection stays open for seconds after its node is cut off.
     if (connected_(least) && given->is_in_contact(least))
         transfer_if_caught_up(*given, least, commit);

@@ -26,13 +26,6 @@ bool may_pass(const Status& answer) {
                             answer.error().state() == SqlState::kConnectionFailure);
 }
 
-Status pause(CancelToken* cancel) {
-    Event never;
-    if (wait(never, Deadline::after(kLook), cancel) == WaitResult::kCancelled)
-        return cancel->error();
-    return {};
-}
-
 }  // namespace
 
 Result<bool> ClusterAdministration::transfer_leadership(std::uint64_t group, RaftNode node,
@@ -76,7 +69,7 @@ Result<bool> ClusterAdministration::await_leader(std::uint64_t group, RaftNode n
             if (!answer.ok() && !may_pass(answer)) return answer.take_error();
             if (answer.ok()) ask_at = Deadline::after(kAskAgain);
         }
-        TRY(pause(cancel));
+        TRY(pause_for(kLook, cancel));
     }
     return false;
 }
@@ -88,7 +81,7 @@ Status ClusterAdministration::ask_leader(const Ask& ask, Deadline deadline, Canc
             Status answer = ask(leader);
             if (!may_pass(answer)) return answer;
         }
-        TRY(pause(cancel));
+        TRY(pause_for(kLook, cancel));
     }
     return Error(SqlState::kCannotConnectNow,
                  "timed out waiting for a leader to accept the cluster change")
@@ -106,7 +99,7 @@ Status ClusterAdministration::check_stop(RaftNode node, CancelToken* cancel) {
         const ClusterHealth health = TRY(membership_.health());
         Status checked = health.check_stop(node);
         if (checked.ok() || deadline.passed()) return checked;
-        TRY(pause(cancel));
+        TRY(pause_for(kLook, cancel));
     }
 }
 
@@ -123,7 +116,8 @@ Status ClusterAdministration::remove_node(RaftNode node, CancelToken* cancel,
     }
     // No group depends on the node any more. This wait only lets the views drop it.
     const Deadline deadline = Deadline::after(kRemovalLimit * failure_timeout_scale);
-    while (node != replica_.self() && !is_gone(node) && !deadline.passed()) TRY(pause(cancel));
+    while (node != replica_.self() && !is_gone(node) && !deadline.passed())
+        TRY(pause_for(kLook, cancel));
     return {};
 }
 
@@ -151,7 +145,7 @@ Status ClusterAdministration::await_removal(RaftNode node, CancelToken* cancel,
             if (std::exchange(reported, needs) != needs && !needs.empty())
                 progress(fmt::format("node {} is still needed: {}", node, needs));
         }
-        TRY(pause(cancel));
+        TRY(pause_for(kLook, cancel));
     }
     return {};
 }
@@ -178,7 +172,7 @@ RaftNode ClusterAdministration::step_down() {
         return replica->status().state == RaftState::kFollower;
     });
     const Deadline deadline = Deadline::after(kStepDownLimit * failure_timeout_scale);
-    for (Deadline again{0}; !deadline.passed(); (void)pause(nullptr)) {
+    for (Deadline again{0}; !deadline.passed(); (void)pause_for(kLook)) {
         std::erase_if(pending, [](const auto& replica) {
             const RaftNode leader = replica->leadership().leader;
             return (leader != 0 && leader != replica->self()) || !can_elect_successor(*replica);

@@ -16,11 +16,9 @@ constexpr std::chrono::milliseconds kLookAgain{20};
 
 /// Polls until `condition` holds or the deadline passes. Returns whether it holds.
 Result<bool> await(const std::function<bool()>& condition, Deadline deadline, CancelToken* cancel) {
-    Event never;
     while (!condition()) {
         if (deadline.passed()) return false;
-        if (wait(never, Deadline::after(kLookAgain), cancel) == WaitResult::kCancelled)
-            return cancel->error();
+        TRY(pause_for(kLookAgain, cancel));
     }
     return true;
 }
@@ -35,7 +33,7 @@ Status ClusterAdministration::stand(RaftNode node, AdminStateChange change, Canc
     auto ask = [&](RaftNode leader) -> Status {
         if (leader == node && change == AdminStateChange::kQuarantine) {
             TRY(membership_.check_quarantine(node));  // avoids a pointless transfer
-            TRY(membership_.request_leadership_transfer(leader, 0, deadline, cancel));
+            TRY(membership_.request_leadership_transfer(kSystemGroup, leader, 0, deadline, cancel));
             return Error(SqlState::kCannotConnectNow,
                          "leadership is being transferred; retry at the new leader");
         }

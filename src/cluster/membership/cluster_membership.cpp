@@ -6,6 +6,7 @@
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/group_directory.h"
 #include "runtime/timeout_scale.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -164,15 +165,12 @@ Status ClusterMembership::join(const AddressBook& members) {
         return write_down(configuration_.node, address);
     }
     if (configuration_.founder && members.empty()) return {};  // about to lead
-    ByteWriter request;
-    request.put(MemberRequest::kJoin).put(std::string_view(address));
-    request.put(static_cast<std::uint8_t>(!admitted()));
-    request.put(std::string_view(to_string(configuration_.labels)));
+    const std::string request =
+        encode_fields(MemberRequest::kJoin, address, !admitted(), to_string(configuration_.labels));
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
-        Result<std::string> answer =
-            network_.call(peer, PeerService::kMembers, request.bytes(), Deadline::after(kAnswer));
+        Status answer = ask(peer, request, Deadline::after(kAnswer));
         if (answer.ok()) {
             admitted_.store(true);
             return {};
@@ -187,10 +185,9 @@ Status ClusterMembership::join(const AddressBook& members) {
 }
 
 void ClusterMembership::learn_members(RaftNode peer) {
-    ByteWriter request;
-    request.put(MemberRequest::kMembers);
     const Result<std::string> answer =
-        network_.call(peer, PeerService::kMembers, request.take(), Deadline::after(kAnswer));
+        network_.call(peer, PeerService::kMembers, encode_fields(MemberRequest::kMembers),
+                      Deadline::after(kAnswer));
     if (!answer.ok()) return;
     ByteReader reader(*answer);
     while (!reader.at_end()) {
@@ -204,10 +201,7 @@ void ClusterMembership::learn_members(RaftNode peer) {
 }
 
 Status ClusterMembership::write_down(RaftNode node, const std::string& address) {
-    SetMember command;
-    command.node = node;
-    command.address = address;
-    return replica_.propose_and_wait(encode_entry(command));
+    return replica_.propose_and_wait(encode_entry(SetMember{node, address}));
 }
 
 // On its own, libraft can choose a node that has just stopped, or one that is draining.
@@ -252,10 +246,9 @@ bool ClusterMembership::in_any_group(RaftNode node, bool except_system_group) co
 }
 
 Result<std::string> ClusterMembership::fetch_state(RaftNode from, std::string_view request) {
-    ByteWriter writer;
-    writer.put(MemberRequest::kState);
-    writer.bytes().append(request);
-    return network_.call(from, PeerService::kMembers, writer.take(), Deadline::after(kAnswer));
+    return network_.call(from, PeerService::kMembers,
+                         encode_fields(MemberRequest::kState).append(request),
+                         Deadline::after(kAnswer));
 }
 
 Result<std::string> ClusterMembership::state_part(std::string_view request, CancelToken& cancel) {

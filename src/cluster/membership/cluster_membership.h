@@ -22,7 +22,7 @@ namespace aerolith {
 //   kLabel                    node(u64) changes(u32 size, bytes)
 //   kUpgrade                  unused(u64)
 //   kReplicate                replication_mode(u8)
-//   kPersistModeChange        see encode_mode_change()
+//   kPersistModeChange        the fields of a ReplicationModeChange
 //   kMembers                  nothing; response: { node(u64) address(u32 size, bytes) }*
 // All other responses are empty.
 enum class MemberRequest : std::uint8_t {
@@ -97,12 +97,8 @@ class ClusterMembership final : public PeerHandler {
     /// Removes a leaving node permanently, once the leader of each group has confirmed that the group does not need it.
     /// Fails with 57P03 until then, and if this node is not the leader.
     Status remove(RaftNode node);
-    /// Asks `leader` to start transferring leadership of the system group to `to`, or to the most up-to-date voter if
-    /// `to` is 0.
-    Status request_leadership_transfer(RaftNode leader, RaftNode to, Deadline deadline,
-                                       CancelToken* cancel);
-    /// Asks `leader` to start transferring leadership of Raft group `group` to `to`. Fails with 57P03 if `leader` does
-    /// not lead the group.
+    /// Asks `leader` to start transferring leadership of Raft group `group` to `to`, or to the most up-to-date voter if
+    /// `to` is 0. Fails with 57P03 if `leader` does not lead the group.
     Status request_leadership_transfer(std::uint64_t group, RaftNode leader, RaftNode to,
                                        Deadline deadline, CancelToken* cancel);
     /// Asks `leader` to change a node's administrative state. Fails with 57P03 if it is not the leader, and with 55000
@@ -163,8 +159,9 @@ class ClusterMembership final : public PeerHandler {
     static Error another_change();
     Status enter(const AddressBook& members);
     void report_entering(const Status& entered);
-    Status ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
-               CancelToken* cancel);
+    /// Sends a request whose response is empty.
+    Status ask(RaftNode node, std::string request, Deadline deadline,
+               CancelToken* cancel = nullptr);
     Result<std::string> state_part(std::string_view request, CancelToken& cancel);
     // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,

@@ -1,20 +1,13 @@
 // Administrative states and labels of nodes, and the peers that this node rejects.
+#include <fmt/ranges.h>
+
 #include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_membership.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/shard_map.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
-
-namespace {
-
-std::string joined(const std::vector<RaftNode>& nodes) {
-    std::string text;
-    for (const RaftNode node : nodes) text += fmt::format("{}{}", text.empty() ? "" : ", ", node);
-    return text;
-}
-
-}  // namespace
 
 NodeAdminState ClusterMembership::standing(RaftNode node) const {
     const Result<NodeAdminStates> standings = read_admin_states(store_);
@@ -96,14 +89,14 @@ Status ClusterMembership::check_quarantine(RaftNode node) const {
             continue;
         group.live.erase(node);
         if (group.live.size() >= group.quorum) continue;
-        const std::vector<RaftNode> left(group.live.begin(), group.live.end());
+        const std::set<RaftNode>& left = group.live;
         return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be put in quarantine",
                      node)
             .detail(fmt::format(
                 "A quorum{} needs {} of the {} voting nodes, and only {} would be left: {}.",
                 group.id == kSystemGroup ? "" : fmt::format(" of commit group {}", group.id),
                 group.quorum, group.voters.size(), left.size(),
-                left.empty() ? "none" : joined(left)))
+                left.empty() ? "none" : fmt::to_string(fmt::join(left, ", "))))
             .hint("Restart the unavailable nodes or add a node first.");
     }
     return {};
@@ -113,20 +106,16 @@ Status ClusterMembership::request_admin_state_change(RaftNode leader, RaftNode n
                                                      AdminStateChange change, Deadline deadline,
                                                      CancelToken* cancel) {
     if (leader == replica_.self()) return stand(node, change);
-    ByteWriter request;
-    request.put(MemberRequest::kSetAdminStateRequest).put(node).put(change);
-    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
-    return {};
+    return ask(leader, encode_fields(MemberRequest::kSetAdminStateRequest, node, change), deadline,
+               cancel);
 }
 
 Status ClusterMembership::request_label_change(RaftNode leader, RaftNode node,
                                                const NodeLabels& changes, Deadline deadline,
                                                CancelToken* cancel) {
     if (leader == replica_.self()) return label(node, changes);
-    ByteWriter request;
-    request.put(MemberRequest::kLabel).put(node).put(std::string_view(to_string(changes)));
-    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
-    return {};
+    return ask(leader, encode_fields(MemberRequest::kLabel, node, to_string(changes)), deadline,
+               cancel);
 }
 
 Result<LabelsOfNodes> ClusterMembership::labels() const {

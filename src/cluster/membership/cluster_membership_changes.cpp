@@ -4,6 +4,7 @@
 #include "cluster/placement/system_voters.h"
 #include "cluster/raft/raft_configuration.h"
 #include "runtime/timeout_scale.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -37,28 +38,21 @@ Status ClusterMembership::check_known(RaftNode node) const {
     return error(SqlState::kInvalidParameterValue, "node {} is not in the cluster", node);
 }
 
-Status ClusterMembership::ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
+Status ClusterMembership::ask(RaftNode node, std::string request, Deadline deadline,
                               CancelToken* cancel) {
-    ByteWriter request;
-    request.put(what).put(node);
-    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
+    TRY(network_.call(node, PeerService::kMembers, std::move(request), deadline, cancel));
     return {};
-}
-
-Status ClusterMembership::request_leadership_transfer(RaftNode leader, RaftNode to,
-                                                      Deadline deadline, CancelToken* cancel) {
-    return request_leadership_transfer(kSystemGroup, leader, to, deadline, cancel);
 }
 
 Status ClusterMembership::request_leadership_transfer(std::uint64_t group, RaftNode leader,
                                                       RaftNode to, Deadline deadline,
                                                       CancelToken* cancel) {
     if (leader == replica_.self()) return hand_over(group, to, cancel);
-    if (group == kSystemGroup) return ask(leader, MemberRequest::kHandOver, to, deadline, cancel);
-    ByteWriter request;
-    request.put(MemberRequest::kTransferGroupLeadership).put(group).put(to);
-    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
-    return {};
+    return ask(leader,
+               group == kSystemGroup
+                   ? encode_fields(MemberRequest::kHandOver, to)
+                   : encode_fields(MemberRequest::kTransferGroupLeadership, group, to),
+               deadline, cancel);
 }
 
 Status ClusterMembership::check_may_begin_empty(RaftNode node) const {
@@ -119,14 +113,11 @@ Status ClusterMembership::check_released(RaftNode node) {
     for (const GroupHealth& group : health.groups) {
         if (group.id != kSystemGroup && (group.is_down() || health.is_abandoned(group))) continue;
         if (group.leader == 0) return not_leader_error();
-        if (group.leader == replica_.self()) {
+        if (group.leader == replica_.self())
             TRY(confirm_release(group.id, node));
-            continue;
-        }
-        ByteWriter request;
-        request.put(MemberRequest::kConfirmRelease).put(group.id).put(node);
-        TRY(network_.call(group.leader, PeerService::kMembers, request.take(),
-                          Deadline::after(kConfirmRelease * failure_timeout_scale)));
+        else
+            TRY(ask(group.leader, encode_fields(MemberRequest::kConfirmRelease, group.id, node),
+                    Deadline::after(kConfirmRelease * failure_timeout_scale)));
     }
     return standing(node).decommissioning ? Status() : Status(another_change());
 }

@@ -2,6 +2,7 @@
 // leader, the log cannot deliver the change, so the other peers have to be asked.
 #include "cluster/membership/cluster_membership.h"
 #include "cluster/raft/raft_configuration.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -23,10 +24,9 @@ Result<std::string> ClusterMembership::encode_admin_states() const {
 
 Result<ClusterMembership::ReportedAdminStates> ClusterMembership::fetch_admin_states(
     RaftNode other) const {
-    ByteWriter request;
-    request.put(MemberRequest::kAdminStates);
-    const std::string answer = TRY(network_.call(other, PeerService::kMembers, request.take(),
-                                                 Deadline::after(kStandingsAnswer)));
+    const std::string answer =
+        TRY(network_.call(other, PeerService::kMembers, encode_fields(MemberRequest::kAdminStates),
+                          Deadline::after(kStandingsAnswer)));
     ByteReader reader(answer);
     ReportedAdminStates told;
     told.index = TRY(reader.get<RaftIndex>());

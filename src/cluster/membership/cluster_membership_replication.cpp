@@ -1,6 +1,7 @@
 // Changing the replication mode; see replication_mode_change.h.
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_membership.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -12,13 +13,12 @@ constexpr std::chrono::milliseconds kLookForOrder{10};
 /// start. Fails with 57P03 after a while, which makes the requesting node retry.
 Status await_standby_promotions(const RaftReplica& system) {
     const Deadline deadline = Deadline::after(kWriteDown);
-    Event never;
     for (;;) {
         const RaftConfiguration roles = system.status().configuration;
         if (std::ranges::count(roles, RaftRole::kStandby, &RaftMember::role) == 0) return {};
         if (deadline.passed())
             return Error(SqlState::kCannotConnectNow, "not all standbys have become voters yet");
-        (void)wait(never, Deadline::after(kLookForOrder), nullptr);
+        (void)pause_for(kLookForOrder);
     }
 }
 
@@ -27,10 +27,7 @@ Status await_standby_promotions(const RaftReplica& system) {
 Status ClusterMembership::request_replication_change(RaftNode leader, ReplicationMode mode,
                                                      Deadline deadline, CancelToken* cancel) {
     if (leader == replica_.self()) return replicate(mode);
-    ByteWriter request;
-    request.put(MemberRequest::kReplicate).put(mode);
-    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
-    return {};
+    return ask(leader, encode_fields(MemberRequest::kReplicate, mode), deadline, cancel);
 }
 
 Status ClusterMembership::replicate(ReplicationMode mode) {
@@ -52,15 +49,12 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
     order.in_force = false;
     TRY(check_all_connected());
     TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
-    ByteWriter request;
-    request.put(MemberRequest::kPersistModeChange);
-    encode_mode_change(request, order);
+    const std::string request = encode_fields(MemberRequest::kPersistModeChange, order);
     for (const auto& [node, address] : TRY(members())) {
         if (node == configuration_.node)
             TRY(persist_mode_change(order));
         else
-            TRY(network_.call(node, PeerService::kMembers, request.bytes(),
-                              Deadline::after(kWriteDown)));
+            TRY(ask(node, request, Deadline::after(kWriteDown)));
     }
     if (mode == ReplicationMode::kByzantine) TRY(await_standby_promotions(replica_));
     order.in_force = true;
@@ -80,13 +74,12 @@ Status ClusterMembership::check_all_connected() const {
 
 Status ClusterMembership::persist_mode_change(const ReplicationModeChange& order) {
     const Deadline deadline = Deadline::after(kWriteDown);
-    Event never;
     while (TRY(read_mode_change(store_)) != order) {
         if (deadline.passed())
             return error(SqlState::kCannotConnectNow,
                          "node {} has not applied the replication mode change yet",
                          configuration_.node);
-        (void)wait(never, Deadline::after(kLookForOrder), nullptr);
+        (void)pause_for(kLookForOrder);
     }
     return store_.engine().flush();
 }

@@ -2,6 +2,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_membership.h"
 #include "cluster/membership/cluster_version.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -30,7 +31,7 @@ Status ClusterMembership::check_upgrade() const {
 
 Status ClusterMembership::request_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel) {
     if (leader == replica_.self()) return upgrade();
-    return ask(leader, MemberRequest::kUpgrade, 0, deadline, cancel);
+    return ask(leader, encode_fields(MemberRequest::kUpgrade, std::uint64_t{0}), deadline, cancel);
 }
 
 Status ClusterMembership::upgrade() {

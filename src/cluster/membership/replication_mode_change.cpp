@@ -5,10 +5,6 @@
 
 namespace aerolith {
 
-void encode_mode_change(ByteWriter& writer, const ReplicationModeChange& order) {
-    writer.put(order.mode).put(order.changes).put(static_cast<std::uint8_t>(order.in_force));
-}
-
 Result<ReplicationModeChange> decode_mode_change(ByteReader& reader) {
     ReplicationModeChange order;
     order.mode = TRY(reader.get<ReplicationMode>());

@@ -19,10 +19,10 @@ struct ReplicationModeChange {
     std::uint32_t changes = 0;
     bool in_force = false;
     bool operator==(const ReplicationModeChange&) const = default;
+    void fields(auto& archive) { archive(mode, changes, in_force); }
 };
 
-/// Encodes the change as mode(u8) changes(u32) in_force(u8).
-void encode_mode_change(ByteWriter& writer, const ReplicationModeChange& order);
+/// Decodes the fields() of a change. Fails with XX001 if they are truncated or the mode is unknown.
 Result<ReplicationModeChange> decode_mode_change(ByteReader& reader);
 /// Returns the latest mode change applied to the store, or `nullopt` if there has been none.
 Result<std::optional<ReplicationModeChange>> read_mode_change(MvccStore& store);

@@ -13,6 +13,13 @@ struct AppendEntries {
     RaftIndex commit = 0;
     std::vector<RaftEntry> entries;
     bool operator==(const AppendEntries&) const = default;
+
+    /// Returns the size of the entries' data.
+    std::size_t data_bytes() const {
+        std::size_t bytes = 0;
+        for (const RaftEntry& entry : entries) bytes += entry.data->size();
+        return bytes;
+    }
 };
 
 /// If `rejected` is 0, the follower has durably stored all entries up to `last_index`. Otherwise `rejected` is the

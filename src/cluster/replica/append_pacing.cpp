@@ -12,18 +12,12 @@ constexpr std::int64_t kTimeoutNanos = 1'000'000'000;
 /// Extends the timeout by message size, assuming that a follower writes at least 10 MB/s.
 constexpr std::int64_t kNanosPerByte = 100;
 
-std::size_t bytes_of_entries(const AppendEntries& append) {
-    std::size_t bytes = 0;
-    for (const RaftEntry& entry : append.entries) bytes += entry.data->size();
-    return bytes;
-}
-
 }  // namespace
 
 bool AppendPacing::pace(RaftMessage& message, std::int64_t now) {
     auto* append = std::get_if<AppendEntries>(&message.body);
     if (!append || append->entries.empty()) return true;
-    const std::size_t bytes = bytes_of_entries(*append);
+    const std::size_t bytes = append->data_bytes();
     const RaftIndex first = append->prev_index + 1;
     const RaftIndex last = append->prev_index + append->entries.size();
     UnderWay& sent = under_way_[message.to];

@@ -24,7 +24,7 @@ void EvidenceExchange::note_applied(std::string_view entry) {
     ByteReader reader(entry);
     const Result<CommandKind> kind = reader.get<CommandKind>();
     if (!gate_.signs() || !kind.ok() || *kind != SetEvidence::kId) return;
-    const Result<SetEvidence> command = SetEvidence::decode(reader);
+    const Result<SetEvidence> command = decode_body<SetEvidence>(reader);
     if (!command.ok()) return;
     Result<Evidence> evidence = decode_evidence(command->evidence);
     if (evidence.ok()) stored_evidence_.push_back(std::move(evidence).value());

@@ -123,10 +123,8 @@ void RaftReplica::send_signed_messages() {
         // Split large batches into several frames to respect the network's message size limit.
         std::size_t bytes = 0;
         for (RaftMessage& message : messages) {
-            std::size_t size = 0;
-            if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
-                for (const RaftEntry& entry : append->entries) size += entry.data->size();
-            }
+            const auto* append = std::get_if<AppendEntries>(&message.body);
+            const std::size_t size = append ? append->data_bytes() : 0;
             if (bytes > 0 && bytes + size > kMessageBytes) {
                 frame.backing = gate_.sender().backing(to, frame.messages);
                 send_(to, encode_frame(frame));

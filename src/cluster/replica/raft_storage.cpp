@@ -27,7 +27,7 @@ Status read_anchor(ByteReader& reader, std::optional<ChainAnchor>& read) {
     ChainAnchor anchor;
     anchor.index = TRY(reader.get<RaftIndex>());
     anchor.term = TRY(reader.get<RaftTerm>());
-    for (std::uint8_t& octet : anchor.head) octet = TRY(reader.get<std::uint8_t>());
+    anchor.head = TRY(reader.get<Digest>());
     read = anchor;
     return {};
 }

@@ -15,13 +15,6 @@ bool is_new(const RaftMessage& message) {
     return append && !append->entries.empty() && append->prev_index >= append->commit;
 }
 
-std::size_t bytes_of(const RaftMessage& message) {
-    std::size_t bytes = 0;
-    for (const RaftEntry& entry : std::get<AppendEntries>(message.body).entries)
-        bytes += entry.data->size();
-    return bytes;
-}
-
 /// Moves the entries of `next` into `message` if they directly follow its own. Returns whether it did.
 bool join(RaftMessage& message, RaftMessage& next) {
     auto* first = std::get_if<AppendEntries>(&message.body);
@@ -69,7 +62,7 @@ void ThriftyAppends::hold_back(Outbox& outbox, std::size_t needed, std::int64_t 
         const std::int64_t until = can_wait ? deadline(to, messages[0], now) : 0;
         put_back(to, messages);
         if (asks_all || is_needed(to, needed) || now >= until || messages.size() > 1 ||
-            bytes_of(messages[0]) > kHeldBytes)
+            std::get<AppendEntries>(messages[0].body).data_bytes() > kHeldBytes)
             continue;
         held_.emplace(to, Held{std::move(messages[0]), until});
         messages.clear();

@@ -1,6 +1,7 @@
 #include "cluster/rpc/frame.h"
 
 #include "common/assert.h"
+#include "common/bytes.h"
 
 namespace aerolith {
 
@@ -8,8 +9,7 @@ std::string encode_frame(const proto::Envelope& envelope) {
     std::size_t size = envelope.ByteSizeLong();
     ASSERT(size <= kMaxEnvelopeBytes);
     std::string frame(kFrameHeaderBytes + size, '\0');
-    for (std::size_t i = 0; i < kFrameHeaderBytes; ++i)
-        frame[i] = static_cast<char>(size >> (8 * (kFrameHeaderBytes - 1 - i)));
+    store_little(frame.data(), byte_swap(static_cast<std::uint32_t>(size)));
     envelope.SerializeWithCachedSizesToArray(
         reinterpret_cast<std::uint8_t*>(frame.data() + kFrameHeaderBytes));
     return frame;
@@ -30,11 +30,10 @@ void FrameReader::append(std::string_view bytes) {
 Result<std::optional<proto::Envelope>> FrameReader::next() {
     std::string_view left = std::string_view(bytes_).substr(taken_);
     if (left.size() < kFrameHeaderBytes) return std::optional<proto::Envelope>();
-    std::size_t size = 0;
-    for (std::size_t i = 0; i < kFrameHeaderBytes; ++i)
-        size = size << 8 | static_cast<unsigned char>(left[i]);
+    const std::size_t size = load_big<std::uint32_t>(left.data());
     if (size > limit_)
-        return error(SqlState::kProtocolViolation, "a frame of {} bytes from another node is too long", size);
+        return error(SqlState::kProtocolViolation,
+                     "a frame of {} bytes from another node is too long", size);
     if (left.size() < kFrameHeaderBytes + size) return std::optional<proto::Envelope>();
     std::optional<proto::Envelope> envelope(std::in_place);
     if (!envelope->ParseFromArray(left.data() + kFrameHeaderBytes, static_cast<int>(size)))

@@ -29,9 +29,7 @@ Result<std::shared_ptr<const GroupDirectory>> GroupDirectory::cached(MvccStore& 
 }
 
 std::string GroupDirectory::encode() const {
-    FieldWriter writer;
-    writer(*this);
-    return ByteWriter().put(static_cast<std::uint32_t>(groups.size())).take() + writer.take();
+    return encode_fields(static_cast<std::uint32_t>(groups.size()), *this);
 }
 
 const GroupSpec* GroupDirectory::find(std::uint64_t group) const {
@@ -92,10 +90,7 @@ Result<IndexRules> read_index_rules(MvccStore& store) {
 }
 
 KeySpan keys_of_index(std::uint32_t index) {
-    KeySpan keys;
-    append_big(keys.start, index);
-    append_big(keys.end, index + 1);
-    return keys;
+    return {with_big_endian({}, index), with_big_endian({}, index + 1)};
 }
 
 }  // namespace aerolith

@@ -16,12 +16,6 @@ std::string last_change_name() {
     return state_names::shard(0);
 }
 
-std::string encode_shard_record(const auto&... values) {
-    FieldWriter writer;
-    writer(values...);
-    return writer.take();
-}
-
 Error corrupt_shard_map() {
     return Error(SqlState::kDataCorrupted, "stored shard map is corrupt");
 }
@@ -66,7 +60,7 @@ ShardMapChange ShardMapChange::between(const std::vector<Shard>& before,
 Status ShardMapChange::apply(ApplyContext& context) const {
     const auto store_shards = [&](const std::vector<Shard>& shards) {
         for (const Shard& shard : shards) {
-            context.put_state(state_names::shard(shard.id.value), encode_shard_record(shard));
+            context.put_state(state_names::shard(shard.id.value), encode_fields(shard));
             context.note_shard_group(shard.group);
         }
     };
@@ -77,7 +71,7 @@ Status ShardMapChange::apply(ApplyContext& context) const {
         store_shards(ShardMap::initial());
     for (const std::uint64_t id : erased) context.erase_state(state_names::shard(id));
     store_shards(put);
-    context.put_state(last_change_name(), encode_shard_record(previous, context.index(), *this));
+    context.put_state(last_change_name(), encode_fields(previous, context.index(), *this));
     return {};
 }
 

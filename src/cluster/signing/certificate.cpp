@@ -14,11 +14,6 @@ Error malformed_certificate() {
     return Error(SqlState::kProtocolViolation, "malformed quorum certificate");
 }
 
-Status read_head(ByteReader& reader, Digest& digest) {
-    for (std::uint8_t& octet : digest) octet = TRY(reader.get<std::uint8_t>());
-    return {};
-}
-
 void put_statements(std::string& bytes, const std::vector<SignedAttestation>& statements) {
     append_little(bytes, static_cast<std::uint32_t>(statements.size()));
     for (const SignedAttestation& each : statements) encode_attestation(bytes, each);
@@ -94,7 +89,7 @@ Result<Certificate> decode_certificate(ByteReader& reader) {
     Certificate certificate;
     certificate.term = TRY(reader.get<RaftTerm>());
     certificate.index = TRY(reader.get<RaftIndex>());
-    TRY(read_head(reader, certificate.head));
+    certificate.head = TRY(reader.get<Digest>());
     certificate.statements = TRY(read_statements(reader));
     const auto links = TRY(reader.get<std::uint32_t>());
     if (links > kMaxCertificateLinks) return malformed_certificate();
@@ -102,7 +97,7 @@ Result<Certificate> decode_certificate(ByteReader& reader) {
         ChainLink link;
         link.term = TRY(reader.get<RaftTerm>());
         link.kind = TRY(reader.get<RaftEntryKind>());
-        TRY(read_head(reader, link.content));
+        link.content = TRY(reader.get<Digest>());
         certificate.links.push_back(link);
     }
     return certificate;
@@ -152,9 +147,7 @@ Result<Backing> decode_backing(std::string_view bytes) {
     const auto previous = TRY(reader.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < previous; ++i) {
         const auto index = TRY(reader.get<RaftIndex>());
-        Digest head;
-        TRY(read_head(reader, head));
-        backing.previous.emplace_back(index, head);
+        backing.previous.emplace_back(index, TRY(reader.get<Digest>()));
     }
     return backing;
 }

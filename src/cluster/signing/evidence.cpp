@@ -159,11 +159,7 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
     Evidence evidence;
     evidence.first = TRY(decode_attestation(reader));
     evidence.second = TRY(decode_attestation(reader));
-    auto read_digest = [&reader](Digest& digest) -> Status {
-        for (std::uint8_t& octet : digest) octet = TRY(reader.get<std::uint8_t>());
-        return {};
-    };
-    TRY(read_digest(evidence.implied));
+    evidence.implied = TRY(reader.get<Digest>());
     const auto count = TRY(reader.get<std::uint32_t>());
     if (count > Evidence::kMaxLinks)
         return Error(SqlState::kProtocolViolation,
@@ -172,7 +168,7 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
         ChainLink link;
         link.term = TRY(reader.get<RaftTerm>());
         link.kind = TRY(reader.get<RaftEntryKind>());
-        TRY(read_digest(link.content));
+        link.content = TRY(reader.get<Digest>());
         evidence.links.push_back(link);
     }
     for (auto left = TRY(reader.get<std::uint8_t>()); left > 0; --left)

@@ -21,7 +21,7 @@ Result<std::string_view> unwrapped(std::string_view entry) {
                 entry = TRY(without_origin(entry));
                 break;
             case CommandKind::kCommitParts:
-                entry = TRY(CommitParts::decode(reader)).inner;
+                entry = TRY(decode_body<CommitParts>(reader)).inner;
                 break;
             case CommandKind::kGroupCommit:
             case CommandKind::kWriteTransaction:
@@ -37,7 +37,7 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
     if (TRY(reader.get<CommandKind>()) != CommandKind::kGroupCommit)
         return WriteTransaction::decode(reader);
     // A vote has its writes in a record. Only the entry that applies them proves a commit.
-    const GroupCommit step = TRY(GroupCommit::decode(reader));
+    const GroupCommit step = TRY(decode_body<GroupCommit>(reader));
     if (step.writes.empty() && !step.logged && !step.staged.commits())
         return not_proven("the log entry does not contain a transaction");
     return WriteTransaction{step.commit, {}, step.writes};
@@ -47,7 +47,7 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
 Result<bool> applies_logged_writes(std::string_view entry, std::string_view writes) {
     ByteReader reader(entry);
     if (TRY(reader.get<CommandKind>()) != CommandKind::kGroupCommit) return false;
-    const GroupCommit step = TRY(GroupCommit::decode(reader));
+    const GroupCommit step = TRY(decode_body<GroupCommit>(reader));
     const std::string digest = LoggedWrites::hash(writes);
     return (step.logged && step.logged->digest == digest) ||
            (step.staged.commits() &&

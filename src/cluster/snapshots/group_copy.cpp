@@ -240,10 +240,8 @@ Status GroupCopy::erase() {
     erase_row_versions(*batch, keys);
     const std::string records = state_names::group_record(group_, {});
     batch->erase_range(Family::kState, records, prefix_end(records));
-    FieldWriter clock;
-    clock(ownership.clock);
     batch->put(Family::kState, state_names::group_record(group_, HandoverClock::kRecord),
-               clock.take());
+               encode_fields(ownership.clock));
     batch->put(Family::kState, state_names::incomplete_group(group_), {});
     TRY(host_.store.engine().write(*batch));
     host_.store.garbage().note_unflushed({});

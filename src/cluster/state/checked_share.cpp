@@ -1,6 +1,6 @@
 #include "cluster/state/checked_share.h"
 
-#include "cluster/commands/field_codec.h"
+#include "cluster/commands/command.h"
 #include "cluster/commands/group_commit.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/state/state_names.h"
@@ -9,9 +9,7 @@ namespace aerolith {
 
 std::string digest_of_share(std::string_view writes, const std::vector<std::string>& parts,
                             const SpanSet& reads) {
-    FieldWriter writer;
-    writer(LoggedWrites::hash(writes), parts, reads);
-    return LoggedWrites::hash(writer.take());
+    return LoggedWrites::hash(encode_fields(LoggedWrites::hash(writes), parts, reads));
 }
 
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group) {
@@ -21,13 +19,13 @@ Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group)
             store.get_state(state_names::group_record(group, checked_records::kShareNames), value)))
         return shares;
     ByteReader list(value);
-    const auto names = TRY(decode_command_fields<std::vector<std::string>>(list));
+    const auto names = TRY(decode_body<std::vector<std::string>>(list));
     for (const std::string& name : names) {
         if (!TRY(store.get_state(state_names::group_record(group, checked_records::kShare + name),
                                  value)))
             continue;  // resolved meanwhile
         ByteReader reader(value);
-        shares[name] = TRY(decode_command_fields<CheckedShare>(reader));
+        shares[name] = TRY(decode_body<CheckedShare>(reader));
     }
     return shares;
 }

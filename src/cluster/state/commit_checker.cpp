@@ -54,8 +54,7 @@ Result<Timestamp> closed_timestamp(MvccStore& store) {
 bool CommitChecker::needs_own_batch(std::string_view entry) {
     const Result<CheckedCommit> command = CheckedCommit::of_entry(entry);
     if (!command.ok() || !command->conditions.reads.empty()) return true;
-    const Result<CommandKind> inner = ByteReader(command->inner).get<CommandKind>();
-    return inner.ok() && *inner == CommitParts::kId;
+    return is_entry_of(CommitParts::kId, command->inner);
 }
 
 Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner) {
@@ -63,7 +62,7 @@ Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner)
     content.parts.inner = inner;
     ByteReader outer(inner);
     if (TRY(outer.get<CommandKind>()) == CommitParts::kId)
-        content.parts = TRY(CommitParts::decode(outer));
+        content.parts = TRY(decode_body<CommitParts>(outer));
     content.parts.staged.step =
         LoggedParts::Step::kWrite;  // ingestion would skip the checks of keys
     content.writes = TRY(writes_of(content.parts.inner));
@@ -100,9 +99,7 @@ Result<CommitDecision> CommitChecker::apply(std::string_view entry, std::uint64_
         decision.digest = TRY(digest(command, *content));
     if (has_ticket) {
         used_at = context_.index();
-        std::string value;
-        append_little(value, used_at);
-        context_.put_state(slot_name, value);
+        context_.put_state(slot_name, encode_fields(used_at));
     }
     if (commits) TRY(commit(command.conditions, *content));
     return decision;

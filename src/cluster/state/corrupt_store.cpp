@@ -31,8 +31,7 @@ Status copy_states(Disk& disk, const std::string& from, const std::string& to) {
     TRY(states->status());
     for (std::uint32_t group = TRY(stored_commit_groups(old)); group > 0; --group)
         batch->put(Family::kState, state_names::incomplete_group(kSystemGroup + group), {});
-    std::string had;
-    append_little(had, TRY(applied_before_install(old)));
+    const std::string had = ByteWriter().put(TRY(applied_before_install(old))).take();
     batch->put(Family::kState, state_names::kTakeover, had);
     TRY(fresh->write(*batch));
     return fresh->flush();

@@ -1,7 +1,7 @@
 #include "cluster/state/group_entry_checker.h"
 
 #include "cluster/commands/change_ownership.h"
-#include "cluster/commands/field_codec.h"
+#include "cluster/commands/command.h"
 #include "cluster/commands/group_commit.h"
 #include "cluster/state/applied_state.h"
 #include "cluster/state/checked_share.h"
@@ -50,7 +50,7 @@ class GroupEntryChecker {
         shares_ = TRY(read_checked_shares(store_, entry_.group));
         if (*kind == ChangeOwnership::kId) return check_ownership(reader);
         if (*kind != GroupCommit::kId) return accept_if(*kind == CommandKind::kSetEvidence);
-        Result<GroupCommit> command = GroupCommit::decode(reader);
+        Result<GroupCommit> command = decode_body<GroupCommit>(reader);
         if (!command.ok()) return Kind::kRejected;
         command_ = std::move(*command);
         if (begins_entry_checks(entry_.data) || entry_.data == checked_epoch_entry(std::nullopt))
@@ -119,7 +119,8 @@ class GroupEntryChecker {
         const auto spans =
             spans_of_writes(*writes, TRY(GroupOwnership::read(store_, entry_.group)).owned);
         if (!spans.ok() || !*spans) return false;
-        added_.back().value = encode(StagedPartSummary{LoggedWrites::hash(*writes), **spans});
+        added_.back().value =
+            encode_fields(StagedPartSummary{LoggedWrites::hash(*writes), **spans});
         return true;
     }
 
@@ -127,7 +128,7 @@ class GroupEntryChecker {
         const std::string name = prepare.name.substr(1);
         const Result<std::string_view> writes = ByteReader(prepare.value).get_string();
         ByteReader reader(description.value);
-        const Result<CheckedShare> proposed = decode_command_fields<CheckedShare>(reader);
+        const Result<CheckedShare> proposed = decode_body<CheckedShare>(reader);
         if (!writes.ok() || !proposed.ok() || shares_.contains(name)) return Kind::kRejected;
         CheckedShare share{proposed->parts, proposed->reads, entry_.index};
         std::vector<std::string> digests;
@@ -141,7 +142,7 @@ class GroupEntryChecker {
         if (!is_within(share, *writes, ownership.owned)) return Kind::kRejected;
         share.digest = digest_of_share(*writes, digests, share.reads);
         share.clock = ownership.clock;
-        description.value = encode(share);
+        description.value = encode_fields(share);
         shares_[name] = std::move(share);
         list_shares();
         return Kind::kAccepted;
@@ -198,7 +199,7 @@ class GroupEntryChecker {
 
     /// The keys of prepared commits must not move.
     Result<Kind> check_ownership(ByteReader& reader) {
-        const Result<ChangeOwnership> change = ChangeOwnership::decode(reader);
+        const Result<ChangeOwnership> change = decode_body<ChangeOwnership>(reader);
         if (!change.ok()) return Kind::kRejected;
         for (const auto& [name, share] : shares_)
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))
@@ -232,20 +233,14 @@ class GroupEntryChecker {
                 value)))
             return std::optional<StagedPartSummary>();
         ByteReader reader(value);
-        return std::optional(TRY(decode_command_fields<StagedPartSummary>(reader)));
+        return std::optional(TRY(decode_body<StagedPartSummary>(reader)));
     }
 
     void list_shares() {
         std::vector<std::string> names;
         for (const auto& [name, share] : shares_) names.push_back(name);
         added_.push_back(
-            {checked_records::kShareNames, names.empty() ? std::string() : encode(names)});
-    }
-
-    static std::string encode(const auto& value) {
-        FieldWriter writer;
-        writer(value);
-        return writer.take();
+            {checked_records::kShareNames, names.empty() ? std::string() : encode_fields(names)});
     }
 
     MvccStore& store_;
@@ -276,7 +271,7 @@ bool begins_entry_checks(std::string_view entry) {
     static const std::size_t kBytes = checked_epoch_entry(0).size();
     if (entry.size() != kBytes) return false;
     ByteReader reader(entry.substr(sizeof(CommandKind)));
-    const Result<GroupCommit> command = GroupCommit::decode(reader);
+    const Result<GroupCommit> command = decode_body<GroupCommit>(reader);
     if (!command.ok() || command->records.empty()) return false;
     const Result<std::uint64_t> epoch = ByteReader(command->records[0].value).get<std::uint64_t>();
     return epoch.ok() && entry == checked_epoch_entry(*epoch);

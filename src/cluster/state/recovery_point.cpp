@@ -9,9 +9,7 @@
 namespace aerolith {
 
 static std::string encode_recovery_point(const RecoveryPoint& point) {
-    FieldWriter writer;
-    writer(point);
-    std::string bytes = writer.take();
+    std::string bytes = encode_fields(point);
     bytes += bytes_of(digest_of(bytes));
     return bytes;
 }

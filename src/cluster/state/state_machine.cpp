@@ -17,27 +17,28 @@ namespace {
 
 /// Later entries depend on the placement of commit groups, and on read_newest_purge().
 bool is_read_by_later_entries(std::string_view entry) {
-    if (entry.size() < sizeof(CommandKind)) return false;
-    const auto kind = load_little<CommandKind>(entry.data());
-    return kind == CommandKind::kSetGroupPlacement || kind == CommandKind::kDropIndex;
+    return is_entry_of(CommandKind::kSetGroupPlacement, entry) ||
+           is_entry_of(CommandKind::kDropIndex, entry);
 }
 
 /// These entries must end their batch, because the store is inspected as of exactly their index.
 bool ends_batch(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry &&
-           (takes_digests(entry.data) || changes_ownership(entry.data) ||
+           (is_entry_of(CommandKind::kTakeDigests, entry.data) ||
+            is_entry_of(CommandKind::kChangeOwnership, entry.data) ||
             is_read_by_later_entries(entry.data));
 }
 
 /// A large transaction has a batch of its own, and is applied one part at a time, so that it need not fit in memory.
 bool is_large(const LogRecord& entry) {
-    return entry.kind == LogRecordKind::kEntry && entry.data.size() >= sizeof(CommandKind) &&
-           (load_little<CommandKind>(entry.data.data()) == CommitStaged::kId ||
+    return entry.kind == LogRecordKind::kEntry &&
+           (is_entry_of(CommitStaged::kId, entry.data) ||
             LoggedParts::step_of(entry.data) != LoggedParts::Step::kNone);
 }
 
 bool is_checked(const LogRecord& entry) {
-    return entry.kind == LogRecordKind::kEntry && is_checked_commit(entry.data);
+    return entry.kind == LogRecordKind::kEntry &&
+           is_entry_of(CommandKind::kCheckedCommit, entry.data);
 }
 
 /// A verdict must not depend on how a replica cuts its batches. CommitChecker sees the store and the
@@ -51,13 +52,12 @@ bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
 /// ApplyContext::read_state() does not see the writes of its own batch.
 bool reads_own_batch(const LogRecord& first, const LogRecord& entry) {
     if (entry.kind != LogRecordKind::kEntry) return false;
-    return changes_ownership(entry.data) || required_applied_index(entry.data) >= first.index;
+    return is_entry_of(CommandKind::kChangeOwnership, entry.data) ||
+           required_applied_index(entry.data) >= first.index;
 }
 
 void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {
-    std::string name(state_names::kLocksDroppedPrefix);
-    append_big(name, node);
-    batch.put_state(name, ByteWriter().put(index).take());
+    batch.put_state(with_big_endian(state_names::kLocksDroppedPrefix, node), encode_fields(index));
 }
 
 /// Tells `origins` what may have happened in the entries that a snapshot has replaced.
@@ -121,7 +121,7 @@ bool StateMachine::prepare_files(std::string_view entry) {
     if (LoggedParts::step_of(entry) != LoggedParts::Step::kIngest || group_ == kSystemGroup)
         return true;
     ByteReader reader(entry.substr(sizeof(CommandKind)));
-    const Result<GroupCommit> command = GroupCommit::decode(reader);
+    const Result<GroupCommit> command = decode_body<GroupCommit>(reader);
     if (!command.ok() || command->staged.parts.empty()) return true;
     std::vector<StoredPart> parts = command->staged.stored(group_);
     awaited_files_ = parts.front().name;

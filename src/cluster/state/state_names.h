@@ -21,7 +21,7 @@ namespace aerolith::state_names {
 //   standing node(u64)                  -> see node_admin_state.h
 //   labels node(u64)                    -> see node_labels.h
 //   version                             -> cluster version(u32), see cluster_version.h; absent: the oldest
-//   replication                         -> see encode_mode_change in replication_mode_change.h; absent: never changed
+//   replication                         -> see ReplicationModeChange; absent: never changed
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log, highest dropped_at(u64) of any

@@ -51,7 +51,7 @@ Result<Timestamp> read_member_horizon(CommitGroups& groups, GroupId group, const
 static Result<std::string> digest_of_handover(MvccStore& store, GroupId recipient,
                                               const AdoptKeys& request) {
     const SpanVersions& rows = request.rows;
-    if (rows.chunks.empty()) return LoggedWrites::hash(encode_group_fields(rows.versions));
+    if (rows.chunks.empty()) return LoggedWrites::hash(encode_fields(rows.versions));
     if (rows.chunk_prefix != handover_chunk_prefix(request.from)) return FieldReader::corrupt();
     std::string encoded, chunk;
     for (const std::string& name : rows.chunks) {
@@ -70,7 +70,7 @@ static Result<bool> is_purge_of_lost_group(MvccStore& store, const AdoptKeys& re
     expected.from = request.from;
     expected.clock.raise(request.from, request.clock.of(request.from));
     expected.rows.span = request.rows.span;
-    return encode_group_fields(request) == encode_group_fields(expected) &&
+    return encode_fields(request) == encode_fields(expected) &&
            TRY(read_purged_keys(store)).covers(request.rows.span);
 }
 
@@ -101,7 +101,7 @@ Result<bool> confirm_release(CommitGroups& groups, GroupId group, const ConfirmR
             state.clock.counts != handover.clock.counts || newest > groups.host().system.visible())
             return GroupClient::unavailable(group);
         const SpanVersions rows = TRY(read_versions_above(store, span, handover.horizon));
-        return LoggedWrites::hash(encode_group_fields(rows.versions));
+        return LoggedWrites::hash(encode_fields(rows.versions));
     };
     const auto attempt = [&] { return read_member_rows(groups, group, read_digest); };
     if (TRY(await_member(groups, group, cancel, attempt)) != request.digest)

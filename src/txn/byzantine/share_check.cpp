@@ -53,9 +53,9 @@ class ShareCheck {
                 state_names::group_record(group_, checked_records::kPrepare + request_.id.name()),
                 value)))
             return GroupClient::unavailable(group_);
-        const Result<PendingCommit> logged = decode_group_fields<PendingCommit>(value);
+        const Result<PendingCommit> logged = decode_fields<PendingCommit>(value);
         const auto name_of_part = [&](std::uint32_t number) {
-            return encode_group_fields(request_.id.transaction, number);
+            return encode_fields(request_.id.transaction, number);
         };
         return logged.ok() && logged->id == request_.id &&
                std::ranges::equal(logged->share.parts, share.parts, {}, name_of_part);

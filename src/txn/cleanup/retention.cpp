@@ -61,9 +61,7 @@ Status set_retention(Transaction& transaction, Oid database, std::uint32_t index
     row.millis = length.count();
     TRY(transaction.lock_row(key, RowLockMode::kUpdate));
     if (row.millis == 0) return transaction.erase(key);
-    FieldWriter writer;
-    writer(row);
-    return transaction.put(key, writer.take(), PutKind::kReplace);
+    return transaction.put(key, encode_fields(row), PutKind::kReplace);
 }
 
 Result<bool> retain_for_slots(Transaction& transaction, Oid database, std::uint32_t index) {
@@ -75,9 +73,7 @@ Result<bool> retain_for_slots(Transaction& transaction, Oid database, std::uint3
     RetentionRow row;
     row.millis = 1;
     row.slots_of = database;
-    FieldWriter writer;
-    writer(row);
-    TRY(transaction.put(key, writer.take(), PutKind::kReplace));
+    TRY(transaction.put(key, encode_fields(row), PutKind::kReplace));
     return true;
 }
 

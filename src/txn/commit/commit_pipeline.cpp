@@ -6,10 +6,12 @@
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
 #include "common/mutex_held.h"
+#include "runtime/failpoint.h"
 #include "runtime/statement_cancel.h"
+#include "storage/spill/spill_space.h"
 #include "txn/commit/commit_errors.h"
-#include "txn/commit/large_commit.h"
 #include "txn/commit/read_spans.h"
+#include "txn/commit/written_keys.h"
 #include "txn/commit/xid_registry.h"
 
 namespace aerolith {
@@ -21,7 +23,7 @@ Result<std::size_t> inner_at(std::string_view entry) {
     std::string_view inner = TRY(without_origin(entry));
     if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitParts) {
         ByteReader body(inner.substr(sizeof(CommandKind)));
-        inner = TRY(CommitParts::decode(body)).inner;
+        inner = TRY(decode_body<CommitParts>(body)).inner;
     } else if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitStaged) {
         ByteReader body(inner.substr(sizeof(CommandKind)));
         inner = TRY(CommitStaged::decode(body)).inner;
@@ -53,6 +55,39 @@ Result<std::vector<WrittenKeys::Span>> dropped_by(std::string_view transaction) 
         spans.push_back({prefix, prefix + std::string(64, '\xff')});
     }
     return spans;
+}
+
+/// Commits a large transaction (CommitRequest::large_writes) in single-node mode. The rows are written as table files
+/// while other transactions commit, and the log entry only names the files. The rows are thus written only once, and
+/// applying the entry takes milliseconds. Can be cancelled until the entry is proposed.
+Status commit_through_files(LockOwner& owner, CommitRequest request, MvccStore& store,
+                            CommitPipeline& pipeline) {
+    constexpr std::size_t kBytesPerPause = 64u << 10;
+    const Pause pause = yielding_pause(request.cancel);
+    const auto keys = std::make_shared<WrittenKeys>();
+    TRY(for_each_key(request.entry, [&](std::string_view key) { keys->add(key); }));
+    StagedCommitWriter writer(store);
+    std::size_t bytes = 0;
+    TRY(std::exchange(request.large_writes, nullptr)([&](const EncodedWrite& write) -> Status {
+        keys->add(write.key);
+        TRY(writer.add(write.effect, write.key, write.row));
+        if ((bytes += write.key.size() + write.row.size()) < kBytesPerPause) return {};
+        bytes = 0;
+        return pause();
+    }));
+    const CommitStaged command{TRY(writer.finish()), request.entry};
+    Status result = failpoint("commit.staged", *request.cancel);
+    request.entry = encode_entry(command);
+    request.written = keys;
+    if (result.ok()) {
+        Result<Timestamp> committed = pipeline.commit_entry(owner, std::move(request));
+        if (!committed.ok()) result = committed.take_error();
+    }
+    // An entry whose outcome is unknown may still be applied. The next start removes unused files.
+    if (!result.ok() && result.error().state() != SqlState::kTransactionResolutionUnknown &&
+        result.error().state() != SqlState::kStatementCompletionUnknown)
+        store.engine().discard_staging(command.staged.id);
+    return result;
 }
 
 }  // namespace

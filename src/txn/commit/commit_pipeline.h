@@ -38,7 +38,7 @@ class CommitPipeline final : public CommitManager {
     Status commit(LockOwner& owner, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return large_commit_bytes_; }
     /// Makes commits larger than `bytes` write their rows directly as table files instead of to the log
-    /// (large_commit.h). REQUIRES: single-node mode, and no transaction has started yet.
+    /// (commit_through_files()). REQUIRES: single-node mode, and no transaction has started yet.
     void stage_large_commits(MvccStore& store, std::size_t bytes) {
         store_ = &store;
         large_commit_bytes_ = bytes;

@@ -128,7 +128,7 @@ Status CheckedAttempt::add_decisions() {
     append_write(request_.entry, {WriteEffect::kInsertNew,
                                   std::nullopt,
                                   system_vote_key(id_.name()),
-                                  encode_group_fields(asked_),
+                                  encode_fields(asked_),
                                   {}});
     return {};
 }

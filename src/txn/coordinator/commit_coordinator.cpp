@@ -134,7 +134,7 @@ class CommitCoordinator {
             append_write(request_.entry, {WriteEffect::kInsertNew,
                                           std::nullopt,
                                           prepared_groups_key(request_.prepares->key()),
-                                          encode_group_fields(accepted_),
+                                          encode_fields(accepted_),
                                           {}});
         else if (!prepared_in_.empty())
             append_write(request_.entry, {WriteEffect::kDelete,
@@ -218,7 +218,7 @@ class CommitCoordinator {
         for (const KeySpan& span : request_.read_spans->spans())
             certification.reads.push_back({span.start, span.end});
         if (request_.written) certification.writes = request_.written->spans();
-        std::string encoded = encode_group_fields(certification);
+        std::string encoded = encode_fields(certification);
         has_system_share_ = encoded.size() > kMaxBytes;
         if (!has_system_share_) certification_ = std::move(encoded);
     }
@@ -245,9 +245,8 @@ class CommitCoordinator {
         TRY(collect_votes());
         DEBUG_ASSERT(open_.empty() && accepted_.size() == voted_.size());
         // Salvage needs the other participants.
-        append_write(
-            request_.entry,
-            {WriteEffect::kInsertNew, std::nullopt, key, encode_group_fields(accepted_), {}});
+        append_write(request_.entry,
+                     {WriteEffect::kInsertNew, std::nullopt, key, encode_fields(accepted_), {}});
         record_prepared_groups();
         request_.sync = true;
         if (Status voted = host_.commits.commit(owner_, std::move(request_)); !voted.ok()) {

@@ -32,7 +32,7 @@ Result<std::vector<GroupId>> read_prepared_groups(MvccStore& store, std::string_
     RowBuffer row;
     const MvccStore::Version version = TRY(store.latest(prepared_groups_key(id), row));
     if (!version.found || version.deleted) return std::vector<GroupId>();
-    return decode_group_fields<std::vector<GroupId>>(row.view());
+    return decode_fields<std::vector<GroupId>>(row.view());
 }
 
 Status release_ended_holds(const CommitGroupsHost& host, GroupLeader& leader, CancelToken& cancel) {

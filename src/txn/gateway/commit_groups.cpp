@@ -75,8 +75,8 @@ void CommitGroups::end_transaction(GlobalTransactionId id) {
 Result<ListRunningTransactions::Answer> CommitGroups::running_at(RaftNode gateway,
                                                                  CancelToken& cancel) {
     auto replies = client_.call_nodes(
-        {{gateway, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, cancel);
-    return decode_group_fields<ListRunningTransactions::Answer>(TRY(std::move(replies.front())));
+        {{gateway, encode_fields(ListRunningTransactions::kKind, kSystemGroup)}}, cancel);
+    return decode_fields<ListRunningTransactions::Answer>(TRY(std::move(replies.front())));
 }
 
 ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& cancel) {
@@ -106,15 +106,15 @@ std::string CommitGroups::report_locks(GroupId group) {
     const std::lock_guard lock(mutex_);
     for (const auto& [number, locks] : running_)
         if (auto claim = locks->report(group, budget)) claims.push_back(std::move(*claim));
-    return encode_group_fields(claims);
+    return encode_fields(claims);
 }
 
 Result<std::string> CommitGroups::return_lease(GroupId group, std::string_view fields) {
-    const auto request = TRY(decode_group_fields<RecallLease>(fields));
+    const auto request = TRY(decode_fields<RecallLease>(fields));
     const std::lock_guard lock(mutex_);
     const auto found = running_.find(request.transaction.number);
-    return encode_group_fields(
-        found == running_.end() ? LeasedKeyLocks() : found->second->recall(group, request.lease));
+    return encode_fields(found == running_.end() ? LeasedKeyLocks()
+                                                 : found->second->recall(group, request.lease));
 }
 
 }  // namespace aerolith

@@ -32,7 +32,7 @@ std::vector<Result<std::string>> GroupClient::call_nodes(std::vector<PeerNetwork
 }
 
 void GroupClient::send(GroupId group, const ResolveCommit& outcome) {
-    std::string message = encode_group_fields(ResolveCommit::kKind, group, outcome);
+    std::string message = encode_fields(ResolveCommit::kKind, group, outcome);
     const RaftNode leader = leader_of(group);
     if (leader == system_.self())
         own_.received(leader, message);

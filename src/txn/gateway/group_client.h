@@ -20,14 +20,13 @@ class GroupClient {
         const std::map<GroupId, Request>& requests, CancelToken& cancel) {
         std::vector<PeerNetwork::Request> encoded;
         for (const auto& [group, request] : requests)
-            encoded.push_back(
-                {leader_of(group), encode_group_fields(Request::kKind, group, request)});
+            encoded.push_back({leader_of(group), encode_fields(Request::kKind, group, request)});
         std::vector<Result<std::string>> replies = call_nodes(std::move(encoded), cancel);
         std::map<GroupId, Result<typename Request::Answer>> answers;
         for (const auto& [group, request] : requests) {
             Result<std::string>& reply = replies[answers.size()];
             if (reply.ok())
-                answers.emplace(group, decode_group_fields<typename Request::Answer>(*reply));
+                answers.emplace(group, decode_fields<typename Request::Answer>(*reply));
             else
                 answers.emplace(group, reply.take_error());
         }

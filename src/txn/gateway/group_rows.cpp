@@ -145,8 +145,7 @@ bool GroupRows::await_applied(GroupId group, RaftIndex index, std::chrono::milli
     for (std::chrono::microseconds delay(100); !is_applied(group, {{}, index});
          delay = std::min<std::chrono::microseconds>(2 * delay, system_.timeouts().retry)) {
         if (deadline.passed() || cancel.is_cancelled()) return false;
-        Event never;
-        (void)wait(never, Deadline::after(delay), &cancel);
+        (void)pause_for(delay, &cancel);
     }
     return true;
 }

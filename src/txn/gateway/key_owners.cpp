@@ -17,7 +17,7 @@ Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups
     std::map<GroupId, GroupOwnership> states;
     for (const auto& [group, second] : groups.client().call_all(requests, cancel)) {
         if (!first.at(group).ok() || !second.ok() ||
-            encode_group_fields(*first.at(group)) != encode_group_fields(*second))
+            encode_fields(*first.at(group)) != encode_fields(*second))
             return GroupClient::unavailable(group);
         // These keys are about to lose their owner.
         if (second->state.outgoing && directory.is_lost(second->state.recipient))

@@ -94,7 +94,7 @@ Result<bool> MemberQuorum::do_members_confirm(GroupId group, const ConfirmResolv
                                               bool tolerates_faults, CancelToken& cancel) {
     const std::set<RaftNode> members = TRY(planned_members(group));
     const std::size_t confirmed =
-        call(members, encode_group_fields(ConfirmResolved::kKind, group, request), cancel).size();
+        call(members, encode_fields(ConfirmResolved::kKind, group, request), cancel).size();
     return members.size() - confirmed <= (tolerates_faults ? tolerated_member_faults(members) : 0);
 }
 
@@ -105,8 +105,8 @@ Result<Timestamp> MemberQuorum::common_horizon(GroupId group, CancelToken& cance
     std::erase_if(members, [&](RaftNode node) { return !network.is_responsive(node); });
     Timestamp highest;
     for (const auto& [node, reply] :
-         call(members, encode_group_fields(ReadHorizon::kKind, group), cancel))
-        if (const auto horizon = decode_group_fields<Timestamp>(reply); horizon.ok())
+         call(members, encode_fields(ReadHorizon::kKind, group), cancel))
+        if (const auto horizon = decode_fields<Timestamp>(reply); horizon.ok())
             highest = std::max(highest, *horizon);
     return std::min(highest, groups_.host().system.visible());
 }

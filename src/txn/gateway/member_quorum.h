@@ -35,8 +35,8 @@ class MemberQuorum {
     Result<typename Request::Answer> ask(GroupId group, const Request& request, CancelToken& cancel,
                                          const AssignedGroups& assigned = {},
                                          const Align& align = {}) {
-        return decode_group_fields<typename Request::Answer>(TRY(agree(
-            group, encode_group_fields(Request::kKind, group, request), assigned, align, cancel)));
+        return decode_fields<typename Request::Answer>(TRY(
+            agree(group, encode_fields(Request::kKind, group, request), assigned, align, cancel)));
     }
 
     /// Returns whether the request succeeds at all planned members; with `tolerates_faults`, at all but f of them.

@@ -97,9 +97,7 @@ void ReadQuorum::advance(std::unique_lock<std::mutex> lock) {
 }
 
 void ReadQuorum::send(RaftNode to, Kind kind, std::uint64_t round, RaftIndex index) {
-    FieldWriter writer;
-    writer(kind, round, index);
-    network_.send(to, PeerService::kReadQuorum, writer.take());
+    network_.send(to, PeerService::kReadQuorum, encode_fields(kind, round, index));
 }
 
 void ReadQuorum::received(RaftNode from, std::string_view message) {

@@ -21,8 +21,8 @@ Status GroupLeader::recover(CancelToken& cancel) {
     const std::string prefix = state_names::group_record(group(), kPrepareRecord);
     const auto records = host_.store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
-        const auto commit = std::make_shared<PendingCommit>(
-            TRY(decode_group_fields<PendingCommit>(records->value())));
+        const auto commit =
+            std::make_shared<PendingCommit>(TRY(decode_fields<PendingCommit>(records->value())));
         TRY(commit->index_keys());
         // A Byzantine predecessor can log a commit without participants.
         if (commit->share.participants.empty()) commit->share.participants = {group()};
@@ -44,7 +44,7 @@ Status GroupLeader::recover_holds() {
     const std::string prefix = state_names::group_record(group(), kHoldRecord);
     const auto records = host_.store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
-        const auto record = TRY(decode_group_fields<PreparedHolds::Record>(records->value()));
+        const auto record = TRY(decode_fields<PreparedHolds::Record>(records->value()));
         holds_.add(std::string(records->key().substr(prefix.size())), record);
     }
     return records->status();

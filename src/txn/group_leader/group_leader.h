@@ -161,7 +161,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
         std::string value;
         if (!TRY(host_.store.get_state(state_names::group_record(group(), name), value)))
             return std::optional<T>();
-        return std::optional(TRY(decode_group_fields<T>(value)));
+        return std::optional(TRY(decode_fields<T>(value)));
     }
 
     // --- REQUIRES: mutex_ is held.

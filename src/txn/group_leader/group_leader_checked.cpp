@@ -37,8 +37,8 @@ void GroupLeader::follow_mode() {
 GroupCommit::Record GroupLeader::checked_share_record(const PendingCommit& commit) {
     CheckedShare share{{}, commit.reads};
     for (const std::uint32_t number : commit.share.parts)
-        share.parts.push_back(encode_group_fields(commit.id.transaction, number));
-    return {checked_records::kShare + commit.id.name(), encode_group_fields(share)};
+        share.parts.push_back(encode_fields(commit.id.transaction, number));
+    return {checked_records::kShare + commit.id.name(), encode_fields(share)};
 }
 
 // After an abort, the transaction keeps its locks and staged writes until it ends, so it can make another attempt.

@@ -169,12 +169,12 @@ void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time
     if (commit->spilled_locks.count > 0) lock_records = {kLockRecord};
     GroupCommit entry;
     for (const std::string& name : lock_records)
-        entry.records.push_back({name, encode_group_fields(time.timestamp)});
+        entry.records.push_back({name, encode_fields(time.timestamp)});
     if (commit->share.participants.size() == 1 && !commit->is_large())
         return conclude(commit, {GroupVote::Kind::kAccepted, time}, std::move(entry));
 
     commit->phase = PendingCommit::Phase::kLogging;
-    entry.records.push_back({kPrepareRecord + commit->id.name(), encode_group_fields(*commit)});
+    entry.records.push_back({kPrepareRecord + commit->id.name(), encode_fields(*commit)});
     if (is_checked_) entry.records.push_back(checked_share_record(*commit));
     propose(entry, [commit] {
         DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kLogging);
@@ -209,7 +209,7 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
     commit->phase = PendingCommit::Phase::kResolving;
     if (vote.is_refusal() || commit->share.participants.size() == 1 ||
         guards(GroupGuard::kKeptVote))
-        entry.records.push_back({kVoteRecord + commit->id.name(), encode_group_fields(vote)});
+        entry.records.push_back({kVoteRecord + commit->id.name(), encode_fields(vote)});
     if (!vote.is_refusal()) {
         note_commit(vote.time);
         entry.commit = vote.time.timestamp;
@@ -220,7 +220,7 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
     if (changes_hold)
         entry.records.push_back({kHoldRecord + *share.prepared_id,
                                  share.ends_prepared ? std::string()
-                                                     : encode_group_fields(PreparedHolds::Record{
+                                                     : encode_fields(PreparedHolds::Record{
                                                            commit->locks, commit->spilled_locks})});
     propose(entry, [this, commit, &share, changes_hold, vote] {
         DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kResolving &&

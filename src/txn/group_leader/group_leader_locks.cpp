@@ -26,7 +26,7 @@ std::string GroupLeader::lock_record(std::string_view key) {
     constexpr std::uint32_t kBuckets = 4093;
     std::uint32_t hash = 2166136261u;  // FNV-1a
     for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619u;
-    return kLockRecord + encode_group_fields(static_cast<std::uint16_t>(hash % kBuckets));
+    return kLockRecord + encode_fields(static_cast<std::uint16_t>(hash % kBuckets));
 }
 
 bool GroupLeader::has_pinned_locks(GlobalTransactionId id) const {

@@ -101,8 +101,7 @@ bool GroupLeader::await_condition(Lock& lock, const std::function<bool()>& condi
     for (std::chrono::milliseconds pause{1}; !condition(); ++pause) {
         if (deadline.passed() || cancel.is_cancelled() || ended_) return false;
         lock.unlock();
-        Event never;
-        (void)wait(never, Deadline::after(pause), &cancel);
+        (void)pause_for(pause, &cancel);
         lock.lock();
     }
     return true;

@@ -7,8 +7,8 @@ namespace aerolith {
 // The lost entries may have granted, revoked or committed any lock.
 Status GroupLeader::discard_earlier_locks(Timestamp now, CancelToken& cancel) {
     GroupCommit entry;
-    entry.records = {{kRevocationRecord, encode_group_fields(now)},
-                     {kLockRecord, encode_group_fields(now)},
+    entry.records = {{kRevocationRecord, encode_fields(now)},
+                     {kLockRecord, encode_fields(now)},
                      {kLeaderRecord, {}}};
     PendingProposal proposal(*replica_, encode_entry(entry), {.term = term_});
     return proposal.await_or_fail(cancel, [this] { return is_current(); });
@@ -24,8 +24,7 @@ Result<ReadOwnership::Answer> GroupLeader::serve(const ReadOwnership&, CancelTok
 Result<bool> GroupLeader::serve(const CorrectOwnership& request, CancelToken& cancel) {
     Lock lock(mutex_);
     TRY(await_ownership(lock, cancel));
-    if (encode_group_fields(ReadOwnership::Answer{ownership_}) !=
-        encode_group_fields(request.expected))
+    if (encode_fields(ReadOwnership::Answer{ownership_}) != encode_fields(request.expected))
         return false;
     TRY(change_ownership(lock, {request.next.state, {request.adopted, {}}, request.erased},
                          cancel));

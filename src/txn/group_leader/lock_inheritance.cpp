@@ -15,7 +15,7 @@ Result<std::optional<LeaderIdentity>> GroupLeader::predecessor() {
 }
 
 static std::string revocation_record(RaftNode gateway) {
-    return GroupLeader::kRevocationRecord + encode_group_fields(gateway);
+    return GroupLeader::kRevocationRecord + encode_fields(gateway);
 }
 
 Status GroupLeader::log_identity(const std::set<RaftNode>& revoked, Timestamp now,
@@ -23,9 +23,9 @@ Status GroupLeader::log_identity(const std::set<RaftNode>& revoked, Timestamp no
     DEBUG_ASSERT(first_index_ != 0);
     GroupCommit entry;
     for (const RaftNode gateway : revoked)
-        entry.records.push_back({revocation_record(gateway), encode_group_fields(now)});
+        entry.records.push_back({revocation_record(gateway), encode_fields(now)});
     entry.records.push_back(
-        {kLeaderRecord, encode_group_fields(LeaderIdentity{replica_->self(), first_index_})});
+        {kLeaderRecord, encode_fields(LeaderIdentity{replica_->self(), first_index_})});
     PendingProposal proposal(*replica_, encode_entry(entry), {.term = term_});
     return proposal.await_or_fail(cancel, [this] { return is_current(); });
 }
@@ -92,7 +92,7 @@ void GroupLeader::revoke_locks(GlobalTransactionId id) {
     const Lock lock(mutex_);
     if (pending_.contains(id) || !revoking_.insert(id).second) return;
     GroupCommit entry;
-    entry.records.push_back({revocation_record(id.node), encode_group_fields(newest_.timestamp)});
+    entry.records.push_back({revocation_record(id.node), encode_fields(newest_.timestamp)});
     propose(entry, [this, id] {
         revoking_.erase(id);
         remove_holder(id);

@@ -16,10 +16,10 @@ Result<std::shared_ptr<StagedPart>> StagedPart::describe(const StageWrites& requ
 }
 
 GroupCommit StagedPart::store(std::string_view writes) const {
-    const std::string name = encode_group_fields(transaction, number);
+    const std::string name = encode_fields(transaction, number);
     GroupCommit entry;
-    entry.records.push_back({LoggedParts::kWritesRecord + name, encode_group_fields(writes)});
-    entry.records.push_back({LoggedParts::kHeadRecord + name, encode_group_fields(*this)});
+    entry.records.push_back({LoggedParts::kWritesRecord + name, encode_fields(writes)});
+    entry.records.push_back({LoggedParts::kHeadRecord + name, encode_fields(*this)});
     return entry;
 }
 
@@ -27,7 +27,7 @@ Status StagedWrites::load(MvccStore& store, GroupId group) {
     const std::string prefix = state_names::group_record(group, LoggedParts::kHeadRecord);
     const auto records = store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
-        StagedPart part = TRY(decode_group_fields<StagedPart>(records->value()));
+        StagedPart part = TRY(decode_fields<StagedPart>(records->value()));
         part.is_logged = true;
         add(std::make_shared<StagedPart>(std::move(part)));
     }
@@ -57,7 +57,7 @@ GroupCommit StagedWrites::erase(GlobalTransactionId id) {
     GroupCommit entry;
     for (const auto& [number, part] : take(id))
         for (const char* kind : {LoggedParts::kWritesRecord, LoggedParts::kHeadRecord})
-            entry.records.push_back({kind + encode_group_fields(id, number), {}});
+            entry.records.push_back({kind + encode_fields(id, number), {}});
     return entry;
 }
 
@@ -83,7 +83,7 @@ LoggedParts StagedWrites::to_commit(GlobalTransactionId id, std::span<const std:
         // Only a Byzantine predecessor can have prepared a commit without its parts.
         const std::shared_ptr<StagedPart> part = find(id, number);
         if (!part) continue;
-        logged.parts.push_back({encode_group_fields(id, number), part->digest});
+        logged.parts.push_back({encode_fields(id, number), part->digest});
         bytes += part->bytes;
         logged.step =
             bytes < min_ingested_bytes ? LoggedParts::Step::kWrite : LoggedParts::Step::kIngest;

@@ -44,8 +44,8 @@ static Result<bool> adopt_verified_keys(CommitGroups& groups, GroupId group,
 template <class Request>
 static Result<std::string> serve_checked_request(const auto& serve, auto& server, GroupId group,
                                                  std::string_view body, CancelToken& cancel) {
-    const Request request = TRY(decode_group_fields<Request>(body));
-    return encode_group_fields(TRY(std::invoke(serve, server, group, request, cancel)));
+    const Request request = TRY(decode_fields<Request>(body));
+    return encode_fields(TRY(std::invoke(serve, server, group, request, cancel)));
 }
 
 std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(GroupMessage kind,

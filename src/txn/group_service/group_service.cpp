@@ -27,9 +27,9 @@ static void note_reads(const ReadGroupRows& request, WriteLoad& load) {
 template <class Request>
 static Result<std::string> serve_group_request(GroupLeader& leader, std::string_view body,
                                                CancelToken& cancel, auto&... load) {
-    const Request request = TRY(decode_group_fields<Request>(body));
+    const Request request = TRY(decode_fields<Request>(body));
     (note_reads(request, load), ...);
-    return encode_group_fields(TRY(leader.serve(request, cancel)));
+    return encode_fields(TRY(leader.serve(request, cancel)));
 }
 
 GroupService::GroupService(CommitGroupsHost host)
@@ -220,7 +220,7 @@ Status GroupService::publish_resolved() {
         if (!replica) continue;
         const RaftConfiguration members = replica->status().configuration;
         const std::string message =
-            encode_group_fields(ResolvedTimestamp::kKind, each->group(), published.resolved);
+            encode_fields(ResolvedTimestamp::kKind, each->group(), published.resolved);
         const auto send = [this](RaftNode to, const std::string& state) {
             host_.network.send(to, PeerService::kGroups, state);
         };
@@ -252,7 +252,7 @@ bool GroupService::move_shards() {
 void GroupService::announce_record(RaftNode to, const JournalGrew& message) {
     if (to == host_.system.self()) return receive_announcement(message);
     host_.network.send(to, PeerService::kGroups,
-                       encode_group_fields(JournalGrew::kKind, kSystemGroup, message));
+                       encode_fields(JournalGrew::kKind, kSystemGroup, message));
 }
 
 void GroupService::receive_announcement(const JournalGrew& message) {
@@ -285,7 +285,7 @@ void GroupService::received(RaftNode from, std::string_view message) {
 }
 
 Result<std::string> GroupService::serve_measurement(GroupLeader& leader, std::string_view body) {
-    const MeasureKeys request = TRY(decode_group_fields<MeasureKeys>(body));
+    const MeasureKeys request = TRY(decode_fields<MeasureKeys>(body));
     // A flush would block the thread of the network.
     if (request.flushes) {
         const std::uint64_t wanted = ++flushes_wanted_;
@@ -303,7 +303,7 @@ Result<std::string> GroupService::serve_measurement(GroupLeader& leader, std::st
         load = {host_.store.engine().approximate_bytes(Family::kRows, span.start, span.end),
                 load_.per_second(keys), load_.middle(keys)};
     }
-    return encode_group_fields(answer);
+    return encode_fields(answer);
 }
 
 Result<std::string> GroupService::called(RaftNode from, std::string_view request,
@@ -321,25 +321,24 @@ Result<std::string> GroupService::called(RaftNode from, std::string_view request
     if (kind >= GroupMessage::kListReplicas && kind <= GroupMessage::kCorrectOwnership)
         return serve_repair(kind, group, reader.rest(), cancel);
     if (kind == GroupMessage::kReadReplica) return serve_replica_read(host_, group, reader.rest());
-    if (kind == GroupMessage::kListCopies)
-        return encode_group_fields(groups_with_local_rows(host_));
-    if (kind == GroupMessage::kRunning) return encode_group_fields(groups_.running());
+    if (kind == GroupMessage::kListCopies) return encode_fields(groups_with_local_rows(host_));
+    if (kind == GroupMessage::kRunning) return encode_fields(groups_.running());
     const auto own = leader(group);
     if (!own) return no_leader_error();
     switch (kind) {
         case GroupMessage::kLock:
             return serve_group_request<LockKeys>(*own, reader.rest(), cancel);
         case GroupMessage::kRead: {
-            const auto rows = TRY(decode_group_fields<ReadGroupRows>(reader.rest()));
+            const auto rows = TRY(decode_fields<ReadGroupRows>(reader.rest()));
             if (rows.read.kind == RowReadKind::kJournal && is_journal_key(rows.read.span.start) &&
                 journal_kind_of(rows.read.span.start) != JournalKind::kChunks)
                 announcer_.note_read(from, journal_kind_of(rows.read.span.start), rows.read.at);
             note_reads(rows, load_);
-            return encode_group_fields(TRY(own->serve(rows, cancel)));
+            return encode_fields(TRY(own->serve(rows, cancel)));
         }
         case GroupMessage::kMeasureJournal:
-            return encode_group_fields(TRY(journals_.serve(
-                group, TRY(decode_group_fields<MeasureJournal>(reader.rest())), cancel)));
+            return encode_fields(TRY(
+                journals_.serve(group, TRY(decode_fields<MeasureJournal>(reader.rest())), cancel)));
         case GroupMessage::kReadCurrent:
             return serve_group_request<ReadCurrentRow>(*own, reader.rest(), cancel, load_);
         case GroupMessage::kVote:

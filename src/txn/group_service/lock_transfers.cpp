@@ -7,7 +7,7 @@ void GroupService::announce_shutdown() {
     for (const RaftNode node : host_.members())
         if (node != host_.system.self())
             host_.network.send(node, PeerService::kGroups,
-                               encode_group_fields(GroupMessage::kShuttingDown, kSystemGroup));
+                               encode_fields(GroupMessage::kShuttingDown, kSystemGroup));
 }
 
 bool GroupService::is_shutting_down(RaftNode node) {
@@ -61,11 +61,11 @@ std::map<RaftNode, std::string> GroupService::ask_live_nodes(std::vector<RaftNod
 Result<std::set<RaftNode>> GroupService::inherit_locks(GroupLeader& next) {
     const std::optional<LeaderIdentity> previous = TRY(next.predecessor());
     if (!previous) return std::set<RaftNode>();
-    const auto answers =
-        ask_live_nodes({previous->node}, encode_group_fields(InheritLocks::kKind, next.group(),
-                                                             InheritLocks{previous->first_index}));
+    const auto answers = ask_live_nodes(
+        {previous->node},
+        encode_fields(InheritLocks::kKind, next.group(), InheritLocks{previous->first_index}));
     if (answers.empty()) return collect_locks(next, previous->node);
-    TRY(next.inherit(TRY(decode_group_fields<InheritLocks::Answer>(answers.begin()->second))));
+    TRY(next.inherit(TRY(decode_fields<InheritLocks::Answer>(answers.begin()->second))));
     return std::set<RaftNode>();
 }
 
@@ -75,9 +75,9 @@ Result<std::set<RaftNode>> GroupService::collect_locks(GroupLeader& next, RaftNo
     // A predecessor that hangs must not delay the failover twice.
     if (!host_.network.is_responsive(predecessor)) std::erase(gateways, predecessor);
     InheritLocks::Answer holders;
-    for (const auto& [gateway, reply] : ask_live_nodes(
-             std::move(gateways), encode_group_fields(ReportLocks::kKind, next.group()))) {
-        Result<ReportLocks::Answer> claims = decode_group_fields<ReportLocks::Answer>(reply);
+    for (const auto& [gateway, reply] :
+         ask_live_nodes(std::move(gateways), encode_fields(ReportLocks::kKind, next.group()))) {
+        Result<ReportLocks::Answer> claims = decode_fields<ReportLocks::Answer>(reply);
         if (!claims.ok()) continue;
         revoked.erase(gateway);
         for (ReportLocks::Claim& claim : *claims)
@@ -89,7 +89,7 @@ Result<std::set<RaftNode>> GroupService::collect_locks(GroupLeader& next, RaftNo
 
 Result<std::string> GroupService::hand_over_locks(GroupId group, std::string_view fields,
                                                   CancelToken& cancel) {
-    const auto request = TRY(decode_group_fields<InheritLocks>(fields));
+    const auto request = TRY(decode_fields<InheritLocks>(fields));
     std::vector<std::shared_ptr<GroupLeader>> candidates;
     if (auto current = leader(group)) candidates.push_back(std::move(current));
     {
@@ -99,7 +99,7 @@ Result<std::string> GroupService::hand_over_locks(GroupId group, std::string_vie
     }
     for (const auto& candidate : candidates)
         if (const auto answer = candidate->serve(request, cancel); answer.ok())
-            return encode_group_fields(*answer);
+            return encode_fields(*answer);
     return no_leader_error();
 }
 
@@ -118,14 +118,13 @@ void GroupService::recall_leases() {
             const RaftNode gateway = recall.transaction.node;
             if (gateway != host_.system.self() && !host_.network.is_responsive(gateway)) continue;
             due.emplace_back(each, recall);
-            requests.push_back(
-                {gateway, encode_group_fields(RecallLease::kKind, each->group(), recall)});
+            requests.push_back({gateway, encode_fields(RecallLease::kKind, each->group(), recall)});
         }
     }
     const auto replies = groups_.client().call_nodes(std::move(requests), stopping_);
     for (std::size_t i = 0; i < due.size(); ++i) {
         if (!replies[i].ok()) continue;
-        if (const auto returned = decode_group_fields<LeasedKeyLocks>(*replies[i]); returned.ok())
+        if (const auto returned = decode_fields<LeasedKeyLocks>(*replies[i]); returned.ok())
             due[i].first->end_lease(due[i].second, *returned);
     }
 }

@@ -80,7 +80,7 @@ Result<std::optional<Receipt>> receipt_of_logged_row(RaftReplica& replica, RaftI
         ByteReader reader(*bytes);
         const Result<CommandKind> kind = reader.get<CommandKind>();
         if (!kind.ok() || *kind != GroupCommit::kId) continue;
-        const GroupCommit entry = TRY(GroupCommit::decode(reader));
+        const GroupCommit entry = TRY(decode_body<GroupCommit>(reader));
         if (entry.logged && entry.commit == commit)
             applied_by[entry.records.front().name] = {index, bytes};
         if (entry.staged.commits() && entry.commit == commit)
@@ -157,21 +157,20 @@ Result<Receipt> receipt_of_entry(RaftReplica& replica, RaftIndex index, CancelTo
                               receipt.error().state() == SqlState::kCannotConnectNow &&
                               !deadline.passed();
         if (!may_come) return receipt;
-        Event never;
-        (void)wait(never, Deadline::after(kAskAgain), &cancel);
+        (void)pause_for(kAskAgain, &cancel);
     }
 }
 
 Result<std::string> serve_receipt(CommitGroups& groups, GroupId group, std::string_view body,
                                   CancelToken& cancel) {
-    const auto request = TRY(decode_group_fields<RequestReceipt>(body));
+    const auto request = TRY(decode_fields<RequestReceipt>(body));
     if (!request.key.empty())
-        return encode_group_fields(receipt_to_json(
+        return encode_fields(receipt_to_json(
             TRY(receipt_of_group_row(groups, {request.table, request.key, 0, {}}, cancel))));
     // A commit in several groups is acknowledged before it is applied.
     groups.rows().catch_up(group, request.commit, cancel);
     if (!groups.rows().can_read_here(group, request.commit)) return no_leader_error();
-    return encode_group_fields(receipt_to_json(
+    return encode_fields(receipt_to_json(
         TRY(receipt_at_timestamp(*groups.host().find(group), request.commit, cancel))));
 }
 

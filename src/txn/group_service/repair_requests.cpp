@@ -29,7 +29,7 @@ static ListReplicas::Answer describe_replicas(CommitGroups& groups) {
 Result<std::string> GroupService::serve_repair(GroupMessage kind, GroupId group,
                                                std::string_view body, CancelToken& cancel) {
     if (host_.byzantine) return FieldReader::corrupt();
-    if (kind == ListReplicas::kKind) return encode_group_fields(describe_replicas(groups_));
+    if (kind == ListReplicas::kKind) return encode_fields(describe_replicas(groups_));
     const std::map<GroupId, GroupRepair> repairs = TRY(read_unfinished_repairs(host_.store));
     const GroupRepair* repair = repairs.contains(group) ? &repairs.at(group) : nullptr;
     const std::shared_ptr<RaftReplica> replica = host_.find(group);
@@ -45,9 +45,9 @@ Result<std::string> GroupService::serve_repair(GroupMessage kind, GroupId group,
         own = leader(group);
     if (!own) return no_leader_error();
     if (kind == ReadOwnership::kKind)
-        return encode_group_fields(TRY(own->serve(ReadOwnership(), cancel)));
-    const auto request = TRY(decode_group_fields<CorrectOwnership>(body));
-    return encode_group_fields(TRY(own->serve(request, cancel)));
+        return encode_fields(TRY(own->serve(ReadOwnership(), cancel)));
+    const auto request = TRY(decode_fields<CorrectOwnership>(body));
+    return encode_fields(TRY(own->serve(request, cancel)));
 }
 
 std::shared_ptr<GroupLeader> GroupService::leader_in_repair(GroupId group) {

@@ -126,7 +126,7 @@ static Status stage_large_handover(AdoptKeys& request, GroupId recipient, GroupC
         bytes += each.key.size() + each.stored.size();
     if (bytes <= kMaxUnstagedBytes) return {};
 
-    const std::string encoded = encode_group_fields(std::exchange(rows.versions, {}));
+    const std::string encoded = encode_fields(std::exchange(rows.versions, {}));
     rows.chunk_prefix = handover_chunk_prefix(request.from);
     for (std::size_t offset = 0; offset < encoded.size(); offset += kChunkBytes) {
         const StageHandover chunk{request.from, request.clock.of(request.from),

@@ -32,8 +32,7 @@ static Result<std::string> describe_unfinished_repair(ClusterNode& cluster, Mvcc
 static Status await_repairs(ClusterNode& cluster, MvccStore& store, const std::set<RaftNode>& lost,
                             CancelToken& cancel, const ClusterAdministration::Progress& progress) {
     std::string reported;
-    for (Event never;;
-         (void)wait(never, Deadline::after(std::chrono::milliseconds(100)), &cancel)) {
+    for (;; (void)pause_for(std::chrono::milliseconds(100), &cancel)) {
         TRY(cancel.check());
         const std::string pending = TRY(describe_unfinished_repair(cluster, store, lost));
         if (pending.empty()) return {};

@@ -149,7 +149,8 @@ class FakeReplica final : public Replica {
   private:
     static bool stores_part(std::string_view entry) {
         ByteReader body(entry.substr(sizeof(CommandKind)));
-        const std::vector<GroupCommit::Record> records = GroupCommit::decode(body).value().records;
+        const std::vector<GroupCommit::Record> records =
+            decode_body<GroupCommit>(body).value().records;
         return !records.empty() && !records.front().value.empty();
     }
     static Status lost() { return Error(SqlState::kConnectionFailure, "leadership was lost"); }

@@ -21,15 +21,14 @@ static Result<IndexRules> read_committed_rules(MvccStore& store) {
     for (rows->seek(span.start); rows->valid(); rows->next()) {
         if (TRY(read_version_head(rows->value())).deleted) continue;
         const auto index = load_big<std::uint32_t>(rows->key().data() + span.start.size());
-        rules[index] =
-            TRY(decode_group_fields<IndexRule>(rows->value().substr(VersionHead::kBytes)));
+        rules[index] = TRY(decode_fields<IndexRule>(rows->value().substr(VersionHead::kBytes)));
     }
     TRY(rows->status());
     return rules;
 }
 
 Status write_index_rule(Transaction& transaction, std::uint32_t index, const IndexRule& rule) {
-    const std::string key = committed_rule_key(index), value = encode_group_fields(rule);
+    const std::string key = committed_rule_key(index), value = encode_fields(rule);
     RowBuffer stored;
     if (TRY(transaction.latest(key, stored)).exists() && stored.view() == value) return {};
     TRY(transaction.lock_row(key, RowLockMode::kUpdate));

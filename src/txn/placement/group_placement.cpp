@@ -49,8 +49,7 @@ static Result<bool> await_policy(CommitGroups& groups, const std::vector<KeySpan
                 have_arrived = have_arrived && directory.accepts(piece.group, policy);
         if (have_arrived) return true;
         if (deadline.passed() || groups.host().system.stopped()) return false;
-        Event never;
-        (void)wait(never, Deadline::after(kGroupWaitSlice / 10), &cancel);
+        (void)pause_for(kGroupWaitSlice / 10, &cancel);
         TRY(cancel.check());
         (void)groups.routes().refresh(cancel);
     }
@@ -65,12 +64,12 @@ static std::map<GroupId, std::set<RaftNode>> find_group_copies(CommitGroups& gro
     });
     std::vector<PeerNetwork::Request> requests;
     for (const RaftNode node : nodes)
-        requests.push_back({node, encode_group_fields(GroupMessage::kListCopies, kSystemGroup)});
+        requests.push_back({node, encode_fields(GroupMessage::kListCopies, kSystemGroup)});
     CancelToken never;
     const auto replies = groups.client().call_nodes(std::move(requests), never);
     std::map<RaftNode, std::set<GroupId>> reported;
     for (std::size_t i = 0; i < nodes.size(); ++i)
-        if (auto ids = decode_group_fields<std::set<GroupId>>(replies[i].ok() ? *replies[i] : "");
+        if (auto ids = decode_fields<std::set<GroupId>>(replies[i].ok() ? *replies[i] : "");
             ids.ok())
             reported[nodes[i]] = std::move(*ids);
     std::map<GroupId, std::set<RaftNode>> copies;
@@ -94,11 +93,11 @@ static Status await_witnesses(CommitGroups& groups, const std::vector<KeySpan>& 
             if (const GroupSpec* spec = directory.find(piece.group); spec && spec->witness != 0)
                 witnesses[piece.group] = spec->witness;
     const Deadline deadline = Deadline::after(groups.host().system.timeouts().answer);
-    for (Event never; !witnesses.empty() && !deadline.passed();) {
+    while (!witnesses.empty() && !deadline.passed()) {
         auto copies = find_group_copies(groups, directory);
         std::erase_if(witnesses,
                       [&](const auto& each) { return !copies[each.first].contains(each.second); });
-        if (!witnesses.empty()) (void)wait(never, Deadline::after(kGroupWaitSlice / 5), &cancel);
+        if (!witnesses.empty()) (void)pause_for(kGroupWaitSlice / 5, &cancel);
         TRY(cancel.check());
     }
     return {};

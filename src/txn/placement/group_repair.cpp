@@ -28,7 +28,7 @@ Status advance_group_repairs(CommitGroups& groups,
         if (repair.survivor == 0) continue;
         repaired.insert(group);
         (void)groups.client().call_nodes(
-            {{repair.survivor, encode_group_fields(GroupMessage::kTakeOver, group)}}, cancel);
+            {{repair.survivor, encode_fields(GroupMessage::kTakeOver, group)}}, cancel);
     }
     while (!repairs.empty()) {
         const std::map<GroupId, GroupOwnership> states =

@@ -91,7 +91,7 @@ class RepairPlanner {
     Status list_replicas(CancelToken& cancel) {
         std::vector<RaftNode> nodes;
         std::ranges::set_difference(members_, lost_, std::back_inserter(nodes));
-        const std::string request = encode_group_fields(ListReplicas::kKind, kSystemGroup);
+        const std::string request = encode_fields(ListReplicas::kKind, kSystemGroup);
         std::vector<PeerNetwork::Request> requests;
         for (const RaftNode node : nodes) requests.push_back({node, request});
         auto replies = groups_.client().call_nodes(std::move(requests), cancel);
@@ -109,7 +109,7 @@ class RepairPlanner {
                                            nodes[i]))
                     .hint("Start that node, or name it as lost too.");
             for (const ListReplicas::Line& line :
-                 TRY(decode_group_fields<ListReplicas::Answer>(*replies[i])))
+                 TRY(decode_fields<ListReplicas::Answer>(*replies[i])))
                 replicas_[line.group].push_back(line);
         }
         return {};

@@ -21,15 +21,15 @@ Result<ReplicaReadAnswer> read_replica(CommitGroups& groups, RaftNode node, Grou
                                        const std::optional<RowReadRequest>& read,
                                        CancelToken& cancel) {
     auto replies = groups.client().call_nodes(
-        {{node, encode_group_fields(GroupMessage::kReadReplica, group, read)}}, cancel);
-    return decode_group_fields<ReplicaReadAnswer>(TRY(std::move(replies.front())));
+        {{node, encode_fields(GroupMessage::kReadReplica, group, read)}}, cancel);
+    return decode_fields<ReplicaReadAnswer>(TRY(std::move(replies.front())));
 }
 
 }  // namespace
 
 Result<std::string> serve_replica_read(const CommitGroupsHost& host, GroupId group,
                                        std::string_view body) {
-    const auto read = TRY(decode_group_fields<std::optional<RowReadRequest>>(body));
+    const auto read = TRY(decode_fields<std::optional<RowReadRequest>>(body));
     const std::shared_ptr<RaftReplica> replica = host.find(group);
     const std::uint64_t rewrites = host.store.rewrites();
     ReplicaReadAnswer answer;
@@ -40,7 +40,7 @@ Result<std::string> serve_replica_read(const CommitGroupsHost& host, GroupId gro
         return no_rows_of_group(group);
     if (read) TRY(check_group_horizon(host.store, ownership, *read));
     if (!read) answer = {replica->applied_index(), ownership.owned, {}};
-    return encode_group_fields(answer);
+    return encode_fields(answer);
 }
 
 void UnavailableKeys::find_survivor(GroupId group, const std::set<RaftNode>& voters,

@@ -21,9 +21,7 @@ std::string key_of(char kind, std::string_view id) {
 }  // namespace
 
 std::string PreparedTransaction::head() const {
-    FieldWriter writer;
-    writer(kFormat, *this);
-    return writer.take();
+    return encode_fields(kFormat, *this);
 }
 
 Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
@@ -32,7 +30,8 @@ Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
     PreparedTransaction prepared;
     reader(format, prepared);
     if (format != kFormat || !reader.finish().ok())
-        return Error(SqlState::kDataCorrupted, "stored record of a prepared transaction is corrupt");
+        return Error(SqlState::kDataCorrupted,
+                     "stored record of a prepared transaction is corrupt");
     return prepared;
 }
 

@@ -73,10 +73,8 @@ struct CommitId {
 
     /// Returns a prefix of name() that the commits of about ten seconds share. Prefixes ascend with time.
     static std::string period_of(std::int64_t wall_micros) {
-        std::string prefix;
-        append_big(prefix,
-                   static_cast<std::uint32_t>(std::max<std::int64_t>(wall_micros, 0) / 10'000'000));
-        return prefix;
+        const std::int64_t period = std::max<std::int64_t>(wall_micros, 0) / 10'000'000;
+        return with_big_endian({}, static_cast<std::uint32_t>(period));
     }
     std::string name() const {
         std::string bytes = period_of(began.wall_micros());
@@ -348,20 +346,5 @@ struct AdoptKeys {
     RaftIndex map_index = 0;  ///< the sender's applied index in the system group
     void fields(auto& archive) { archive(from, clock, time, horizon, rows, map_index); }
 };
-
-std::string encode_group_fields(const auto&... values) {
-    FieldWriter writer;
-    writer(values...);
-    return writer.take();
-}
-
-template <class T>
-Result<T> decode_group_fields(std::string_view bytes) {
-    FieldReader reader(bytes);
-    T value;
-    reader(value);
-    TRY(reader.finish());
-    return value;
-}
 
 }  // namespace aerolith

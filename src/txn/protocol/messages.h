@@ -452,9 +452,7 @@ struct ChangePlacementRequest {
 
 template <class Request>
 std::string encode_request(const Request& request) {
-    FieldWriter writer;
-    writer(kLeaderVersion, Request::kKind, request);
-    return writer.take();
+    return encode_fields(kLeaderVersion, Request::kKind, request);
 }
 
 }  // namespace aerolith

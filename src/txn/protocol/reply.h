@@ -31,11 +31,7 @@ struct Reply {
     /// Decodes the body as an `Answer`. Fails if the body is malformed.
     template <class Answer>
     Result<Answer> as() const {
-        FieldReader reader(body);
-        Answer answer;
-        reader(answer);
-        TRY(reader.finish());
-        return answer;
+        return decode_fields<Answer>(body);
     }
 };
 

@@ -119,9 +119,7 @@ struct NodeRowStatus {
 
 template <class T>
 std::string encode_rows_message(const T& message) {
-    FieldWriter writer;
-    writer(kRowsVersion, message);
-    return writer.take();
+    return encode_fields(kRowsVersion, message);
 }
 
 template <class T>

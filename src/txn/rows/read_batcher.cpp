@@ -23,7 +23,7 @@ struct TransparentHash : std::hash<std::string_view> {
 
 /// Returns the key under which the first page of `scan` is cached.
 std::string page_name(const SpanRead& scan) {
-    return encode_group_fields(scan.reverse, scan.span.start, scan.span.end);
+    return encode_fields(scan.reverse, scan.span.start, scan.span.end);
 }
 
 /// Caches for a short time which groups the local store can answer for.

@@ -106,44 +106,26 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     return take(from, request, cancel);
 }
 
+template <class Request, class... Others>
+std::string LeaderTerm::dispatch(RaftNode from, LeaderRequest kind, FieldReader& reader,
+                                 CancelToken& cancel) {
+    if (kind == Request::kKind) return run<Request>(from, reader, cancel);
+    if constexpr (sizeof...(Others) > 0) return dispatch<Others...>(from, kind, reader, cancel);
+    return failure(FieldReader::corrupt());
+}
+
 std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& reader,
                                CancelToken& cancel) {
-    using Handler = std::string (LeaderTerm::*)(RaftNode, FieldReader&, CancelToken&);
-    // kRelease and kRecall are one-way messages; see LeaderService::received().
-    static constexpr std::pair<LeaderRequest, Handler> kHandlers[] = {
-        {LeaderRequest::kRegister, &LeaderTerm::run<RegisterRequest>},
-        {LeaderRequest::kAcquire, &LeaderTerm::run<AcquireRequest>},
-        {LeaderRequest::kAcquireRows, &LeaderTerm::run<AcquireRowsRequest>},
-        {LeaderRequest::kAcquireAll, &LeaderTerm::run<AcquireAllRequest>},
-        {LeaderRequest::kReleaseAdvisory, &LeaderTerm::run<ReleaseAdvisoryRequest>},
-        {LeaderRequest::kSettle, &LeaderTerm::run<SettleRequest>},
-        {LeaderRequest::kListLocks, &LeaderTerm::run<ListLocksRequest>},
-        {LeaderRequest::kCheckDeadlock, &LeaderTerm::run<CheckDeadlockRequest>},
-        {LeaderRequest::kBlockers, &LeaderTerm::run<BlockersRequest>},
-        {LeaderRequest::kSnapshot, &LeaderTerm::run<SnapshotRequest>},
-        {LeaderRequest::kStage, &LeaderTerm::run<StageRequest>},
-        {LeaderRequest::kCommit, &LeaderTerm::run<CommitMessage>},
-        {LeaderRequest::kAbandon, &LeaderTerm::run<AbandonRequest>},
-        {LeaderRequest::kClose, &LeaderTerm::run<CloseRequest>},
-        {LeaderRequest::kBeginSerializable, &LeaderTerm::run<BeginSerializableRequest>},
-        {LeaderRequest::kBeginSsi, &LeaderTerm::run<BeginSsiRequest>},
-        {LeaderRequest::kSsiStep, &LeaderTerm::run<SsiStepRequest>},
-        {LeaderRequest::kTakeValues, &LeaderTerm::run<TakeValuesRequest>},
-        {LeaderRequest::kSetSequence, &LeaderTerm::run<SetSequenceRequest>},
-        {LeaderRequest::kSequenceState, &LeaderTerm::run<SequenceStateRequest>},
-        {LeaderRequest::kDropSequence, &LeaderTerm::run<DropSequenceRequest>},
-        {LeaderRequest::kPlaceShards, &LeaderTerm::run<PlaceShardsRequest>},
-        {LeaderRequest::kChangePlacement, &LeaderTerm::run<ChangePlacementRequest>},
-        {LeaderRequest::kNewestTimestamp, &LeaderTerm::run<NewestTimestampRequest>},
-        {LeaderRequest::kIssueTimestamps, &LeaderTerm::run<IssueTimestampsRequest>},
-        {LeaderRequest::kAllocateXid, &LeaderTerm::run<AllocateXidRequest>},
-        {LeaderRequest::kXidSnapshot, &LeaderTerm::run<XidSnapshotRequest>},
-        {LeaderRequest::kXidState, &LeaderTerm::run<XidStateRequest>},
-    };
     if (ended_.load()) return stale();
-    for (const auto& [served, handler] : kHandlers)
-        if (served == kind) return (this->*handler)(from, reader, cancel);
-    return failure(FieldReader::corrupt());
+    // kRelease and kRecall are one-way messages; see LeaderService::received().
+    return dispatch<RegisterRequest, AcquireRequest, AcquireRowsRequest, AcquireAllRequest,
+                    ReleaseAdvisoryRequest, SettleRequest, ListLocksRequest, CheckDeadlockRequest,
+                    BlockersRequest, SnapshotRequest, StageRequest, CommitMessage, AbandonRequest,
+                    CloseRequest, BeginSerializableRequest, BeginSsiRequest, SsiStepRequest,
+                    TakeValuesRequest, SetSequenceRequest, SequenceStateRequest,
+                    DropSequenceRequest, PlaceShardsRequest, ChangePlacementRequest,
+                    NewestTimestampRequest, IssueTimestampsRequest, AllocateXidRequest,
+                    XidSnapshotRequest, XidStateRequest>(from, kind, reader, cancel);
 }
 
 bool LeaderTerm::has_registered(RaftNode node) {

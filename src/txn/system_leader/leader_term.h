@@ -87,23 +87,26 @@ class LeaderTerm {
   private:
     LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp recovered);
 
+    /// Runs the request whose kKind is `kind`.
+    template <class Request, class... Others>
+    std::string dispatch(RaftNode from, LeaderRequest kind, FieldReader& reader,
+                         CancelToken& cancel);
     template <class Request>
     std::string run(RaftNode from, FieldReader& reader, CancelToken& cancel);
     bool is_registered(RaftNode node, std::uint64_t incarnation);
 
     std::string done(const auto&... answer) {
-        const std::string body = encode_group_fields(answer...);
+        const std::string body = encode_fields(answer...);
         return encode_reply(Verdict::kDone, parts_.replica.visible(), body);
     }
     std::string failure(const Error& error);
     std::string stale();
-    /// Runs `work` with the session's `busy` mutex held, and returns the encoded reply.
-    std::string for_session(RaftNode from, const SessionHead& head,
-                            const std::function<std::string(LeaderSession&)>& work);
-    std::string for_session_or(
+    /// Runs `work` with the session's `busy` mutex held, and returns the encoded reply. `known` may supply the reply
+    /// to a repeated request instead.
+    std::string for_session(
         RaftNode from, const SessionHead& head,
-        const std::function<std::optional<std::string>(LeaderSession&)>& known,
-        const std::function<std::string(LeaderSession&)>& work);
+        const std::function<std::string(LeaderSession&)>& work,
+        const std::function<std::optional<std::string>(LeaderSession&)>& known = {});
 
     std::string take(RaftNode from, const RegisterRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AcquireRequest& request, CancelToken& cancel);

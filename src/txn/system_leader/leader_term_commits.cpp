@@ -27,8 +27,7 @@ std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
         if (parts_.source.holds_lease(term_) || parts_.source.is_followed_since(term_, asked))
             return visible;
         if (ended_.load() || deadline.passed() || cancel.is_cancelled()) return std::nullopt;
-        Event nothing;
-        (void)wait(nothing, Deadline::after(kLookAgain), &cancel);
+        (void)pause_for(kLookAgain, &cancel);
     }
 }
 
@@ -43,13 +42,13 @@ std::string LeaderTerm::take(RaftNode from, const SnapshotRequest&, CancelToken&
 }
 
 std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, CancelToken& cancel) {
-    return for_session_or(
+    return for_session(
         from, request.session,
+        [&](LeaderSession& session) { return commit(from, session, request, cancel); },
         [&](LeaderSession& session) -> std::optional<std::string> {
             if (session.commit_number != request.number) return {};
             return session.commit_answer ? *session.commit_answer : stale();
-        },
-        [&](LeaderSession& session) { return commit(from, session, request, cancel); });
+        });
 }
 
 std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelToken& cancel) {
@@ -97,8 +96,7 @@ Result<std::string> LeaderTerm::entry_with_parts(RaftNode from, const LeaderSess
             .staged = {LoggedParts::Step::kAnnounce, command.staged.parts}};
         const std::string first = command.staged.stored(kSystemGroup).front().name;
         const bool is_announced = replica_.propose_and_wait(encode_entry(announcement), go_on).ok();
-        for (Event never; is_announced && replica_.is_preparing(first) && go_on();)
-            (void)wait(never, Deadline::after(kLookAgain));
+        while (is_announced && replica_.is_preparing(first) && go_on()) (void)pause_for(kLookAgain);
     }
     if (ended_) return no_leader_error();
     TRY(cancel.check());

@@ -9,16 +9,9 @@
 
 namespace aerolith {
 
-std::string LeaderTerm::for_session(RaftNode from, const SessionHead& head,
-                                    const std::function<std::string(LeaderSession&)>& work) {
-    return for_session_or(
-        from, head, [](LeaderSession&) { return std::optional<std::string>(); }, work);
-}
-
-std::string LeaderTerm::for_session_or(
-    RaftNode from, const SessionHead& head,
-    const std::function<std::optional<std::string>(LeaderSession&)>& known,
-    const std::function<std::string(LeaderSession&)>& work) {
+std::string LeaderTerm::for_session(
+    RaftNode from, const SessionHead& head, const std::function<std::string(LeaderSession&)>& work,
+    const std::function<std::optional<std::string>(LeaderSession&)>& known) {
     for (;;) {
         LeaderSessionPtr session = sessions_.find_or_create(from, head);
         std::lock_guard busy(session->busy);
@@ -27,7 +20,7 @@ std::string LeaderTerm::for_session_or(
         // without a log entry, so that the node could register the same locks with the next leader.
         if (ended_.load() || head.sequence < session->last_sequence) return stale();
         session->last_sequence = head.sequence;
-        if (std::optional<std::string> answer = known(*session)) return std::move(*answer);
+        if (auto answer = known ? known(*session) : std::nullopt) return std::move(*answer);
         if (session->is_expired) {
             sessions_.drop(from, *session);
             continue;
@@ -136,12 +129,13 @@ std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& reques
             return done();
         return std::nullopt;
     };
-    return for_session_or(from, request.session, answer_retry, [&](LeaderSession& session) {
+    auto release_lock = [&](LeaderSession& session) {
         if (locks_.release_advisory(session.owner, request.lock.tag(), request.lock.mode))
             --session.session_held;
         session.last_advisory_change = {request.lock, 0};
         return done();
-    });
+    };
+    return for_session(from, request.session, release_lock, answer_retry);
 }
 
 // A busy session can be skipped, because its running request carries the same release. Sessions of older terms no

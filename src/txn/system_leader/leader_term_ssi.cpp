@@ -37,7 +37,7 @@ std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, Canc
 }
 
 Timestamp LeaderTerm::certify(std::string_view encoded) {
-    const Result<Certification> request = decode_group_fields<Certification>(encoded);
+    const Result<Certification> request = decode_fields<Certification>(encoded);
     const LeaderSessionPtr session =
         request.ok() ? sessions_.find(request->gateway, request->session) : nullptr;
     // A late request can find its session in a lock wait, and other commits wait for the same reply.

@@ -63,8 +63,7 @@ std::string LeaderTerm::read_xids(Timestamp at, CancelToken& cancel,
     // A later commit can become visible before the failure of an earlier one is reported.
     while (!xids_.is_decided_through(at)) {
         if (ended_.load() || cancel.is_cancelled()) return stale();
-        Event nothing;
-        (void)wait(nothing, Deadline::after(std::chrono::milliseconds(1)), &cancel);
+        (void)pause_for(std::chrono::milliseconds(1), &cancel);
     }
     // An ID that has committed after `at` was still running then, and only its record shows that to a new leader.
     if (!read_committed_xids(xids_.newest_snapshot(), Deadline::after(4 * kGroupWaitSlice), cancel)

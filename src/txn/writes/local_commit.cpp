@@ -10,8 +10,7 @@ namespace aerolith {
 
 static Status apply_local_writes(std::string_view writes, Timestamp commit, MvccStore& store) {
     // A replica holds the mutex throughout a large commit, and other sessions need this thread.
-    for (Event never; !store.apply_mutex().try_lock();)
-        (void)wait(never, Deadline::after(std::chrono::microseconds(200)));
+    while (!store.apply_mutex().try_lock()) (void)pause_for(std::chrono::microseconds(200));
     const std::lock_guard lock(store.apply_mutex(), std::adopt_lock);
     ApplyBatch batch(store, false);
     TRY(for_each_write(writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {

@@ -139,7 +139,7 @@ class GuardScripts {
         cluster_.must(kLeaderB, [this](Transaction& transaction) -> Status {
             RequestGroupVote refusal;
             refusal.id =
-                TRY(decode_group_fields<RequestGroupVote>(delayed_.substr(1 + sizeof(GroupId)))).id;
+                TRY(decode_fields<RequestGroupVote>(delayed_.substr(1 + sizeof(GroupId)))).id;
             TRY(cluster_.at(kLeaderB).cluster().groups().leader(kGroupB)->serve(
                 refusal, transaction.session().cancel()));
             return {};

@@ -35,7 +35,7 @@ std::string with_timestamp(std::string entry, Timestamp commit) {
     std::string_view inner = without_origin(entry).value();
     ByteReader reader(inner);
     if (reader.get<CommandKind>().value() == CommitParts::kId)
-        inner = CommitParts::decode(reader).value().inner;
+        inner = decode_body<CommitParts>(reader).value().inner;
     WriteTransactionBuilder::set_timestamp(entry, commit, entry.size() - inner.size());
     return entry;
 }

@@ -16,7 +16,7 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
         return honest_.called(from, *altered, cancel);
     if (kind == FinishCommit::kKind &&
         (lie_ == GroupLie::kFalseResolve || lie_ == GroupLie::kLowTimestamp)) {
-        const ResolveCommit outcome = TRY(decode_group_fields<FinishCommit>(reader.rest())).outcome;
+        const ResolveCommit outcome = TRY(decode_fields<FinishCommit>(reader.rest())).outcome;
         if (outcome.commit) TRY(honest_.groups().host().system.reach(*outcome.commit, cancel));
         forge_outcome(group, outcome.id);
     }
@@ -30,33 +30,33 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
 
 std::optional<std::string> LyingMember::invent_reply(GroupMessage kind, GroupId group) {
     if (lie_ == GroupLie::kFalseVote && kind == PrepareShare::kKind && tells_())
-        return encode_group_fields(GroupVote{GroupVote::Kind::kAccepted, {}});
+        return encode_fields(GroupVote{GroupVote::Kind::kAccepted, {}});
     if (lie_ == GroupLie::kFalseVote && kind == CheckShare::kKind && tells_())
-        return encode_group_fields(
+        return encode_fields(
             CheckShare::Answer{CheckShare::Answer::State::kValid,
                                honest_.groups().host().find(group)->applied_index(),
                                {}});
     if (lie_ == GroupLie::kFalseRows && kind == ReadAtMember::kKind && tells_())
-        return encode_group_fields(ReadAtMember::Answer());
+        return encode_fields(ReadAtMember::Answer());
     const bool confirms =
         kind == AdoptKeys::kKind || kind == ConfirmAdoption::kKind || kind == ConfirmRelease::kKind;
-    if (lie_ == GroupLie::kFalseHandover && confirms && tells_()) return encode_group_fields(true);
+    if (lie_ == GroupLie::kFalseHandover && confirms && tells_()) return encode_fields(true);
     return std::nullopt;
 }
 
 std::optional<std::string> LyingMember::alter_request(GroupMessage kind, GroupId group,
                                                       std::string_view body) {
     if (lie_ == GroupLie::kFalseVote && kind == PrepareShare::kKind && tells_()) {
-        PrepareShare request = decode_group_fields<PrepareShare>(body).value();
+        PrepareShare request = decode_fields<PrepareShare>(body).value();
         request.vote.share->writes.clear();
         request.vote.share->parts.clear();
-        return encode_group_fields(kind, group, request);
+        return encode_fields(kind, group, request);
     }
     if (lie_ != GroupLie::kGrantRows || kind != LockKeys::kKind || !tells_()) return std::nullopt;
     // A lock with another name conflicts with nothing.
-    LockKeys request = decode_group_fields<LockKeys>(body).value();
-    for (KeyLock& lock : request.locks) lock.key += encode_group_fields(request.transaction);
-    return encode_group_fields(kind, group, request);
+    LockKeys request = decode_fields<LockKeys>(body).value();
+    for (KeyLock& lock : request.locks) lock.key += encode_fields(request.transaction);
+    return encode_fields(kind, group, request);
 }
 
 void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
