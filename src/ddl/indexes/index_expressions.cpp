@@ -14,7 +14,7 @@
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
 #include "ddl/utility_binder.h"
-#include "functions/misc/domain_value.h"
+#include "functions/misc/planned_calls.h"
 #include "functions/text/collation_key.h"
 #include "planner/bind/expr/column_names.h"
 #include "planner/bind/stored/key_rules.h"

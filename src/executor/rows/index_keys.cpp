@@ -4,7 +4,7 @@
 
 #include "catalog/key_forms.h"
 #include "executor/rows/bound_index_cache.h"
-#include "functions/misc/domain_value.h"
+#include "functions/misc/planned_calls.h"
 #include "planner/bind/binder.h"
 #include "planner/logical/operator_order.h"
 #include "planner/physical/parallel_safety.h"

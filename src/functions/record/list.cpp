@@ -3,7 +3,7 @@
 #include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/to_json.h"
-#include "functions/misc/order_key.h"
+#include "functions/misc/planned_calls.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/text/collation.h"

@@ -1,7 +1,7 @@
 #include "planner/bind/coerce.h"
 
 #include "common/qualified_name.h"
-#include "functions/misc/domain_value.h"
+#include "functions/misc/planned_calls.h"
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/parent_row.h"

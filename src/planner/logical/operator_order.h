@@ -1,6 +1,6 @@
 #pragma once
 
-#include "functions/misc/order_key.h"
+#include "functions/misc/planned_calls.h"
 #include "planner/logical/expr.h"
 #include "types/range/user_order.h"
 

@@ -2,7 +2,7 @@
 
 #include "catalog/system_columns.h"
 #include "common/scoped_value.h"
-#include "functions/misc/next_identity.h"
+#include "functions/misc/planned_calls.h"
 #include "functions/registry.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"

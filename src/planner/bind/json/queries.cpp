@@ -2,7 +2,7 @@
 #include "functions/json/path/mutability.h"
 #include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
-#include "functions/misc/domain_value.h"
+#include "functions/misc/planned_calls.h"
 #include "functions/registry.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/type_info.h"

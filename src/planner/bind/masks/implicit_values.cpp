@@ -3,7 +3,7 @@
 #include "catalog/languages.h"
 #include "catalog/routine.h"
 #include "catalog/trigger_types.h"
-#include "functions/misc/domain_value.h"
+#include "functions/misc/planned_calls.h"
 #include "functions/registry.h"
 #include "parser/plpgsql/plpgsql.h"
 #include "planner/bind/change/target.h"

@@ -2,8 +2,17 @@
 
 #include "common/oid.h"
 
-// The internal functions of ORDER BY ... USING, which the executor implements. SQL cannot call them.
+// The OIDs of the functions whose calls the binder adds to a plan.
 namespace aerolith {
+
+/// OID of aerolith.domain_value(value, domain), which returns the value after checking the domain's constraints.
+inline constexpr Oid kDomainValueFunction = 13960;
+
+/// OID of the variant of nextval() that the default of an identity column calls. It takes an argument of type
+/// `internal`, so it cannot be called from SQL.
+inline constexpr Oid kNextIdentityFunction = 15906;
+
+// The internal functions of ORDER BY ... USING, which the executor implements. SQL cannot call them.
 
 /// aerolith_order_key(value, precedes) returns bytes that sort as the condition `precedes` orders the values. Only the
 /// keys of one evaluator are comparable, so the function is volatile.
