@@ -48,6 +48,8 @@ struct ColumnGroupStatistics {
         std::uint8_t subset = 0;
         std::uint8_t dependent = 0;  // one column, for a dependency
         double value = 0;
+
+        void fields(auto& archive) { archive(subset, dependent, value); }
     };
 
     /// The attnums of the columns, followed by elements of `expression_numbers`.
