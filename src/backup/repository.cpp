@@ -191,9 +191,7 @@ Result<std::string> Repository::unpack(std::string_view packed, const std::strin
 }
 
 Status Repository::write_record(const std::string& file, const auto& record) const {
-    FieldWriter writer;
-    writer(record);
-    std::string bytes = TRY(pack(writer.take(), file));
+    std::string bytes = TRY(pack(encode_fields(record), file));
     const std::string checksum = sha256(bytes);
     bytes += checksum;
     if (key_) std::ranges::copy(key_->sign(file + checksum), std::back_inserter(bytes));

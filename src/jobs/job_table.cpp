@@ -57,9 +57,7 @@ Status JobTable::change(Transaction& transaction, std::uint64_t number, const Ch
     const bool was_there = job.has_value();
     TRY(change(job));
     if (!job) return was_there ? transaction.erase(key_of(number)) : Status();
-    FieldWriter writer;
-    writer(kFormat, *job);
-    return transaction.put(key_of(number), writer.take(), PutKind::kReplace);
+    return transaction.put(key_of(number), encode_fields(kFormat, *job), PutKind::kReplace);
 }
 
 Status JobTable::change(std::uint64_t number, const Change& how, CancelToken* cancel) const {

@@ -22,13 +22,6 @@ Result<Request> read_request(FieldReader& reader) {
     return request;
 }
 
-template <class Answer>
-std::string encode_answer(const Answer& answer) {
-    FieldWriter writer;
-    writer(answer);
-    return writer.take();
-}
-
 }  // namespace
 
 /// Registers a running request, so that the service waits for it before stopping.
@@ -191,7 +184,7 @@ Result<std::string> FragmentService::answer_rows(const Key& key, const FragmentR
                                                  Result<PartRows> rows) {
     if (!rows.ok()) return rows.take_error();
     if (run.has_one_part && rows->last) close([&](const Key& of) { return of == key; });
-    return encode_answer(*rows);
+    return encode_fields(*rows);
 }
 
 Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
@@ -218,16 +211,16 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
         case FragmentRequest::kFetchPartition: {
             auto request = TRY(read_request<FetchPartition>(reader));
             const auto rows = TRY(exchange_rows(request.owner, request.fragment));
-            return encode_answer(TRY(rows->read(request)));
+            return encode_fields(TRY(rows->read(request)));
         }
         case FragmentRequest::kFetchKeys: {
             auto request = TRY(read_request<FetchKeys>(reader));
             const RunPtr run = TRY(find(from, request.fragment));
-            return encode_answer(FetchKeysResponse{run->exchange_rows()->keys().encode()});
+            return encode_fields(FetchKeysResponse{run->exchange_rows()->keys().encode()});
         }
         case FragmentRequest::kSearchVectors: {
             const auto request = TRY(read_request<SearchVectors>(reader));
-            return encode_answer(TRY(serve_vector_search(request, *host_, cancel)));
+            return encode_fields(TRY(serve_vector_search(request, *host_, cancel)));
         }
         default:
             return Error(SqlState::kProtocolViolation,

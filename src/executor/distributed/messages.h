@@ -180,9 +180,7 @@ struct PartRows {
 
 template <class Request>
 std::string encode_fragment_request(const Request& request) {
-    FieldWriter writer;
-    writer(kFragmentVersion, Request::kKind, request);
-    return writer.take();
+    return encode_fields(kFragmentVersion, Request::kKind, request);
 }
 
 }  // namespace aerolith

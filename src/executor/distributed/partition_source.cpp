@@ -26,11 +26,7 @@ Result<Answer> call(RaftNode node, const Request& request, ExecContext& context)
     const std::string bytes = TRY(context.node.cluster->network().call(
         node, PeerService::kFragments, encode_fragment_request(request), Deadline::never(),
         &context.transaction.session().cancel()));
-    FieldReader reader(bytes);
-    Answer answer;
-    reader(answer);
-    TRY(reader.finish());
-    return answer;
+    return decode_fields<Answer>(bytes);
 }
 
 Result<PartitionRows> ask(RaftNode node, const FetchPartition& request, ExecContext& context) {

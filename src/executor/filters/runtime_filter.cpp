@@ -91,10 +91,8 @@ Result<RuntimeFilter> RuntimeFilter::decode(std::string_view bytes) {
 }
 
 std::string RuntimeFilter::encode() const {
-    FieldWriter writer;
-    writer(min_key_, max_key_, is_exact_,
-           std::string(reinterpret_cast<const char*>(words_.data()), bytes()));
-    return writer.take();
+    return encode_fields(min_key_, max_key_, is_exact_,
+                         std::string(reinterpret_cast<const char*>(words_.data()), bytes()));
 }
 
 SelectionPtr RuntimeFilter::matching(const Vector& values, std::size_t rows) const {

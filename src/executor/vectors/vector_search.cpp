@@ -33,19 +33,15 @@ Result<MaybeNear> search_other_nodes(const SearchVectors& request,
         return MaybeNear();
     // The first search reads the index. The network itself detects a node that has failed.
     constexpr std::chrono::minutes kTimeout{10};
-    FieldWriter writer;
-    writer(kFragmentVersion, FragmentRequest::kSearchVectors, request);
-    const std::string message = writer.take();
+    const std::string message =
+        encode_fields(kFragmentVersion, FragmentRequest::kSearchVectors, request);
     CancelToken& cancel = context.transaction.session().cancel();
     for (const RaftNode node : holders) {
         const Result<std::string> answer = context.node.cluster->network().call(
             node, PeerService::kFragments, message, Deadline::after(kTimeout), &cancel);
         TRY(cancel.check());
         if (!answer.ok()) continue;
-        FieldReader reader(*answer);
-        SearchVectorsResponse response;
-        reader(response);
-        TRY(reader.finish());
+        SearchVectorsResponse response = TRY(decode_fields<SearchVectorsResponse>(*answer));
         if (response.nearest) return std::move(response.nearest);
     }
     return MaybeNear();

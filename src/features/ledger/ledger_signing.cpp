@@ -142,9 +142,8 @@ Result<std::string> request_ledger_signature(RaftNode voter, const LedgerCheckpo
 Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next,
                                               const CheckpointTask& task) {
     std::string text = next.line(), refusals;
-    FieldWriter writer;
-    writer(task.database, task.node.storage->transactions().visible(), text);
-    const std::string request = writer.take();
+    const std::string request =
+        encode_fields(task.database, task.node.storage->transactions().visible(), text);
     ClusterNode* cluster = task.node.storage->cluster();
     if (!cluster) return text + '\n' + TRY(sign_ledger_checkpoint(request, task.node));
     const RaftConfiguration members = cluster->replica().status().configuration;

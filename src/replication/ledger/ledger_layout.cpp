@@ -46,9 +46,7 @@ Result<UnsealedTransaction> UnsealedTransaction::decode(std::string_view key,
 }
 
 std::string UnsealedTransaction::encode() const {
-    FieldWriter writer;
-    writer(head, next_chunk, carried);
-    return writer.take();
+    return encode_fields(head, next_chunk, carried);
 }
 
 void UnsealedTransaction::salt(LedgerEntry& entry, std::string& body) const {
