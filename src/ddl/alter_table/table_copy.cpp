@@ -8,6 +8,7 @@
 #include "executor/rows/table_format.h"
 #include "runtime/clock.h"
 #include "runtime/failpoint.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 
@@ -46,7 +47,8 @@ TableCopy::TableCopy(const RelationPtr& from, const RelationPtr& to, const NewVa
       places_(places),
       context_(context),
       job_(job),
-      side_(context),
+      slot_(context.storage().transactions().attach_session(context.eval().backend_pid(),
+                                                            &context.cancel_token())),
       position_(std::move(from_position)) {
     if (position_.key.empty()) position_.key = index_prefix(from->storage);
     set_estimated_row_total(*from, context.catalog(), context.storage(), context.cancel_token(),
@@ -87,10 +89,16 @@ Status TableCopy::resume() {
 }
 
 Status TableCopy::write(const std::function<Status(ExecContext&)>& work) {
-    return side_.run([&](ExecContext& exec) -> Status {
-        TRY(work(exec));
-        return job_.guard(exec.transaction);
-    });
+    const std::unique_ptr<Transaction> transaction =
+        context_.storage().transactions().begin(*slot_);
+    const Snapshot snapshot = TRY(transaction->begin_statement());
+    const std::unique_ptr<ExecContext> own = context_.make_exec_context();
+    ExecContext exec{*transaction, snapshot, context_.eval(), own->temp, {context_.row_ids()}};
+    exec.session.catalog = own->session.catalog;
+    exec.node.cluster = own->node.cluster;
+    TRY(work(exec));
+    TRY(job_.guard(exec.transaction));
+    return transaction->commit();
 }
 
 Status TableCopy::copy_time_slice(const std::function<Status(const Position&)>& reached) {

@@ -2,9 +2,11 @@
 
 #include "ddl/alter_table/altered_rows.h"
 #include "ddl/alter_table/change_journal.h"
-#include "ddl/autonomous_transactions.h"
+#include "ddl/statement_context.h"
+#include "executor/context.h"
 #include "executor/rows/table_writer.h"
 #include "jobs/durable_job.h"
+#include "txn/session_slot.h"
 
 namespace aerolith {
 
@@ -52,6 +54,8 @@ class TableCopy {
 
     Result<std::size_t> read_changes(const std::optional<Snapshot>& since,
                                      const std::function<Status(const Keys&)>& each);
+    /// Runs `work` in an autonomous transaction and commits it if `work` succeeds. The statement's own transaction keeps
+    /// its locks and snapshot meanwhile.
     Status write(const std::function<Status(ExecContext&)>& work);
     Status copy_next(ScanCursor& rows);
     /// Converts `rows` and inserts them into the copy.
@@ -66,7 +70,7 @@ class TableCopy {
     StatementContext& context_;
     const Oid caller_ = context_.current_role();  // the role that wrote USING and the new defaults
     DurableJob& job_;
-    AutonomousTransactions side_;
+    std::unique_ptr<SessionSlot> slot_;  // of the transactions of write()
     std::unique_ptr<AlteredRows> rows_;
     Position position_;
     bool has_all_rows_ = false;
