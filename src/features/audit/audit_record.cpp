@@ -1,14 +1,50 @@
 #include "features/audit/audit_record.h"
 
 #include "common/clip_text.h"
+#include "common/name_list.h"
 #include "executor/rows/ledger_capture.h"
 #include "runtime/clock.h"
+#include "session/settings/settings.h"
 #include "txn/transaction_manager.h"
 #include "types/datetime/epoch.h"
 #include "types/text/utf8.h"
 #include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+constexpr std::string_view kAuditClassNames[] = {"READ", "WRITE",    "FUNCTION", "ROLE",   "DDL",
+                                                 "MISC", "MISC_SET", "LOGIN",    "DENIAL", "AUDIT"};
+
+std::optional<unsigned> audit_class_bits(std::string_view word) {
+    constexpr auto kSelectable = static_cast<unsigned>(AuditClass::kDenial);
+    if (same_setting_word(word, "none")) return 0;
+    if (same_setting_word(word, "all")) return (1u << kSelectable) - 1;
+    const unsigned implied = same_setting_word(word, "misc") ? *audit_class_bits("misc_set") : 0;
+    for (unsigned bit = 0; bit < kSelectable; ++bit)
+        if (same_setting_word(word, kAuditClassNames[bit])) return 1u << bit | implied;
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::string_view audit_class_name(AuditClass kind) {
+    return kAuditClassNames[static_cast<std::size_t>(kind)];
+}
+
+Result<AuditClasses> AuditClasses::parse(std::string_view list) {
+    AuditClasses classes;
+    for (const std::string_view word : split_names(list)) {
+        const bool subtracts = word.starts_with('-');
+        const std::optional<unsigned> bits = audit_class_bits(word.substr(subtracts ? 1 : 0));
+        if (!bits)
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid value for parameter \"pgaudit.log\": \"{}\"", list)
+                .detail(fmt::format("Unrecognized key word: \"{}\".", word));
+        classes.bits_ = subtracts ? classes.bits_ & ~*bits : classes.bits_ | *bits;
+    }
+    return classes;
+}
 
 Status append_audit_record(const AuditRecord& record, Transaction& transaction) {
     const auto number = [](auto value) { return value ? std::to_string(value) : std::string(); };

@@ -1,15 +1,41 @@
 #pragma once
 
+#include <set>
+
 #include "executor/context.h"
 #include "features/logical_decoding/output/output_plugin.h"
-#include "features/logical_decoding/sender/mask_guard.h"
 #include "replication/stream/change_stream.h"
 #include "replication/stream/past_types.h"
 
 namespace aerolith {
 
+class SessionContext;
 class SessionFeatures;
 class SessionTransaction;
+
+/// Forwards a plugin's output, but fails with 42501 for the rows of a table that has masks for the session's role. A
+/// table that the plugin omits, such as one outside the publication, does not stop the stream.
+class MaskGuard final : public OutputSink {
+  public:
+    MaskGuard(SessionContext& session, OutputSink& sink) : session_(session), sink_(sink) {}
+
+    /// Loads the current masks if the catalog has changed. Must precede each pass().
+    Status refresh();
+    /// Calls plugin.change(). The session's catalog must be that of the change.
+    Status pass(OutputPlugin& plugin, const StreamTransaction& transaction,
+                const StreamChange& change);
+    Status write(const OutputMessage& message) override;
+
+  private:
+    Status check(const RelationPtr& written);
+
+    SessionContext& session_;
+    OutputSink& sink_;
+    const StreamChange* change_ = nullptr;
+    std::uint64_t generation_ = 0;
+    CatalogPtr newest_;
+    std::set<RelationPtr> allowed_;  // by `newest_`
+};
 
 /// Passes the transactions of a slot through its output plugin. Must not be used after an error.
 class SlotDecoder {
