@@ -1,8 +1,9 @@
 // Functions that query a system table or view as the current role. In PostgreSQL most of these views are defined by
 // the functions, and tools call either.
+#include <algorithm>
+
 #include "functions/eval_context.h"
 #include "functions/families.h"
-#include "functions/function_name.h"
 #include "functions/set/value_rows.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -10,6 +11,13 @@
 
 namespace aerolith {
 namespace {
+
+/// A function's name as a template argument.
+template <std::size_t n>
+struct FunctionName {
+    constexpr FunctionName(const char (&text)[n]) { std::copy_n(text, n, value); }
+    char value[n];
+};
 
 using ViewColumns = std::vector<std::pair<std::string_view, Oid>>;
 

@@ -1,11 +1,111 @@
+#include <array>
+#include <optional>
+
+#include "common/stop_point.h"
 #include "functions/families.h"
-#include "functions/json/path/equality_matcher.h"
+#include "functions/json/key_index.h"
+#include "functions/json/path/compiled_path.h"
 #include "functions/json/path/path_calls.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
 namespace aerolith {
 namespace {
+
+/// Fast path for a lax jsonpath that only tests whether a chain of keys leads to a given string or number, such as
+/// `$.a[*] ? (@.b == 1)` or `$.a[*].b == 1`. Most indexable paths have this form. Each lax step unwraps one array
+/// level, so arrays can be searched transparently unless they are directly nested. Several times faster than
+/// PathEvaluator.
+class PathEqualityMatcher {
+  public:
+    /// kFilter is a path of the form `$.a ? (@.b == 1)`; kCondition is one of the form `$.a.b == 1`.
+    enum class Form : std::uint8_t { kFilter, kCondition };
+    /// Whether the document has the value. kUnsure is returned for nested arrays and for values of another JSON type;
+    /// the caller must then use PathEvaluator.
+    enum class Answer : std::uint8_t { kAbsent, kThere, kUnsure };
+
+    /// Returns a matcher for `path`, or nullopt if the path is not a lax equality test of the given form. `path` must
+    /// outlive the result.
+    static std::optional<PathEqualityMatcher> of(const CompiledPath& path, Form form);
+
+    Answer look_in(JsonbView document) { return look_in(document, keys_.data()); }
+
+  private:
+    struct Key {
+        std::string_view text;
+        std::uint32_t last_place = 0;
+    };
+    static constexpr std::size_t kMaxKeys = 8;
+
+    /// Collects the key steps starting at `step`. Returns the first step that is neither a key nor [*], or that exceeds
+    /// kMaxKeys; returns 0 at the end of the path.
+    std::uint32_t take_keys(const CompiledPath& path, std::uint32_t step);
+    Answer look_in(JsonbView item, Key* key);
+    Answer compare(JsonbView item) const;
+
+    std::array<Key, kMaxKeys> keys_;
+    std::size_t key_count_ = 0;
+    JsonbView value_{{}};
+};
+
+std::optional<PathEqualityMatcher> PathEqualityMatcher::of(const CompiledPath& path, Form form) {
+    using enum JsonPathKind;
+    if (!path.lax) return std::nullopt;
+    PathEqualityMatcher sought;
+    const PathStep* test = &path.steps[path.root];
+    if (form == Form::kFilter) {
+        const std::uint32_t last = test->kind == kRoot ? sought.take_keys(path, test->next) : 0;
+        if (!last || path.steps[last].kind != kFilter || path.steps[last].next) return std::nullopt;
+        test = &path.steps[path.steps[last].left];
+    }
+    if (test->kind != kEqual || test->next) return std::nullopt;
+    const PathStep &items = path.steps[test->left], &constant = path.steps[test->right];
+    if ((constant.kind != kString && constant.kind != kNumber) || constant.next ||
+        items.kind != (form == Form::kFilter ? kCurrent : kRoot) ||
+        sought.take_keys(path, items.next) != 0)
+        return std::nullopt;
+    sought.value_ = JsonbView(constant.literal);
+    return sought;
+}
+
+std::uint32_t PathEqualityMatcher::take_keys(const CompiledPath& path, std::uint32_t step) {
+    for (; step; step = path.steps[step].next) {
+        const JsonPathKind kind = path.steps[step].kind;
+        if (kind == JsonPathKind::kKey && key_count_ < kMaxKeys)
+            keys_[key_count_++].text = path.steps[step].text;
+        else if (kind != JsonPathKind::kAnyElement)
+            break;
+    }
+    return step;
+}
+
+[[gnu::always_inline]] inline PathEqualityMatcher::Answer PathEqualityMatcher::compare(
+    JsonbView item) const {
+    if (item.kind() != value_.kind()) return Answer::kUnsure;
+    const bool is_equal =
+        equal_short(item.bytes(), value_.bytes()) ||
+        (item.kind() == JsonKind::kNumber && compare_json_numbers(item, value_) == 0);
+    return is_equal ? Answer::kThere : Answer::kAbsent;
+}
+
+[[gnu::flatten]] PathEqualityMatcher::Answer PathEqualityMatcher::look_in(JsonbView item,
+                                                                          Key* key) {
+    Key* const end = keys_.data() + key_count_;
+    for (; key != end && item.is_object(); ++key) {
+        if (!find_key_index(item, key->text, key->last_place)) return Answer::kAbsent;
+        item = item.member(key->last_place);
+    }
+    if (!item.is_array()) return key == end ? compare(item) : Answer::kAbsent;
+    constexpr std::size_t kElementsBetweenStops = 1024;
+    for (std::size_t at = 0, size = item.size(); at < size; ++at) {
+        if ((at + 1) % kElementsBetweenStops == 0) stop_point();
+        const JsonbView element = item.item(at);
+        if (element.is_array()) return Answer::kUnsure;
+        const Answer answer = key == end ? compare(element) : look_in(element, key);
+        if (answer != Answer::kAbsent) return answer;
+    }
+    return Answer::kAbsent;
+}
 
 using Bytes = std::string_view;
 
