@@ -1,5 +1,5 @@
 // The tsm_system_rows extension (PostgreSQL manual, F.46). It has no objects, and only enables TABLESAMPLE SYSTEM_ROWS,
-// which planner/bind/from/sample_rows.h implements.
+// which planner/bind/from/from.cpp implements.
 #include "extensions/support/definitions.h"
 
 namespace aerolith {

@@ -4,8 +4,18 @@
 
 #include "common/field_codec.h"
 #include "planner/fragment/fragment.h"
+#include "planner/logical/expr.h"
 
 namespace aerolith {
+
+/// An expression kind that can be serialized, with its allowed number of children.
+struct SerializableKind {
+    ExprKind kind;
+    std::size_t min_children, max_children;
+};
+
+/// Returns the allowed child counts for `kind`, or null if such expressions cannot be sent to another node.
+const SerializableKind* serializable_kind(ExprKind kind);
 
 /// Serializes plan fragments, the parts of a plan that are sent to other nodes. Functions such as serialize_payload()
 /// list a node's fields once and work with both PlanWriter and PlanReader.

@@ -2,7 +2,6 @@
 #include "catalog/system_columns.h"
 #include "functions/registry.h"
 #include "planner/fragment/archive.h"
-#include "planner/fragment/expr_kinds.h"
 #include "planner/physical/colocation.h"
 #include "types/type_info.h"
 

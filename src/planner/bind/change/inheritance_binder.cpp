@@ -1,11 +1,13 @@
 #include "planner/bind/change/inheritance_binder.h"
 
+#include <map>
+#include <vector>
+
 #include "catalog/foreign_tables.h"
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
 #include "planner/bind/change/row_checks.h"
-#include "planner/bind/change/shared_subqueries.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/change/update_delete.h"
 #include "planner/bind/context/bind_context.h"
@@ -17,9 +19,99 @@
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/stored/partition_conditions.h"
 #include "planner/logical/make.h"
+#include "planner/logical/operators.h"
 
 namespace aerolith {
 namespace {
+
+/// An UPDATE or DELETE of a table with children is bound once per table. This class turns its volatile or locking
+/// subqueries and FROM items into WITH queries, so that all tables see the result of a single evaluation.
+class SharedSubqueries {
+  public:
+    explicit SharedSubqueries(BindContext& context) : context_(context) {}
+
+    /// Replaces the volatile or locking subqueries in `change`, the UPDATE or DELETE of one table, with scans of shared
+    /// WITH queries. Skips those without a position in the statement's text, because they cannot be matched between the
+    /// tables.
+    void share(LogicalOp& change);
+    /// Returns `plan` wrapped in the definitions of the shared WITH queries.
+    LogicalPtr around(LogicalPtr plan) &&;
+
+  private:
+    /// Returns a scan of the WITH query for `key`, which the first call defines as `query`.
+    LogicalPtr shared_scan(int key, const LogicalOp& query, std::vector<OutputColumn> columns);
+
+    BindContext& context_;
+    /// The shared WITH queries. The key is a subquery's position in the statement's text, or -1, -2, ... for FROM
+    /// items.
+    std::map<int, std::unique_ptr<LogicalCte>> definitions_;
+};
+
+/// Returns the columns that the subquery yields, or nullopt if its node does not show their types.
+std::optional<std::vector<OutputColumn>> typed_columns(const Expr& subquery) {
+    const auto& call = subquery.get<SubqueryCall>();
+    std::vector<OutputColumn> columns;
+    if (call.kind == SubqueryKind::kExists) return columns;
+    for (ColumnId id : call.columns) {
+        std::optional<Type> type;
+        if (call.kind == SubqueryKind::kScalar && call.columns.size() == 1) type = subquery.type;
+        if (call.comparison)
+            walk(*call.comparison, [&](const Expr& node) {
+                if (node.kind == ExprKind::kColumn && node.column() == id) type = node.type;
+            });
+        if (!type) return std::nullopt;
+        columns.push_back({id, "", *type});
+    }
+    return columns;
+}
+
+bool needs_sharing(const LogicalOp& query) {
+    return !is_repeatable(query) && free_columns(query).empty();
+}
+
+void SharedSubqueries::share(LogicalOp& change) {
+    int from_item = 0;
+    for (LogicalOp* op = &change; op->kind != LogicalKind::kScan; op = &op->child()) {
+        for_each_expr(*op, [&](ExprPtr& expr) {
+            rewrite(expr, [&](ExprPtr& node) {
+                if (node->kind != ExprKind::kSubquery || node->location < 0) return;
+                auto& call = node->get<SubqueryCall>();
+                if (!needs_sharing(*call.plan)) return;
+                if (std::optional<std::vector<OutputColumn>> columns = typed_columns(*node))
+                    call.plan = shared_scan(node->location, *call.plan, *std::move(columns));
+            });
+        });
+        if (op->kind == LogicalKind::kJoin && needs_sharing(op->child(1)))
+            op->children[1] =
+                shared_scan(--from_item, op->child(1), typed_output_columns(op->child(1)));
+    }
+}
+
+LogicalPtr SharedSubqueries::shared_scan(int key, const LogicalOp& query,
+                                         std::vector<OutputColumn> columns) {
+    std::unique_ptr<LogicalCte>& definition = definitions_[key];
+    if (!definition) {
+        definition = std::make_unique<LogicalCte>();
+        definition->cte = context_.ctes.new_id();
+        definition->name = "subquery";
+        definition->materialized = true;
+        for (const OutputColumn& column : columns) definition->columns.push_back(column.id);
+        definition->children.push_back(query.clone());
+    }
+    auto scan = std::make_unique<LogicalCteScan>();
+    scan->cte = definition->cte;
+    scan->alias = definition->name;
+    scan->columns = std::move(columns);
+    return scan;
+}
+
+LogicalPtr SharedSubqueries::around(LogicalPtr plan) && {
+    for (auto& [key, definition] : definitions_) {
+        definition->children.push_back(std::move(plan));
+        plan = std::move(definition);
+    }
+    return plan;
+}
 
 RowMark& mark_of(LogicalModify& change) {
     return change.kind == LogicalKind::kUpdate ? change.as<LogicalUpdate>().mark

@@ -9,16 +9,36 @@
 #include "planner/bind/from/function_ref.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
-#include "planner/bind/from/sample_rows.h"
 #include "planner/bind/from/system_time.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
 #include "planner/from_item.h"
 #include "planner/logical/make.h"
+#include "planner/logical/operators.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
 namespace {
+
+/// Returns whether tsm_system_rows, the extension that provides TABLESAMPLE SYSTEM_ROWS, is installed in the current
+/// database.
+bool has_system_rows(BindContext& context) {
+    const DatabaseDescriptor* database =
+        context.environment.catalog.find_database(context.environment.eval.current_database());
+    return database && std::ranges::count(database->extensions, "tsm_system_rows",
+                                          &ExtensionDescriptor::name) > 0;
+}
+
+/// Returns a plan for `count` rows of `scan`, chosen uniformly at random. `count` is of type bigint. The plan fails with
+/// 2202H if `count` is NULL or negative.
+Result<LogicalPtr> sample_rows(BindContext& context, LogicalPtr scan, ExprPtr count, int location) {
+    auto shuffled = make_above<LogicalSort>(std::move(scan));
+    shuffled->keys.push_back({TRY(call_builtin(context, "random", {}, location))});
+    auto first = make_above<LogicalLimit>(std::move(shuffled));
+    first->limit =
+        TRY(call_builtin(context, "aerolith_sample_size", expr_list(std::move(count)), location));
+    return LogicalPtr(std::move(first));
+}
 
 Result<LogicalPtr> bind_subquery_ref(BindContext& context, const ast::SubqueryRef& ref,
                                      Scope& scope) {
