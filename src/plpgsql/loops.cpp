@@ -1,10 +1,75 @@
+#include "common/scoped_value.h"
+#include "executor/operators/later_runs.h"
 #include "plpgsql/compiler.h"
-#include "plpgsql/later_iterations.h"
+#include "plpgsql/program.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith::plpgsql {
 namespace {
+
+/// While it exists, the statements of a loop's body know the values of the loop's variables in later iterations, and can
+/// batch their requests. See docs/internals/batched-reads.md.
+class LaterIterations {
+  public:
+    LaterIterations(Activation& function, const Steps& body)
+        : function_(function),
+          body_(body),
+          outer_(function.later, nullptr),
+          is_wanted_(function.sql.batches_statements()) {}
+
+    /// Begins an iteration. If it returns true, the caller must call expect().
+    bool needs_more() { return is_wanted_ && (!runs_ || ++runs_->current == runs_->count); }
+    /// Declares that `count` iterations remain, of which the current one has the number 0 for `assign`.
+    void expect(std::size_t count, decltype(LaterRuns::assign) assign);
+    /// Stores `value` in `values` as the target of this column would. Does nothing if that needs more than a conversion
+    /// between integers.
+    void assign(const Places& targets, std::size_t column, Value value,
+                std::vector<Value>& values) const;
+
+  private:
+    Activation& function_;
+    const Steps& body_;
+    std::unique_ptr<LaterRuns> runs_;
+    const ScopedValue<LaterRuns*> outer_;
+    const bool is_wanted_;
+};
+
+void LaterIterations::expect(std::size_t count, decltype(LaterRuns::assign) assign) {
+    runs_ =
+        std::make_unique<LaterRuns>(std::move(assign), 0, std::min(count, LaterRuns::kMaxCount));
+    runs_->is_certain = body_.size() == 1 && body_[0]->is_plain_statement();
+    function_.later = count > 1 ? runs_.get() : nullptr;
+}
+
+void LaterIterations::assign(const Places& targets, std::size_t column, Value value,
+                             std::vector<Value>& values) const {
+    std::uint32_t slot = 0;
+    Type type;
+    if (targets.is_record) {
+        const Shape* shape = function_.shapes[targets.places[0].variable];
+        if (!shape || column >= shape->fields.size()) return;
+        slot = shape->first + static_cast<std::uint32_t>(column);
+        type = shape->fields[column].type;
+    } else {
+        if (column >= targets.places.size()) return;
+        const Place& place = targets.places[column];
+        const Variable& variable = function_.program.variables[place.variable];
+        if (variable.is_record || place.part || !place.subscripts.empty()) return;
+        slot = variable.slot;
+        type = variable.type;
+    }
+    const auto is_integer = [](Oid oid) {
+        return oid == type_oid::kInt4 || oid == type_oid::kInt8;
+    };
+    if (slot >= values.size()) return;
+    if (value.type().oid == type.oid && (type.typmod < 0 || value.type() == type)) {
+        values[slot] = std::move(value);
+    } else if (is_integer(type.oid) && is_integer(value.type().oid)) {
+        Result<Value> converted = function_.sql.convert(std::move(value), type);
+        if (converted.ok()) values[slot] = std::move(*converted);
+    }
+}
 
 /// Base class of the loops. Handles EXIT and CONTINUE for this loop and for enclosing ones.
 class LoopStep : public Step {
