@@ -13,8 +13,7 @@ namespace {
 std::string value_text(const BoundValue& value, Oid type, const FormatSettings& format) {
     constexpr const char* kWords[] = {"MINVALUE", "", "MAXVALUE", "NULL"};
     if (value.kind != BoundValue::Kind::kValue) return kWords[static_cast<int>(value.kind)];
-    std::string plain;
-    type_info(type).print(value_from_bytes({type}, value.bytes).datum(), format, plain);
+    const std::string plain = printed_text(value_from_bytes({type}, value.bytes), format);
     if (type == type_oid::kBool) return plain == "t" ? "true" : "false";
     const bool is_number =
         type == type_oid::kInt4 || (type == type_oid::kNumeric && plain.find('.') != plain.npos);

@@ -76,8 +76,7 @@ Status CopyReader::set_field(Chunk& out, std::size_t row, std::size_t column,
         return parsed.take_error().context(fmt::format("COPY {}, line {}, column {}: \"{}\"",
                                                        table_, line_, columns_[column].name,
                                                        text.substr(0, 100)));
-    vector.set(row,
-               info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes_) : *parsed);
+    vector.set(row, info.result_datum(*parsed, bytes_));
     return {};
 }
 

@@ -45,9 +45,7 @@ Row row_of_record(const Value& record) {
     Row row;
     for (const RecordField& field : read_record(record.as<std::string_view>(), record.type().oid)) {
         row.fields.push_back({std::string(field.name), {field.type}});
-        row.values.push_back(
-            field.is_null ? Value::null({field.type})
-                          : Value::from({field.type}, physical_of_type(field.type), field.value));
+        row.values.push_back(nullable_value({field.type}, field.is_null, field.value));
     }
     return row;
 }

@@ -324,8 +324,7 @@ std::string EmbeddedSql::parameters_text(const Activation& function) const {
         text += fmt::format("{}{} = {}", text.empty() ? "" : ", ", name,
                             value.is_null() ? "NULL" : "'");
         if (value.is_null()) continue;
-        std::string printed;
-        type_info(value.type().oid).print(value.datum(), function.sql.eval().format(), printed);
+        std::string printed = printed_text(value, function.sql.eval().format());
         for (const char c : printed) text.append(c == '\'' ? 2 : 1, c);
         text += '\'';
     }

@@ -227,9 +227,7 @@ Result<Value> FunctionSql::convert_row(const Value& row, Type to) {
     RecordBuilder builder(wanted.size());
     for (std::size_t i = 0; i < wanted.size(); ++i) {
         const Type type{given[i].type};
-        Value field = given[i].is_null
-                          ? Value::null(type)
-                          : Value::from(type, physical_of_type(type.oid), given[i].value);
+        Value field = nullable_value(type, given[i].is_null, given[i].value);
         field = TRY(convert(std::move(field), wanted[i].type));
         field.set_type(wanted[i].type);
         builder.add(wanted[i].name, Vector::constant(field), 0);

@@ -275,9 +275,7 @@ class ArrayLoop final : public LoopStep {
                     if (i > 0) at.next();
                     builder.add_value(value_at(at, element));
                 }
-                std::string bytes;
-                builder.finish(part, bytes);
-                value = Value::of<std::string_view>(array.type(), bytes);
+                value = builder.to_value(array.type(), part);
             }
             const Type type = value.type();
             TRY(places.assign(function, {{"", type}}, {std::move(value)}));
@@ -295,8 +293,7 @@ class ArrayLoop final : public LoopStep {
 
   private:
     static Value value_at(const ArrayView::Cursor& at, Type element) {
-        return at.is_null() ? Value::null(element)
-                            : Value::from(element, physical_of_type(element.oid), at.datum());
+        return nullable_value(element, at.is_null(), at.datum());
     }
 };
 

@@ -26,10 +26,7 @@ bool matches(const std::string& condition, const Diagnostic& error) {
 namespace {
 
 std::string text_of(Activation& function, const Value& value) {
-    if (value.is_null()) return std::string("<NULL>");
-    std::string text;
-    type_info(value.type().oid).print(value.datum(), function.sql.eval().format(), text);
-    return text;
+    return value.is_null() ? "<NULL>" : printed_text(value, function.sql.eval().format());
 }
 
 class RaiseStep final : public Step {

@@ -68,9 +68,7 @@ Result<VerifiedLedger> verify_ledger_file(const std::string& file, const std::st
 }
 
 std::string ledger_time_text(std::int64_t time) {
-    std::string text;
-    type_info(type_oid::kTimestamptz).print(Datum::of(time), ledger_format(), text);
-    return text;
+    return printed_text(type_oid::kTimestamptz, Datum::of(time), ledger_format());
 }
 
 Status print_ledger_entry(std::string_view bytes) {

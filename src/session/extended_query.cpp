@@ -53,9 +53,7 @@ Result<Value> decode_parameter(const Session::ParameterValue& given, Oid type, s
     }
     if (!datum.ok())
         return datum.take_error().context(fmt::format("unnamed portal parameter ${}", number));
-    return Value::from(
-        {type}, info.physical,
-        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *datum);
+    return Value::from({type}, info.physical, info.result_datum(*datum, bytes));
 }
 
 /// A driver may send OIDs of types that do not exist on this server.

@@ -9,14 +9,11 @@ namespace aerolith {
 namespace {
 
 Value read_value(const Type& type, std::string_view text) {
-    const TypeInfo& info = type_info(type.oid);
-    std::string bytes;
     static const FormatSettings kPlain;
-    Result<Datum> datum = info.parse(text, -1, kPlain, bytes);
-    ASSERT(datum.ok());
-    return Value::from(
-        type, info.physical,
-        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *datum);
+    Result<Value> value = parse_typed(text, {type.oid}, kPlain);
+    ASSERT(value.ok());
+    value->set_type(type);
+    return std::move(*value);
 }
 
 Value zero_of(const Type& type) {

@@ -52,6 +52,10 @@ struct TypeInfo {
 
     /// Returns true for a true array type, but not for a domain over an array or a pseudo-type.
     bool is_array() const { return kind == 'b' && category == 'A' && element != kInvalidOid; }
+    /// Returns the value that `parse`, `receive` or `apply_typmod` has produced. It may point into `bytes`.
+    Datum result_datum(Datum returned, std::string_view bytes) const {
+        return physical == Physical::kBytes ? Datum::of(bytes) : returned;
+    }
 
     Oid oid = kInvalidOid;
     std::string_view name;      // pg_type.typname

@@ -5,6 +5,7 @@
 
 #include "types/datum.h"
 #include "types/type.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 
@@ -81,5 +82,27 @@ class Value {
     Datum scalar_;
     std::string bytes_;
 };
+
+/// Returns a NULL if `is_null`, and otherwise a Value with a copy of `datum`.
+inline Value nullable_value(Type type, bool is_null, Datum datum) {
+    return is_null ? Value::null(type) : Value::from(type, physical_of_type(type.oid), datum);
+}
+
+/// Converts text with the input function of `type`, or fails with 0A000 if it has none. Does not check the constraints
+/// of a domain.
+Result<Value> parse_typed(std::string_view text, Type type, const FormatSettings& format);
+/// Coerces `datum` to the modifier of `type`. REQUIRES: the type has TypeInfo::apply_typmod.
+Result<Value> fit_to_typmod(Datum datum, Type type, bool is_explicit);
+
+/// Returns the result of the output function of `type`.
+std::string printed_text(Oid type, Datum datum, const FormatSettings& format);
+/// REQUIRES: `value` is not NULL.
+inline std::string printed_text(const Value& value, const FormatSettings& format) {
+    return printed_text(value.type().oid, value.datum(), format);
+}
+
+/// Returns true if both values are NULL or have identical bytes. 1.0 and 1.00 differ, as do 0 and -0, and NaN equals
+/// itself. REQUIRES: the values have the same physical type.
+bool same_image(const Value& left, const Value& right);
 
 }  // namespace aerolith

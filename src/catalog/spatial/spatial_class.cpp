@@ -19,8 +19,7 @@ constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
 
 /// Maps a numeric through the nearest double, encoded to preserve order. NaN is the greatest value.
 Coordinate numeric_coordinate(Datum value) {
-    std::string text;
-    type_info(type_oid::kNumeric).print(value, FormatSettings(), text);
+    std::string text = printed_text(type_oid::kNumeric, value, FormatSettings());
     const double number = std::strtod(text.c_str(), nullptr);
     if (std::isnan(number)) return UINT64_MAX;
     const auto bits = std::bit_cast<std::uint64_t>(number == 0 ? 0 : number);

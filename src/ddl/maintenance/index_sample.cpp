@@ -39,9 +39,7 @@ Result<Value> numeric_of_key(const KeyReader::Numeric& key) {
     } else {
         text += key.key_class == kZero ? "0" : key.key_class == kNaN ? "NaN" : "Infinity";
     }
-    std::string bytes;
-    TRY(type_info(type_oid::kNumeric).parse(text, -1, FormatSettings(), bytes));
-    return Value::of<std::string_view>({type_oid::kNumeric}, bytes);
+    return parse_typed(text, {type_oid::kNumeric}, FormatSettings());
 }
 
 /// The key of a number has lost its scale and the sign of zero, which statistics do not need.

@@ -230,12 +230,8 @@ Status set_wrapper_functions(ForeignWrapperDescriptor& wrapper,
 Status validate_foreign_options(Oid validator, const std::vector<std::string>& options, Oid catalog,
                                 StatementContext& context) {
     if (validator == kInvalidOid) return {};
-    ArrayBuilder array(type_oid::kText);
-    for (const std::string& option : options) array.add(Datum::of<std::string_view>(option));
-    std::string bytes;
-    array.finish(bytes);
     const Vector arguments[] = {
-        Vector::constant(Value::of<std::string_view>({type_oid::kTextArray}, bytes)),
+        Vector::constant(text_array(options)),
         Vector::constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(catalog)))};
     // The call may reload the catalog.
     const RoutinePtr retained = context.catalog().routines().find(validator);

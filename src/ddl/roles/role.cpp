@@ -247,9 +247,8 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
                          option.integer);
         role.connection_limit = static_cast<std::int32_t>(option.integer);
     } else if (option.name == "validUntil") {
-        std::string bytes;
-        const Datum until = TRY(type_info(type_oid::kTimestamptz)
-                                    .parse(option.text, -1, context.eval().format(), bytes));
+        const Value until =
+            TRY(parse_typed(option.text, {type_oid::kTimestamptz}, context.eval().format()));
         role.valid_until = until.as<std::int64_t>();
     } else if (option.name == "password") {
         TRY(check_scram_iterations(option.text));

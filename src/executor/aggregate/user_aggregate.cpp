@@ -129,17 +129,11 @@ Status UserAggregate::resolve(Oid aggregate, const Expr& call, bool prefers_movi
     for (Oid type : final_types.subspan(1))
         final_extras_.push_back(Vector::constant(Value::null({type})));
 
-    const TypeInfo& info = type_info(state.oid);
-    physical_ = info.physical;
+    physical_ = physical_of_type(state.oid);
     initial_ = Value::null(state);
     if (!method.initial) return {};
-    if (!info.parse)
-        return error(SqlState::kFeatureNotSupported, "cannot accept a value of type {}", info.name);
-    std::string bytes;
-    const Datum datum = TRY(info.parse(*method.initial, -1, eval.format(), bytes));
-    initial_ =
-        Value::from(state, physical_,
-                    physical_ == Physical::kBytes ? Datum::of<std::string_view>(bytes) : datum);
+    initial_ = TRY(parse_typed(*method.initial, {state.oid}, eval.format()));
+    initial_.set_type(state);
     return {};
 }
 

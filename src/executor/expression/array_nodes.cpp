@@ -128,10 +128,7 @@ class AnyAllNode final : public Evaluator {
                 for (std::uint32_t row : open) unknown[row] = true;
                 continue;
             }
-            Type type{element_};
-            Value constant = is_null
-                                 ? Value::null(type)
-                                 : Value::from(type, physical_of_type(element_), element.datum());
+            Value constant = nullable_value({element_}, is_null, element.datum());
             bool whole = open.size() == count;
             std::vector<Vector> arguments{
                 whole ? scalar : scalar.slice(std::make_shared<Selection>(open)),

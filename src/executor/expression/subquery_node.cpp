@@ -160,9 +160,7 @@ class SubqueryNode final : public Evaluator {
             return {};
         });
         TRY(run(elements));
-        std::string bytes;
-        builder.finish(bytes);
-        return Value::of<std::string_view>(type_, bytes);
+        return builder.to_value(type_);
     }
 
     /// ARRAY (SELECT array ...)

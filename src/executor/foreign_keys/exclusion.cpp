@@ -228,8 +228,7 @@ void append_claimed_value(const IndexColumn& column, const Value& value, std::st
 
 bool is_empty_period(const Value& period) {
     if (period.is_null()) return false;
-    std::string text;
-    type_info(period.type().oid).print(period.datum(), FormatSettings(), text);
+    std::string text = printed_text(period, FormatSettings());
     return text == "empty" || text == "{}";
 }
 

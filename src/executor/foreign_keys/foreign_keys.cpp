@@ -400,9 +400,7 @@ Result<bool> process_together(std::span<const ConstraintEvent> events, InternalQ
             const Oid type = (first.*key)[i].type().oid;
             ArrayBuilder elements(type);
             for (const ConstraintEvent& event : events) elements.add_value((event.*key)[i]);
-            std::string bytes;
-            elements.finish(bytes);
-            arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
+            arrays.push_back(elements.to_value({type_info(type).array}));
             functions +=
                 fmt::format("{}pg_catalog.unnest(${})", names.empty() ? "" : ", ", arrays.size());
             names += fmt::format("{}{}, ", name, i + 1);

@@ -36,11 +36,7 @@ Status check_defined_fields(const std::vector<RecordField>& fields,
 Result<Value> fit_defined_column(Datum value, Type type) {
     const TypeInfo& info = type_info(type.oid);
     if (type.typmod < 0 || !info.apply_typmod) return Value::from(type, info.physical, value);
-    std::string bytes;
-    const Datum scalar = TRY(info.apply_typmod(value, type.typmod, false, bytes));
-    return Value::from(
-        type, info.physical,
-        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : scalar);
+    return fit_to_typmod(value, type, false);
 }
 
 /// Converts the first `count` of `records` to rows with the given columns. A NULL record becomes a row of NULLs. Fails

@@ -10,9 +10,7 @@ std::string schema_of(const RelationDescriptor& table, EvalContext& eval) {
 
 std::string value_text(const Vector& column, std::size_t row, const FormatSettings& settings) {
     if (column.is_null(row)) return "null";
-    std::string text;
-    type_info(column.type().oid).print(column.at(row), settings, text);
-    return text;
+    return printed_text(column.type().oid, column.at(row), settings);
 }
 
 }  // namespace aerolith

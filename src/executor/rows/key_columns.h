@@ -7,9 +7,6 @@
 
 namespace aerolith {
 
-/// Returns true if both values are NULL or have identical bytes. 1.0 and 1.00 differ.
-bool same_image(const Value& left, const Value& right);
-
 /// The key columns among those that a statement assigns. Changing a key locks the row FOR UPDATE, because foreign keys
 /// may reference it. Other updates lock it FOR NO KEY UPDATE.
 class KeyColumns {

@@ -21,9 +21,8 @@ std::vector<Vector> unstored_system_values(Oid table, std::span<const std::int16
     for (const std::int16_t number : numbers) {
         const TypeInfo& type = type_info(system_column(number).type);
         if (number == kCtidColumn) {
-            std::string bytes;
-            type.parse("(4294967295,0)", -1, FormatSettings(), bytes).value();
-            columns.push_back(Vector::constant(Value::of<std::string_view>({type.oid}, bytes)));
+            columns.push_back(Vector::constant(
+                parse_typed("(4294967295,0)", {type.oid}, FormatSettings()).value()));
         } else {
             const auto value = static_cast<std::int32_t>(number == kTableOidColumn ? table : 0);
             columns.push_back(Vector::constant(Value::of({type.oid}, value)));

@@ -14,13 +14,8 @@ bool has_offset(const WindowFrameBound& bound) {
 
 /// Returns true if the value is less than its type's zero.
 bool is_negative(const Value& value) {
-    const TypeInfo& info = type_info(value.type().oid);
-    std::string bytes;
-    FormatSettings settings;
-    auto zero = info.parse("0", -1, settings, bytes);
-    if (!zero.ok()) return false;
-    Datum datum = info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *zero;
-    return info.compare(value.datum(), datum) < 0;
+    const Result<Value> zero = parse_typed("0", {value.type().oid}, FormatSettings());
+    return zero.ok() && type_info(value.type().oid).compare(value.datum(), zero->datum()) < 0;
 }
 
 /// Parses a special value such as "NaN" or "Infinity". Returns nullopt for types that have none.
@@ -28,13 +23,10 @@ std::optional<Value> special_number(Type type, std::string_view text) {
     bool may_be = type.oid == type_oid::kFloat4 || type.oid == type_oid::kFloat8 ||
                   type.oid == type_oid::kNumeric;
     if (!may_be) return std::nullopt;
-    const TypeInfo& info = type_info(type.oid);
-    std::string bytes;
-    auto parsed = info.parse(text, -1, FormatSettings(), bytes);
+    Result<Value> parsed = parse_typed(text, {type.oid}, FormatSettings());
     ASSERT(parsed.ok());
-    bool in_bytes = info.physical == Physical::kBytes;
-    return Value::from(type, info.physical,
-                       in_bytes ? Datum::of<std::string_view>(bytes) : *parsed);
+    parsed->set_type(type);
+    return std::move(*parsed);
 }
 
 bool is_number(Type type, Datum datum, const Value& number) {

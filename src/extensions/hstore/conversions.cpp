@@ -68,9 +68,7 @@ std::vector<std::pair<std::string_view, Value>> fields_of(const Value& row) {
         if (const std::size_t at = fields.size();
             at < declared.size() && (field.is_null || declared[at].type.oid == field.type))
             type = declared[at].type;
-        fields.emplace_back(
-            field.name, field.is_null ? Value::null(type)
-                                      : Value::from(type, physical_of_type(type.oid), field.value));
+        fields.emplace_back(field.name, nullable_value(type, field.is_null, field.value));
     }
     return fields;
 }

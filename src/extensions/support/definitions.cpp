@@ -74,9 +74,7 @@ Status call_by_row(EvalContext& context, std::span<const Vector> arguments, std:
 
 std::optional<std::string> printed_value(const Value& value, EvalContext& context) {
     if (value.is_null()) return std::nullopt;
-    std::string text;
-    type_info(value.type().oid).print(value.datum(), context.format(), text);
-    return text;
+    return printed_text(value, context.format());
 }
 
 Result<Value> parsed_value(NullableBytes text, Type type, EvalContext& context) {

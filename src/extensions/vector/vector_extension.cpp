@@ -84,9 +84,7 @@ Status convert(std::string_view value, std::int32_t typmod, bool, std::string& o
 Result<float> as_float(const TypeInfo& type, Datum value) {
     if (type.oid == type_oid::kFloat4) return value.as<float>();
     if (type.oid == type_oid::kFloat8) return static_cast<float>(value.as<double>());
-    std::string text;
-    type.print(value, FormatSettings(), text);
-    return parse_float<float>(text);
+    return parse_float<float>(printed_text(type.oid, value, FormatSettings()));
 }
 
 template <Kind kind>

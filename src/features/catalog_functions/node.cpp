@@ -156,9 +156,7 @@ Result<Value> blocking_sessions(CatalogView& session, const std::vector<Value>& 
              arguments[0].as<std::int32_t>())) {
         array.add(Datum::of(blocker));
     }
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kInt4Array}, bytes);
+    return array.to_value({type_oid::kInt4Array});
 }
 
 /// Like blocking_sessions(), but only while the session waits for a safe snapshot.

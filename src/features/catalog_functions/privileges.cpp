@@ -395,9 +395,7 @@ Result<Value> default_privileges(CatalogView& session, const std::vector<Value>&
         std::string text = authority_of(session).item_text(item);
         array.add(Datum::of(std::string_view(text)));
     }
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kAclItemArray}, bytes);
+    return array.to_value({type_oid::kAclItemArray});
 }
 
 Result<Value> user_name_by_oid(CatalogView& session, const std::vector<Value>& arguments) {

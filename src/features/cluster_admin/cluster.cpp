@@ -128,9 +128,7 @@ Result<Value> receipt(SessionContext& session, SessionTransaction& transaction,
 
 Result<Value> read_as(CatalogView& session, const Value& given, Type type) {
     if (given.type().oid == type.oid) return given;
-    std::string text;
-    type_info(given.type().oid).print(given.datum(), session.format(), text);
-    return parse_typed(text, type, session.format());
+    return parse_typed(printed_text(given, session.format()), type, session.format());
 }
 
 /// Returns the storage key of the row with the primary key `values`. A value of another type is converted to the

@@ -100,11 +100,9 @@ Status LedgerResult::next(EvalContext&, Chunk& out) {
 }
 
 Result<Value> parse_ledger_value(std::string_view text, Type type, const FormatSettings& format) {
-    const TypeInfo& base = type_info(base_type(type).oid);
-    std::string bytes;
-    const Datum datum = TRY(base.parse(text, type.typmod, format, bytes));
-    return base.physical == Physical::kBytes ? Value::of<std::string_view>(type, bytes)
-                                             : Value::from(type, base.physical, datum);
+    Value value = TRY(parse_typed(text, {base_type(type).oid, type.typmod}, format));
+    value.set_type(type);
+    return value;
 }
 
 void append_entry_columns(const LedgerEntry& entry, std::vector<Value>& row) {

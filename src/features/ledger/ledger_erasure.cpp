@@ -19,9 +19,7 @@ namespace aerolith {
 namespace {
 
 std::string ledger_text_of(const Value& value) {
-    std::string text;
-    type_info(value.type().oid).print(value.datum(), ledger_format(), text);
-    return text;
+    return printed_text(value, ledger_format());
 }
 
 /// The value by which an erasure selects row versions. The ledger stores values as text, in the type that their column

@@ -92,10 +92,7 @@ Result<std::uint64_t> run_on_ctids(const std::string& sql, std::span<const std::
                                    StatementRunner& runner) {
     ArrayBuilder array(type_oid::kTid);
     for (const std::string& ctid : ctids) array.add(Datum::of<std::string_view>(ctid));
-    std::string bytes;
-    array.finish(bytes);
-    std::vector<Value> parameters{
-        Value::of<std::string_view>({type_info(type_oid::kTid).array}, bytes)};
+    std::vector<Value> parameters{array.to_value({type_info(type_oid::kTid).array})};
     const PreparedPtr prepared =
         TRY(runner.planner().prepare_generated(sql, parameters, generated));
     StatementRun run = TRY(StatementRun::begin(*prepared, runner));

@@ -336,15 +336,13 @@ Result<Value> ApplyTarget::parse_column(Changes changes, std::size_t position) c
             std::string buffer;
             const std::string_view text = TRY(text_of_database_bytes(cell.text, buffer));
             const Datum scalar = TRY(info.parse(text, type.typmod, format, bytes));
-            array.add(info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes)
-                                                        : scalar);
+            array.add(info.result_datum(scalar, bytes));
             bytes.clear();
         } else {
             array.add_null();
         }
     }
-    array.finish(bytes);
-    return Value::of<std::string_view>({info.array}, bytes);
+    return array.to_value({info.array});
 }
 
 Result<std::vector<bool>> ApplyTarget::apply_batch(Changes changes) {

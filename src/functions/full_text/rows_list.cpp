@@ -40,12 +40,6 @@ class MadeRows final : public SetSource {
     Rows rows_;
 };
 
-Value array_value(const ArrayBuilder& array, Oid type) {
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type}, bytes);
-}
-
 Status check_parser(const Value& parser, EvalContext& context) {
     if (parser.type().oid == type_oid::kOid) {
         const auto oid = static_cast<Oid>(parser.as<std::int32_t>());
@@ -106,7 +100,7 @@ Result<Rows> explained_tokens(EvalContext& context, Arguments arguments) {
         }
         const TokenType& type = kTokenTypes[static_cast<int>(token.kind) - 1];
         rows.push_back({Value::text(type.alias), Value::text(type.description),
-                        Value::text(token.text), array_value(asked, kRegdictionaryArray), knowing,
+                        Value::text(token.text), asked.to_value({kRegdictionaryArray}), knowing,
                         lexemes});
     }
     return rows;
@@ -122,7 +116,7 @@ Result<Rows> each_lexeme(EvalContext&, Arguments arguments) {
             weights.add(Datum::of(std::string_view("DCBA").substr(weight, 1)));
         }
         auto unless_empty = [](const ArrayBuilder& array, Oid type) {
-            return array.size() > 0 ? array_value(array, type) : Value::null({type});
+            return array.size() > 0 ? array.to_value({type}) : Value::null({type});
         };
         rows.push_back({Value::text(lexeme.text), unless_empty(positions, type_oid::kInt2Array),
                         unless_empty(weights, type_oid::kTextArray)});

@@ -132,14 +132,9 @@ std::vector<std::optional<AnyJson>> AnyJson::members(std::span<const RowTypeFiel
 }
 
 Result<Value> value_of_text(std::string_view text, Type type, const FormatSettings& settings) {
-    const Type stored = base_type(type);
-    const TypeInfo& info = type_info(stored.oid);
-    if (!info.parse)
-        return error(SqlState::kFeatureNotSupported, "cannot accept a value of type {}", info.name);
-    std::string bytes;
-    Datum datum = TRY(info.parse(text, stored.typmod, settings, bytes));
-    if (info.physical == Physical::kBytes) datum = Datum::of<std::string_view>(bytes);
-    return Value::from(type, info.physical, datum);
+    Value value = TRY(parse_typed(text, base_type(type), settings));
+    value.set_type(type);
+    return value;
 }
 
 Result<Value> populate(AnyJson json, Type type, const FormatSettings& settings) {
@@ -159,9 +154,7 @@ Result<std::vector<Value>> populate_fields(AnyJson object, std::span<const RowTy
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const Type type = fields[i].type;
         TRY(check_field_type(before[i], type.oid, i));
-        Value value = before[i].is_null
-                          ? Value::null(type)
-                          : Value::from(type, physical_of_type(type.oid), before[i].value);
+        Value value = nullable_value(type, before[i].is_null, before[i].value);
         if (members[i]) value = TRY(populate_member(*members[i], value, fields[i].name, settings));
         values.push_back(std::move(value));
     }

@@ -170,7 +170,7 @@ class JsonQueryCall {
             return set(TRY(value_of_text(text, type_, format())));
         parsed_.clear();
         const Datum datum = TRY(info_.parse(text, type_.typmod, format(), parsed_));
-        out_.set(row_, info_.physical == Physical::kBytes ? Datum::of<Bytes>(parsed_) : datum);
+        out_.set(row_, info_.result_datum(datum, parsed_));
         return {};
     }
     Status set(const Value& value) {

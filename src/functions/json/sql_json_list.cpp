@@ -72,9 +72,7 @@ Result<std::string> json_text_in(EvalContext& context, const Vector& vector, std
         TRY(check_utf8(vector.at(row).as<Bytes>()));
         return text_of_unicode(std::string(vector.at(row).as<Bytes>()));
     }
-    std::string text;
-    type_info(vector.type().oid).print(vector.at(row), context.format(), text);
-    return text;
+    return printed_text(vector.type().oid, vector.at(row), context.format());
 }
 
 Status check_json_text(Bytes text, bool unique) {

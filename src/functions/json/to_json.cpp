@@ -171,8 +171,7 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
     } else if (type == type_oid::kRecord || type_info(type).kind == 'c') {
         return append_record_json(settings, type, value.as<std::string_view>(), false, out);
     } else if (type == type_oid::kFloat4 || type == type_oid::kFloat8) {
-        std::string text;
-        type_info(type).print(value, settings, text);
+        std::string text = printed_text(type, value, settings);
         print_scalar_tree(number_tree(std::move(text)), out);
     } else if (is_array_type(type_info(type))) {
         return append_array_json(settings, value.as<std::string_view>(), false, out);

@@ -25,14 +25,8 @@ Result<std::optional<Error>> input_error_of(std::string_view text, Type type,
     const TypeInfo& info = type_info(type.oid);
     if (!info.parse)
         return error(SqlState::kFeatureNotSupported, "cannot accept a value of type {}", info.name);
-    std::string bytes;
-    Result<Datum> parsed = info.parse(text, type.typmod, context.format(), bytes);
-    if (parsed.ok())
-        return domain_violation(
-            Value::from(
-                type, info.physical,
-                info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *parsed),
-            context);
+    Result<Value> parsed = parse_typed(text, type, context.format());
+    if (parsed.ok()) return domain_violation(*parsed, context);
     if (!is_invalid_input(parsed.error())) return parsed.take_error();
     return std::optional(parsed.take_error());
 }

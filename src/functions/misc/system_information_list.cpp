@@ -64,12 +64,8 @@ Result<std::unique_ptr<SetSource>> open_catalog_foreign_keys(EvalContext& contex
     for (const auto& key : kKeys) {
         std::vector<Value>& row = rows.emplace_back();
         for (const std::string_view text : key) {
-            const TypeInfo& type = type_info(kCatalogKeyColumns[row.size()].second);
-            std::string bytes;
-            const Datum scalar = TRY(type.parse(text, -1, context.format(), bytes));
-            row.push_back(
-                Value::from({type.oid}, type.physical,
-                            type.is_array() ? Datum::of<std::string_view>(bytes) : scalar));
+            const Oid type = kCatalogKeyColumns[row.size()].second;
+            row.push_back(TRY(parse_typed(text, {type}, context.format())));
         }
     }
     return listed_rows(std::move(rows));

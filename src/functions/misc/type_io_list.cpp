@@ -57,8 +57,7 @@ Status call_type_input(EvalContext& context, std::span<const Vector> arguments, 
         std::string bytes;
         const Datum scalar = TRY(
             type.parse(arguments[0].at(row).as<std::string_view>(), -1, context.format(), bytes));
-        out.set(row,
-                type.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : scalar);
+        out.set(row, type.result_datum(scalar, bytes));
     }
     return {};
 }

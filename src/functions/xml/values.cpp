@@ -28,8 +28,7 @@ void append_xml_binary(std::string_view bytes, bool is_hex, std::string& out) {
 
 Status append_xml_time(Oid type, Datum value, FormatSettings settings, std::string& out) {
     settings.date_style = DateStyle::kIso;
-    std::string text;
-    type_info(type).print(value, settings, text);
+    std::string text = printed_text(type, value, settings);
     if (text.ends_with("infinity")) {
         const std::string_view name = type == type_oid::kDate ? "date" : "timestamp";
         return error(SqlState::kDatetimeFieldOverflow, "{} out of range", name)

@@ -152,7 +152,7 @@ class XmlTableRows final : public SetSource {
         const TypeInfo& info = type_info(type.oid);
         std::string bytes;
         const Datum value = TRY(info.parse(*text, type.typmod, settings, bytes));
-        out.set(at, info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : value);
+        out.set(at, info.result_datum(value, bytes));
         return text->size();
     }
 

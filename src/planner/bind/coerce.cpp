@@ -314,12 +314,8 @@ Result<Value> Coercer::read_literal(std::string_view text, Type type) const {
         if (std::optional<Value> known = TRY(symbols->find_constant(text, type)))
             return std::move(*known);
     }
-    const TypeInfo& info = type_info(type.oid);
-    std::string bytes;
-    const Datum parsed = TRY(info.parse(text, type.typmod, eval_.format(), bytes));
-    Value value = Value::from(
-        {type.oid}, info.physical,
-        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : parsed);
+    Value value = TRY(parse_typed(text, type, eval_.format()));
+    value.set_type({type.oid});
     if (symbols) symbols->note_constant(text, type, value);
     return value;
 }
@@ -478,14 +474,8 @@ Result<ExprPtr> Coercer::apply_typmod(ExprPtr expr, Type to, bool is_explicit) c
     }
     int location = expr->location;
     if (expr->is_null_constant()) return make_constant(Value::null(to), location);
-    if (expr->is_constant() && !keep_form_) {
-        std::string bytes;
-        auto fitted = info.apply_typmod(expr->value().datum(), to.typmod, is_explicit, bytes);
-        if (!fitted.ok()) return fitted.take_error();
-        Datum datum =
-            info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *fitted;
-        return make_constant(Value::from(to, info.physical, datum), location);
-    }
+    if (expr->is_constant() && !keep_form_)
+        return make_constant(TRY(fit_to_typmod(expr->value().datum(), to, is_explicit)), location);
     return make_expr(ExprKind::kTypmod, to, expr_list(std::move(expr)), location, is_explicit);
 }
 

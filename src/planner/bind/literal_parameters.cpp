@@ -38,11 +38,9 @@ bool parses_like_literal(Oid oid) {
 
 Result<Value> parse_constant(const ast::Constant& constant, Oid type,
                              const FormatSettings& format) {
-    std::string bytes;
-    const Result<Datum> parsed = type_info(type).parse(constant.text, -1, format, bytes);
-    if (!parsed.ok()) return parsed.error().clone().at(constant.location);
-    return type == type_oid::kInt8 ? Value::int8(parsed->as<std::int64_t>())
-                                   : Value::of<std::string_view>({type}, bytes);
+    Result<Value> parsed = parse_typed(constant.text, {type}, format);
+    if (!parsed.ok()) return parsed.take_error().at(constant.location);
+    return parsed;
 }
 
 Result<Value> number_value(const ast::Constant& constant, const FormatSettings& format) {

@@ -65,9 +65,7 @@ std::optional<Value> estimated_array(const Expr& array, EvalContext& eval) {
         if (!value || element->type.oid == array.type.oid) return std::nullopt;
         builder.add_value(*value);
     }
-    std::string bytes;
-    builder.finish(bytes);
-    return Value::of<std::string_view>(array.type, bytes);
+    return builder.to_value(array.type);
 }
 
 }  // namespace

@@ -65,8 +65,7 @@ bool Deparser::put_negated_number(const Expr& expr) {
     if (type.oid != type_oid::kInt4 && type.oid != type_oid::kInt8 &&
         type.oid != type_oid::kNumeric)
         return false;
-    std::string text;
-    type_info(type.oid).print(number.value().datum(), format_, text);
+    std::string text = printed_text(type.oid, number.value().datum(), format_);
     if (text.starts_with('-')) return false;
     if (type.oid == type_oid::kInt8 && text == "2147483648") type.oid = type_oid::kInt4;
     out_ += "'-" + text + "'::" + type_text(type);

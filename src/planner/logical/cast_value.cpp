@@ -6,18 +6,12 @@ namespace aerolith {
 
 Result<Value> cast_value(const Expr& cast, const Value& value, const FormatSettings& format) {
     if (value.is_null()) return Value::null(cast.type);
-    const TypeInfo& to = type_info(cast.type.oid);
-    std::string text, bytes;
-    Datum result;
-    if (cast.kind == ExprKind::kTypmod) {
-        result = TRY(to.apply_typmod(value.datum(), cast.type.typmod, cast.get<bool>(), bytes));
-    } else {
-        type_info(cast.children[0]->type.oid).print(value.datum(), format, text);
-        result = TRY(to.parse(text, -1, format, bytes));
-    }
-    return Value::from(
-        cast.type, to.physical,
-        to.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : result);
+    if (cast.kind == ExprKind::kTypmod)
+        return fit_to_typmod(value.datum(), cast.type, cast.get<bool>());
+    const std::string text = printed_text(cast.children[0]->type.oid, value.datum(), format);
+    Value result = TRY(parse_typed(text, {cast.type.oid}, format));
+    result.set_type(cast.type);
+    return result;
 }
 
 bool is_constant_cast(const Expr& node) {

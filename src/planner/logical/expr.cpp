@@ -38,20 +38,6 @@ struct ClonePayload {
     }
 };
 
-bool same_value(const Value& left, const Value& right) {
-    if (left.type() != right.type() || left.is_null() != right.is_null()) return false;
-    if (left.is_null()) return true;
-    // Compare bits, so that NaN equals itself and 0 differs from -0.
-    return dispatch_physical(type_info(left.type().oid).physical, [&]<class T>() {
-        const T one = left.as<T>(), other = right.as<T>();
-        if constexpr (std::is_floating_point_v<T>)
-            // NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): bitwise on purpose
-            return std::memcmp(&one, &other, sizeof(T)) == 0;
-        else
-            return one == other;
-    });
-}
-
 bool same_or_null(const ExprPtr& left, const ExprPtr& right) {
     return left && right ? same_expr(*left, *right) : !left && !right;
 }
@@ -66,7 +52,9 @@ bool same_order(const std::vector<SortKey>& left, const std::vector<SortKey>& ri
 struct SamePayload {
     const Expr& right;
     bool operator()(std::monostate) const { return true; }
-    bool operator()(const Value& value) const { return same_value(value, right.value()); }
+    bool operator()(const Value& value) const {
+        return value.type() == right.value().type() && same_image(value, right.value());
+    }
     bool operator()(ColumnId id) const { return id == right.column(); }
     bool operator()(const ParameterRef& parameter) const {
         return parameter.index == right.get<ParameterRef>().index;

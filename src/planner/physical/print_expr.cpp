@@ -10,8 +10,7 @@ namespace {
 std::string print_constant(const Value& value) {
     if (value.is_null()) return fmt::format("NULL::{}", format_type({value.type().oid}));
     const TypeInfo& info = type_info(value.type().oid);
-    std::string text;
-    info.print(value.datum(), FormatSettings(), text);
+    const std::string text = printed_text(value, FormatSettings());
     bool bare = info.oid == type_oid::kInt4 || info.oid == type_oid::kNumeric;
     if (info.oid == type_oid::kBool) return text == "t" ? "true" : "false";
     if (bare) return text.starts_with('-') ? fmt::format("'{}'::{}", text, info.sql_name) : text;

@@ -62,9 +62,7 @@ void fold_array(ExprPtr& expr) {
         if (!element->is_constant() || element->type.oid == expr->type.oid) return;
         array.add_value(element->value());
     }
-    std::string bytes;
-    array.finish(bytes);
-    expr = make_constant(Value::of<std::string_view>(expr->type, bytes), expr->location);
+    expr = make_constant(array.to_value(expr->type), expr->location);
 }
 
 void fold_cast(ExprPtr& expr, EvalContext& eval) {
@@ -96,9 +94,7 @@ void fold_array_cast(ExprPtr& expr, EvalContext& eval) {
         if (!element->is_constant()) return;
         builder.add_value(element->value());
     }
-    std::string bytes;
-    builder.finish(view.dimensions(), bytes);
-    expr = make_constant(Value::of<std::string_view>(expr->type, bytes), expr->location);
+    expr = make_constant(builder.to_value(expr->type, view.dimensions()), expr->location);
 }
 
 void fold_logic(ExprPtr& expr) {

@@ -11,19 +11,6 @@ namespace {
 
 using TriggeredRow = std::optional<std::vector<Value>>;
 
-/// Compares the stored representations, not by the type's equality: 1.0 differs from 1.00.
-bool is_stored_alike(const Value& left, const Value& right) {
-    if (left.is_null() || right.is_null()) return left.is_null() == right.is_null();
-    return dispatch_physical(physical_of_type(left.type().oid), [&]<class T>() {
-        const T one = left.as<T>(), other = right.as<T>();
-        if constexpr (std::is_floating_point_v<T>)
-            // NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): NaN is itself, and 0 is not -0
-            return std::memcmp(&one, &other, sizeof one) == 0;
-        else
-            return one == other;
-    });
-}
-
 Result<TriggeredRow> suppress_redundant_update(const TriggerCall& call, EvalContext&) {
     const char* fault = call.operation != "UPDATE"    ? "on update"
                         : call.trigger->timing != 'b' ? "before update"
@@ -33,7 +20,7 @@ Result<TriggeredRow> suppress_redundant_update(const TriggerCall& call, EvalCont
         return error(SqlState::kTriggerProtocolViolated,
                      "suppress_redundant_updates_trigger: must be called {}", fault);
     for (std::size_t i = 0; i < call.fields.size(); ++i)
-        if (!is_stored_alike((*call.old_row)[i], (*call.new_row)[i]) &&
+        if (!same_image((*call.old_row)[i], (*call.new_row)[i]) &&
             !call.table->find_column(call.fields[i].name)->generated)
             return TriggeredRow(*call.new_row);
     return TriggeredRow();

@@ -30,8 +30,7 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
 Status RoutineCalls::check_parts(const TypeInfo& type, const Vector& values, std::size_t count) {
     auto check = [&](Oid oid, bool is_null, Datum datum) -> Status {
         if (oid < kFirstCatalogType) return {};
-        const Value value =
-            is_null ? Value::null({oid}) : Value::from({oid}, physical_of_type(oid), datum);
+        const Value value = nullable_value({oid}, is_null, datum);
         return check_domain(oid, Vector::constant(value), 1);
     };
     for (std::size_t row = 0; row < count; ++row) {

@@ -51,9 +51,7 @@ Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>
     const Value value = TRY(evaluate_scalar(*prepared.as_of, context));
     if (value.is_null())
         return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
-    std::string text;
-    type_info(value.type().oid).print(value.datum(), session.format(), text);
-    return parse_system_time(text, session.format());
+    return parse_system_time(printed_text(value, session.format()), session.format());
 }
 
 bool writes_only_temporary_tables(const Prepared& prepared) {

@@ -184,9 +184,8 @@ std::string SessionLog::parameters_of(const Portal& portal) {
             all += "NULL";
             continue;
         }
-        std::string text;
         // Use default formats: the session's look up names in a transaction, which may have ended.
-        type_info(value.type().oid).print(value.datum(), FormatSettings(), text);
+        std::string text = printed_text(value, FormatSettings());
         const std::string shown(clip_text(text, static_cast<std::size_t>(longest)));
         all += fmt::format("'{}{}'", boost::replace_all_copy(shown, "'", "''"),
                            shown.size() < text.size() ? "..." : "");

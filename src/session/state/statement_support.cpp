@@ -20,23 +20,6 @@ Status send_row(std::span<const Value> values, Client& client) {
     return client.send_rows(row, {});
 }
 
-Result<Value> parse_typed(std::string_view text, Type type, const FormatSettings& format) {
-    const TypeInfo& info = type_info(type.oid);
-    std::string bytes;
-    const Datum datum = TRY(info.parse(text, type.typmod, format, bytes));
-    return Value::from(
-        type, info.physical,
-        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : datum);
-}
-
-Value text_array(const std::vector<std::string>& texts) {
-    ArrayBuilder array(type_oid::kText);
-    for (const std::string& text : texts) array.add(Datum::of(std::string_view(text)));
-    std::string bytes;
-    array.finish(bytes);
-    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
-}
-
 SequenceOptions options_of(const SequenceDescriptor& sequence) {
     SequenceOptions options;
     options.start = sequence.restart.value_or(sequence.start);

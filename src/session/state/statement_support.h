@@ -14,10 +14,6 @@ Status require_writable(std::string_view command, CatalogView& session);
 void warn(Error warning, StatementContext& session);
 /// Sends one row of a result in text format.
 Status send_row(std::span<const Value> values, Client& client);
-/// Converts text with the input function of `type`. Does not check the constraints of a domain.
-Result<Value> parse_typed(std::string_view text, Type type, const FormatSettings& format);
-/// Returns a one-dimensional text[].
-Value text_array(const std::vector<std::string>& texts);
 /// Returns the options with which the SequenceManager generates the values of a sequence.
 SequenceOptions options_of(const SequenceDescriptor& sequence);
 

@@ -106,6 +106,24 @@ void ArrayBuilder::finish(const std::vector<ArrayDimension>& dimensions, std::st
     out += elements_;
 }
 
+Value ArrayBuilder::to_value(Type type) const {
+    std::string bytes;
+    finish(bytes);
+    return Value::of<std::string_view>(type, bytes);
+}
+
+Value ArrayBuilder::to_value(Type type, const std::vector<ArrayDimension>& dimensions) const {
+    std::string bytes;
+    finish(dimensions, bytes);
+    return Value::of<std::string_view>(type, bytes);
+}
+
+Value text_array(const std::vector<std::string>& texts) {
+    ArrayBuilder array(type_oid::kText);
+    for (const std::string_view text : texts) array.add(Datum::of(text));
+    return array.to_value({type_oid::kTextArray});
+}
+
 void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDimension>& dimensions,
                          std::string& out) {
     append_little(out, element);

@@ -85,6 +85,9 @@ class ArrayBuilder {
     /// was added.
     void finish(std::string& out) const;
     void finish(const std::vector<ArrayDimension>& dimensions, std::string& out) const;
+    /// Like finish(), but returns the result as a value of the array type `type`.
+    Value to_value(Type type) const;
+    Value to_value(Type type, const std::vector<ArrayDimension>& dimensions) const;
 
   private:
     Oid element_;
@@ -93,6 +96,9 @@ class ArrayBuilder {
     bool has_nulls_ = false;
     std::string elements_;
 };
+
+/// Returns a one-dimensional text[].
+Value text_array(const std::vector<std::string>& texts);
 
 /// Appends the part of the storage format that precedes the elements.
 void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDimension>& dimensions,

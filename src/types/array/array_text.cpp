@@ -173,8 +173,7 @@ class ArrayReader {
         quoted_escape_ = false;
         std::string bytes;
         Datum datum = TRY(info_.parse(value, typmod_, settings_, bytes));
-        builder_.add(info_.physical == Physical::kBytes ? Datum::of(std::string_view(bytes))
-                                                        : datum);
+        builder_.add(info_.result_datum(datum, bytes));
         return {};
     }
     Status read_quoted(std::string& value) {

@@ -57,8 +57,7 @@ Status receive_array(std::string_view wire, Oid element, std::int32_t typmod, st
                          "improper binary format in array element {}", at + 1);
         }
         if (!datum.ok()) return datum.take_error();
-        builder.add(info.physical == Physical::kBytes ? Datum::of(std::string_view(value))
-                                                      : *datum);
+        builder.add(info.result_datum(*datum, value));
     }
     if (!wire.empty()) return invalid_binary();
     if (!count) dimensions.clear();
@@ -149,8 +148,7 @@ Result<Datum> apply_to_elements(const TypeInfo& type, Datum value, std::int32_t 
         }
         fitted_bytes.clear();
         Datum fitted = TRY(info.apply_typmod(cursor.datum(), typmod, is_explicit, fitted_bytes));
-        builder.add(info.physical == Physical::kBytes ? Datum::of(std::string_view(fitted_bytes))
-                                                      : fitted);
+        builder.add(info.result_datum(fitted, fitted_bytes));
     }
     builder.finish(array.dimensions(), bytes);
     return Datum();

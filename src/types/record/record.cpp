@@ -116,8 +116,7 @@ Result<Datum> parse_row(const TypeInfo& type, std::string_view text, std::int32_
         } else {
             std::string parsed;
             const Datum datum = TRY(info.parse(*texts[i], fields[i].type.typmod, settings, parsed));
-            value.set(
-                0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed)) : datum);
+            value.set(0, info.result_datum(datum, parsed));
         }
         builder.add(fields[i].name, value, 0);
     }
@@ -150,8 +149,7 @@ Result<Datum> receive_row(const TypeInfo& type, std::string_view wire, std::int3
                 TRY(take_wire_bytes(wire, static_cast<std::size_t>(size)));
             std::string parsed;
             const Datum datum = TRY(info.receive(field, fields[i].type.typmod, parsed));
-            value.set(
-                0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed)) : datum);
+            value.set(0, info.result_datum(datum, parsed));
         }
         builder.add(fields[i].name, value, 0);
     }

@@ -15,9 +15,7 @@ std::int64_t OutputPlugin::commit_time(const StreamTransaction& transaction) {
 std::string OutputPlugin::commit_time_text(const StreamTransaction& transaction) const {
     FormatSettings format = context_.session.format();
     format.date_style = FormatSettings().date_style;
-    std::string text;
-    type_info(type_oid::kTimestamptz).print(Datum::of(commit_time(transaction)), format, text);
-    return text;
+    return printed_text(type_oid::kTimestamptz, Datum::of(commit_time(transaction)), format);
 }
 
 Status OutputPlugin::emit(const OutputMessage& message) {

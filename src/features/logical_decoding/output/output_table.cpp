@@ -1,25 +1,8 @@
 #include "features/logical_decoding/output/output_table.h"
 
-#include <cstring>
-
 #include "catalog/publications.h"
 
 namespace aerolith {
-namespace {
-
-/// Compares representations, so that 1.0 and 1.00 differ.
-bool same_identity_value(const Value& left, const Value& right, Physical physical) {
-    if (left.is_null() || right.is_null()) return left.is_null() == right.is_null();
-    return dispatch_physical(physical, [&]<class T>() {
-        const T one = left.as<T>(), other = right.as<T>();
-        if constexpr (std::is_same_v<T, std::string_view>)
-            return one == other;
-        else
-            return std::memcmp(&one, &other, sizeof(T)) == 0;
-    });
-}
-
-}  // namespace
 
 OutputTable::OutputTable(const RelationDescriptor& table)
     : is_full(published_identity(table) == 'f') {
@@ -34,8 +17,7 @@ OutputTable::OutputTable(const RelationDescriptor& table)
 bool OutputTable::needs_old_row(const StreamChange& update) const {
     return is_full || std::ranges::any_of(columns, [&](const PluginColumn& column) {
                return column.is_identity &&
-                      !same_identity_value(update.old_row[column.position],
-                                           update.new_row[column.position], column.type->physical);
+                      !same_image(update.old_row[column.position], update.new_row[column.position]);
            });
 }
 

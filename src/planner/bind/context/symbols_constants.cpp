@@ -57,17 +57,14 @@ Result<Value> Symbols::with_current_fields(Value value) const {
         state_.tree->rows.empty())
         return value;
     const auto part = [&](Oid type, bool is_null, Datum datum) {
-        return with_current_fields(is_null ? Value::null({type})
-                                           : Value::from({type}, physical_of_type(type), datum));
+        return with_current_fields(nullable_value({type}, is_null, datum));
     };
     if (type_info(base_type(value.type()).oid).is_array()) {
         const ArrayView array(value.as<std::string_view>());
         ArrayBuilder elements(array.element_type());
         for (ArrayView::Cursor at = array.elements(); at.next();)
             elements.add_value(TRY(part(array.element_type(), at.is_null(), at.datum())));
-        std::string bytes;
-        elements.finish(array.dimensions(), bytes);
-        return Value::of<std::string_view>(value.type(), bytes);
+        return elements.to_value(value.type(), array.dimensions());
     }
     const RowOwner owner = owner_of(value.type().oid);
     const std::vector<BoundColumn>* row = owner.oid == kInvalidOid ? nullptr : row_of(owner.oid);
