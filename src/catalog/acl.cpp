@@ -1,9 +1,9 @@
 #include "catalog/acl.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "catalog/maintain_privilege.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -58,8 +58,7 @@ Acl default_acl(AclKind kind, Oid owner) {
 }
 
 Privileges privilege_from_name(std::string_view name) {
-    std::string upper;
-    for (char c : name) upper += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    const std::string upper = with_ascii_upper(name);
     if (upper == "TEMP") return privilege::kTemporary;
     if (upper == "MAINTAIN") return privilege::kMaintain;
     auto found = std::ranges::find(kPrivilegeNames, upper);

@@ -1,17 +1,13 @@
 #include "catalog/incremental_view.h"
 
-#include <charconv>
-
 #include "common/bytes.h"
+#include "common/number_spelling.h"
 
 namespace aerolith {
 
 IndexId view_state_storage(const RelationDescriptor& relation) {
     if (relation.kind != RelationKind::kMaterializedView) return 0;
-    const std::string_view text = relation.option(kViewStateOption);
-    IndexId storage = 0;
-    std::from_chars(text.data(), text.data() + text.size(), storage);
-    return storage;
+    return number_or_zero<IndexId>(relation.option(kViewStateOption));
 }
 
 void set_view_state_storage(RelationDescriptor& view, IndexId storage) {

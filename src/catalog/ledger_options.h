@@ -1,8 +1,7 @@
 #pragma once
 
-#include <charconv>
-
 #include "catalog/descriptors.h"
+#include "common/number_spelling.h"
 
 // The options of ledger tables (docs/guides/ledger.md).
 namespace aerolith {
@@ -27,10 +26,7 @@ inline constexpr std::pair<std::string_view, Oid> kLedgerVersionColumns[] = {
 /// that sets the option `ledger`.
 inline LedgerTableId ledger_table_id(const RelationDescriptor& table) {
     if (table.options.empty() || table.kind != RelationKind::kTable) return 0;
-    const std::string_view text = table.option("ledger_id");
-    LedgerTableId id = 0;
-    std::from_chars(text.data(), text.data() + text.size(), id);
-    return id;
+    return number_or_zero<LedgerTableId>(table.option("ledger_id"));
 }
 
 inline bool is_append_only(const RelationDescriptor& table) {

@@ -1,14 +1,13 @@
 #pragma once
 
 #include "catalog/authority.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 
 /// Returns the name under which the privileges on a setting are stored.
 inline std::string parameter_acl_name(std::string_view setting) {
-    std::string name(setting);
-    for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    return name;
+    return with_ascii_lower(setting);
 }
 
 /// Returns the access list of a setting, which need not exist.

@@ -6,6 +6,7 @@
 #include "catalog/value_bytes.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -17,10 +18,7 @@ std::string value_text(const BoundValue& value, Oid type, const FormatSettings& 
     if (type == type_oid::kBool) return plain == "t" ? "true" : "false";
     const bool is_number =
         type == type_oid::kInt4 || (type == type_oid::kNumeric && plain.find('.') != plain.npos);
-    if (is_number && !plain.starts_with('-')) return plain;
-    std::string text = "'";
-    for (char c : plain) text.append(c == '\'' ? 2 : 1, c);
-    return text + "'";
+    return is_number && !plain.starts_with('-') ? plain : single_quoted(plain);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "catalog/tree_owners.h"
 
-#include <charconv>
+#include "common/number_spelling.h"
 
 namespace aerolith {
 
@@ -10,10 +10,8 @@ std::string TreeAddress::text() const {
 
 std::optional<TreeAddress> TreeAddress::parse(std::string_view text) {
     const auto number_after = [&](std::string_view label) {
-        Oid number = 0;
-        if (const std::size_t at = text.find(label); at != text.npos)
-            std::from_chars(text.data() + at + label.size(), text.data() + text.size(), number);
-        return number;
+        const std::size_t at = text.find(label);
+        return at == text.npos ? 0 : number_or_zero<Oid>(text.substr(at + label.size()));
     };
     const TreeAddress address{number_after(":object "), number_after(":part "),
                               number_after(":slot ") != 0};

@@ -4,6 +4,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "copy/file_format.h"
+#include "ddl/errors.h"
 #include "types/integer/integer.h"
 #include "types/text/database_encoding.h"
 
@@ -106,9 +107,7 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
     CopyOptions options{.format = &kTextFormat, .encoding = &encoding};
     std::set<std::string_view> given;
     for (const ast::Option& option : statement.options) {
-        if (!given.insert(option.name).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+        if (!given.insert(option.name).second) return conflicting_options().at(option.location);
         if (option.name != "format") continue;
         const auto found = std::ranges::find(file_formats(), option.text, &FileFormat::name);
         if (found == file_formats().end())

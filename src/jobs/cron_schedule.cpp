@@ -6,6 +6,7 @@
 #include <charconv>
 #include <chrono>
 
+#include "common/number_spelling.h"
 #include "types/datetime/epoch.h"
 #include "types/type_info.h"
 
@@ -41,11 +42,8 @@ std::optional<unsigned> take_crontab_value(std::string_view& text, const Crontab
     text.remove_prefix(word.size());
     for (unsigned at = 0; at < field.names.size(); at += 3)
         if (boost::iequals(word, field.names.substr(at, 3))) return field.min + at / 3;
-    unsigned value = 0;
-    const auto [end, problem] = std::from_chars(word.data(), word.data() + word.size(), value);
-    if (problem != std::errc{} || end != word.data() + word.size() || value < field.min ||
-        value > field.max)
-        return std::nullopt;
+    const auto value = exact_number<unsigned>(word);
+    if (!value || *value < field.min || *value > field.max) return std::nullopt;
     return value;
 }
 

@@ -1,8 +1,10 @@
 #include "plpgsql/compiler.h"
 
+#include "ddl/errors.h"
 #include "functions/text/text_functions.h"
 #include "parser/parser.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith::plpgsql {
 
@@ -201,8 +203,7 @@ Result<Type> Compiler::type(const Sql& text) {
         const auto name = TRY(parse(text.text));
         return binder.bind_type_name(*name);
     }
-    std::string suffix = text.text.substr(percent + 1);
-    for (char& c : suffix) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    std::string suffix = with_ascii_lower(text.text.substr(percent + 1));
     const bool is_array = suffix.ends_with(']') || suffix.ends_with("array");
     suffix = suffix.substr(0, suffix.find_first_of(" \t\n["));
     std::string_view before = std::string_view(text.text).substr(0, percent);
@@ -233,10 +234,7 @@ Result<Type> Compiler::type(const Sql& text) {
         if (relation.parts.size() > 1) table.schema = relation.parts[relation.parts.size() - 2];
         const RelationPtr owner = TRY(binder.describe_relation(table));
         const ColumnDescriptor* column = owner->find_column(parts.back());
-        if (!column)
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist", parts.back(),
-                         owner->name);
+        if (!column) return undefined_column(parts.back(), owner->name);
         found = column->type;
     }
     return with_brackets(found);

@@ -10,6 +10,7 @@
 #include "types/array/array_in_place.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith::plpgsql {
 namespace {
@@ -322,11 +323,9 @@ std::string EmbeddedSql::parameters_text(const Activation& function) const {
     for (const auto& [slot, name] : names) {
         const Value& value = function.values[slot];
         text += fmt::format("{}{} = {}", text.empty() ? "" : ", ", name,
-                            value.is_null() ? "NULL" : "'");
-        if (value.is_null()) continue;
-        std::string printed = printed_text(value, function.sql.eval().format());
-        for (const char c : printed) text.append(c == '\'' ? 2 : 1, c);
-        text += '\'';
+                            value.is_null()
+                                ? "NULL"
+                                : single_quoted(printed_text(value, function.sql.eval().format())));
     }
     return text;
 }

@@ -3,6 +3,7 @@
 #include "plpgsql/capturing_client.h"
 #include "plpgsql/compiler.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 /// Assignments and embedded SQL statements.
 namespace aerolith::plpgsql {
@@ -327,9 +328,7 @@ StepPtr make_step(const Statement& statement, const GetDiagnostics& get, Compile
             compiler.fail(Error(SqlState::kSyntaxError, "unrecognized GET DIAGNOSTICS item"),
                           item.target.position);
         if (get.stacked ? !is_stacked : !is_current) {
-            std::string upper = item.name;
-            for (char& c : upper)
-                c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+            const std::string upper = with_ascii_upper(item.name);
             compiler.fail(error(SqlState::kSyntaxError,
                                 "diagnostics item {} is not allowed in GET {} DIAGNOSTICS", upper,
                                 get.stacked ? "STACKED" : "CURRENT"),

@@ -1,6 +1,7 @@
 #include "plpgsql/compiler.h"
 #include "plpgsql/result_rows.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith::plpgsql {
 namespace {
@@ -96,8 +97,7 @@ class ReturnQueryStep final : public Step {
 
 /// Returns the record variable if the expression is just its name.
 std::optional<std::uint32_t> named_record(const Sql& sql, const Compiler& compiler) {
-    std::string name = sql.text;
-    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    const std::string name = with_ascii_lower(sql.text);
     const std::uint32_t* found = compiler.find({name});
     if (!found || !const_cast<Compiler&>(compiler).program().variables[*found].is_record) return {};
     return *found;

@@ -4,10 +4,10 @@
 #include <unicode/ustring.h>
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <vector>
 
+#include "common/number_spelling.h"
 #include "security/base64.h"
 #include "security/hash.h"
 #include "security/secure_random.h"
@@ -98,10 +98,8 @@ std::optional<ScramVerifier> ScramVerifier::parse(std::string_view text) {
     if (dollar == text.npos || colon > dollar || last == text.npos || last < dollar)
         return std::nullopt;
     ScramVerifier verifier;
-    auto parsed = std::from_chars(text.data(), text.data() + colon, verifier.iterations);
-    if (parsed.ec != std::errc() || parsed.ptr != text.data() + colon || verifier.iterations < 1) {
-        return std::nullopt;
-    }
+    verifier.iterations = exact_number<int>(text.substr(0, colon)).value_or(0);
+    if (verifier.iterations < 1) return std::nullopt;
     auto salt = base64_decode(text.substr(colon + 1, dollar - colon - 1));
     auto stored_key = base64_decode(text.substr(dollar + 1, last - dollar - 1));
     auto server_key = base64_decode(text.substr(last + 1));

@@ -1,8 +1,8 @@
 #include "session/system_time.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "common/number_spelling.h"
 #include "runtime/clock.h"
 #include "types/datetime/epoch.h"
 
@@ -20,10 +20,7 @@ Timestamp moment_at(__int128 unix_micros) {
 
 Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings& format) {
     constexpr __int128 kDay = 86'400'000'000;
-    Timestamp given;
-    const auto [end, failure] =
-        std::from_chars(text.data(), text.data() + text.size(), given.value);
-    if (failure == std::errc() && end == text.data() + text.size()) return given;
+    if (const auto given = exact_number<std::uint64_t>(text)) return Timestamp{*given};
     std::string bytes;
     if (!text.starts_with('-') || text == "-infinity") {
         const Datum datum = TRY(type_info(type_oid::kTimestamptz).parse(text, -1, format, bytes));

@@ -1,11 +1,11 @@
 #include "sysviews/fixed_rows.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <span>
 
 #include "catalog/index_methods.h"
+#include "common/number_spelling.h"
 #include "sysviews/row_builder.h"
 #include "types/range/range_type_info.h"
 #include "types/type_info.h"
@@ -48,12 +48,6 @@ std::vector<std::string_view> fields_of(std::string_view line) {
     return fields;
 }
 
-Oid oid_in(std::string_view text) {
-    Oid value = kInvalidOid;
-    std::from_chars(text.data(), text.data() + text.size(), value);
-    return value;
-}
-
 template <class Visit>
 void visit_rows(std::string_view table, Visit&& visit) {
     for (const FixedLine& line : fixed_lines("pg_catalog", table)) visit(fields_of(line.row));
@@ -65,7 +59,7 @@ constexpr std::string_view kTypeColumns[] = {"amoplefttype",    "amoprighttype",
 
 bool names_missing_type(std::string_view column, std::string_view text) {
     if (std::ranges::find(kTypeColumns, column) == std::end(kTypeColumns)) return false;
-    const Oid type = oid_in(text);
+    const Oid type = number_or_zero<Oid>(text);
     return type != kInvalidOid && !find_type(type);
 }
 
@@ -89,7 +83,7 @@ Oid access_method(std::string_view name) {
         return added->oid;
     Oid method = kInvalidOid;
     visit_rows("pg_am", [&](const std::vector<std::string_view>& row) {
-        if (row[1] == name) method = oid_in(row[0]);
+        if (row[1] == name) method = number_or_zero<Oid>(row[0]);
     });
     return method;
 }
@@ -99,7 +93,8 @@ Oid default_operator_class(Oid method, Oid type) {
         auto all = std::make_unique<std::map<std::pair<Oid, Oid>, Oid>>();
         visit_rows("pg_opclass", [&](const std::vector<std::string_view>& row) {
             if (row[7] == "t")
-                all->emplace(std::pair(oid_in(row[1]), oid_in(row[6])), oid_in(row[0]));
+                all->emplace(std::pair(number_or_zero<Oid>(row[1]), number_or_zero<Oid>(row[6])),
+                             number_or_zero<Oid>(row[0]));
         });
         return all.release();
     }();
@@ -120,7 +115,8 @@ Oid default_operator_class(Oid method, Oid type) {
 Oid operator_class_named(Oid method, std::string_view name) {
     Oid found = kInvalidOid;
     visit_rows("pg_opclass", [&](const std::vector<std::string_view>& row) {
-        if (row[2] == name && oid_in(row[1]) == method) found = oid_in(row[0]);
+        if (row[2] == name && number_or_zero<Oid>(row[1]) == method)
+            found = number_or_zero<Oid>(row[0]);
     });
     return found;
 }

@@ -4,6 +4,7 @@
 #include "sysviews/facts.h"
 #include "types/datetime/epoch.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -82,12 +83,7 @@ std::string array_text(const std::vector<std::string>& elements) {
     std::string text = "{";
     for (const std::string& element : elements) {
         if (text.size() > 1) text += ',';
-        text += '"';
-        for (char c : element) {
-            if (c == '"' || c == '\\') text += '\\';
-            text += c;
-        }
-        text += '"';
+        append_quoted_element(element, text);
     }
     return text + "}";
 }

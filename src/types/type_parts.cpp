@@ -61,6 +61,21 @@ void append_quoted_field(std::string_view text, std::string& out) {
     out += '"';
 }
 
+void append_quoted_element(std::string_view text, std::string& out) {
+    out += '"';
+    for (char c : text) {
+        if (c == '"' || c == '\\') out += '\\';
+        out += c;
+    }
+    out += '"';
+}
+
+std::string single_quoted(std::string_view text) {
+    std::string quoted = "'";
+    for (char c : text) quoted.append(c == '\'' ? 2 : 1, c);
+    return quoted + "'";
+}
+
 Result<std::int32_t> parse_length_modifier(std::span<const std::int32_t> numbers,
                                            std::string_view type_name, std::int32_t max_length) {
     if (numbers.size() != 1)

@@ -30,6 +30,10 @@ std::string with_ascii_upper(std::string_view text);
 bool take_quoted_field(std::string_view& rest, std::string_view ends, std::string& value);
 /// Appends one field of a record or range literal in double quotes.
 void append_quoted_field(std::string_view text, std::string& out);
+/// Appends an element of an array or hstore literal in double quotes, with backslash escapes.
+void append_quoted_element(std::string_view text, std::string& out);
+/// Returns `text` as a standard string literal, in which a backslash is an ordinary character.
+std::string single_quoted(std::string_view text);
 
 /// Validates the length n of a type such as varchar(n) or bit(n), and returns it. Fails with 22023.
 Result<std::int32_t> parse_length_modifier(std::span<const std::int32_t> numbers,

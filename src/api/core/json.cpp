@@ -1,8 +1,8 @@
 #include "api/core/json.h"
 
 #include <atomic>
-#include <charconv>
 
+#include "common/number_spelling.h"
 #include "common/process_memory.h"
 #include "types/json/json_error_offset.h"
 #include "types/text/utf8.h"
@@ -15,9 +15,7 @@ constexpr std::int64_t kSmallJsonTreeBytes = 1 << 20;
 /// Returns the number of digits that an exponent adds when its number is written in full.
 std::int64_t digits_of_exponent(std::string_view exponent) {
     if (exponent.starts_with('+') || exponent.starts_with('-')) exponent.remove_prefix(1);
-    std::uint32_t digits = 0;
-    std::from_chars(exponent.data(), exponent.data() + exponent.size(), digits);
-    return digits;
+    return number_or_zero<std::uint32_t>(exponent);
 }
 
 /// Fails if the tree would be too deep, or its numbers far longer than the text.

@@ -1,5 +1,7 @@
 #include "api/core/sql.h"
 
+#include "types/type_parts.h"
+
 namespace aerolith::api {
 
 Sql& Sql::add(SqlText text) {
@@ -83,12 +85,9 @@ Sql compose_all(SqlText pattern, std::initializer_list<const Sql*> parts) {
 }
 
 std::string quoted_element(std::string_view text) {
-    std::string quoted = "\"";
-    for (const char character : text) {
-        if (character == '"' || character == '\\') quoted += '\\';
-        quoted += character;
-    }
-    return quoted += '"';
+    std::string quoted;
+    append_quoted_element(text, quoted);
+    return quoted;
 }
 
 }  // namespace aerolith::api

@@ -24,7 +24,7 @@ Status check_row_counts(const Operation& operation, const Page& page) {
     if (operation.representation.format == Representation::Format::kObject && rows != 1)
         return pgrst<116>("Cannot coerce the result to a single JSON object")
             .detail(fmt::format("The result contains {} rows", rows));
-    if (page.affected > to_number(operation.preferences["max-affected"]).value_or(INT64_MAX))
+    if (page.affected > exact_number(operation.preferences["max-affected"]).value_or(INT64_MAX))
         return pgrst<124>("Query result exceeds max-affected preference constraint")
             .detail(fmt::format("The query affects {} rows", page.affected));
     const std::int64_t offset = operation.query.root.range.offset;

@@ -132,7 +132,7 @@ Sql type_sql(const schema::DataType& type) {
 
 Sql cast_sql(const Sql& value, std::string_view type) {
     if (type.empty()) return value;
-    const std::string name = lowered(type);
+    const std::string name = with_ascii_lower(type);
     const SqlText* keyword =
         std::ranges::find(kKeywordTypes, std::string_view(name), &SqlText::text);
     return compose("CAST({} AS {})", value,

@@ -48,7 +48,7 @@ Result<const FilterOperator*> read_operator(Scanner& in, std::span<const FilterO
     const Scanner start = in;
     // Operators are case-sensitive, so that a function argument such as "Lt. Dan" is not a filter.
     std::string name(in.take_until(".(,)"));
-    if (known.front().kind == OperatorKind::kIs) name = lowered(trimmed(name));
+    if (known.front().kind == OperatorKind::kIs) name = with_ascii_lower(trimmed(name));
     const auto found = std::ranges::find(known, std::string_view(name), &FilterOperator::name);
     if (found == known.end()) return start.unexpected(expected);
     return &*found;

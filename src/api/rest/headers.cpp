@@ -27,7 +27,7 @@ constexpr std::pair<std::string_view, std::string_view> kKnownPreferences[] = {
 
 bool is_valid_preference(std::string_view name, std::string_view value) {
     if (name == "timezone") return !value.empty();
-    if (name == "max-affected") return to_number(value).value_or(-1) >= 0;
+    if (name == "max-affected") return exact_number(value).value_or(-1) >= 0;
     return std::ranges::count(kKnownPreferences, std::pair(name, value)) > 0;
 }
 
@@ -35,12 +35,12 @@ bool is_valid_preference(std::string_view name, std::string_view value) {
 struct MediaRange {
     explicit MediaRange(std::string_view text) {
         const auto [name, tail] = split_once(text, ';');
-        type = lowered(name);
+        type = with_ascii_lower(name);
         for (const std::string_view parameter : split_list(tail, ';')) {
             const auto [key, value] = split_once(parameter, '=');
-            parameters[lowered(key)] = trimmed(value, "\"");
+            parameters[with_ascii_lower(key)] = trimmed(value, "\"");
         }
-        quality = to_number<double>(parameters["q"]).value_or(1);
+        quality = exact_number<double>(parameters["q"]).value_or(1);
     }
     /// Returns a value that is greater for a preferred range: by quality, then by specificity.
     std::pair<double, std::ptrdiff_t> rank() const {
@@ -66,7 +66,7 @@ std::optional<Representation> data_representation(MediaRange range,
     const bool is_object = range.is_vendor_json("object"), is_array = range.is_vendor_json("array");
     if (is_object || is_array) handlers = {};
     for (const schema::MediaHandler& handler : handlers) {
-        std::string type = lowered(handler.result->name);
+        std::string type = with_ascii_lower(handler.result->name);
         if (type == "*/*")
             type = "application/octet-stream";
         else if (type != range.type)
@@ -130,8 +130,8 @@ Result<Preferences> parse_preferences(std::string_view header) {
     std::string invalid;
     for (const std::string_view entry : split_list(header, ',')) {
         const auto [name, value] = split_once(entry, '=');
-        if (is_valid_preference(lowered(name), trimmed(value, "\"")))
-            preferences.values.emplace(lowered(name), trimmed(value, "\""));
+        if (is_valid_preference(with_ascii_lower(name), trimmed(value, "\"")))
+            preferences.values.emplace(with_ascii_lower(name), trimmed(value, "\""));
         else
             invalid.append(invalid.empty() ? "" : ", ").append(entry);
     }
@@ -165,7 +165,7 @@ Result<Representation> negotiate(std::string_view accept,
 Result<RowRange> restrict_range(RowRange range, std::string_view header) {
     if (header.starts_with("items=")) header = split_once(header, '=').second;
     const auto [from, to] = split_once(header, '-');
-    const std::optional<std::int64_t> first = to_number(from), last = to_number(to);
+    const std::optional<std::int64_t> first = exact_number(from), last = exact_number(to);
     if (!first || (!last && !header.ends_with('-'))) return range;
     if (last && *last < *first)
         return pgrst<103>("Requested range not satisfiable")

@@ -30,7 +30,7 @@ Result<std::string_view> text_header(const Request& request, std::string_view na
 
 Result<std::string> body_type(const Request& request) {
     const std::string_view header = TRY(text_header(request, "content-type"));
-    return lowered(header.empty() ? "application/json" : split_once(header, ';').first);
+    return with_ascii_lower(header.empty() ? "application/json" : split_once(header, ';').first);
 }
 
 Result<const schema::Table*> requested_table(const Request& request,

@@ -33,8 +33,8 @@ Status read_rows(SqlSession& session, const Statement& statement, std::string_vi
     const std::uint64_t count = TRY(session.execute(statement.sql, [&](RowView row) -> Status {
         if (statement.yield == Statement::Yield::kNothing) return {};  // a rule may return rows
         if (row.size() == 3) {
-            total = to_number(row[1].value_or(""));
-            affected = to_number(row[2].value_or(""));
+            total = exact_number(row[1].value_or(""));
+            affected = exact_number(row[2].value_or(""));
         }
         if (!row[0]) return {};
         if (page.body.size() + row[0]->size() > kMaxBodyMegabytes << 20)
@@ -48,7 +48,7 @@ Status read_rows(SqlSession& session, const Statement& statement, std::string_vi
             return {};
         }
         const std::size_t colon = row[0]->find(':');
-        page.rows = to_number(row[0]->substr(0, colon)).value_or(0);
+        page.rows = exact_number(row[0]->substr(0, colon)).value_or(0);
         if (colon != std::string_view::npos) page.body = row[0]->substr(colon + 1);
         return {};
     }));
@@ -62,7 +62,7 @@ Status read_rows(SqlSession& session, const Statement& statement, std::string_vi
 Result<std::int64_t> planned_rows(SqlSession& session, const Sql& explain) {
     const std::optional<std::string> text = TRY(session.value(explain));
     const Json plans = TRY(parse_json(*text));
-    return to_number(find_member(*find_member(plans.items[0], "Plan"), "Plan Rows")->text)
+    return exact_number(find_member(*find_member(plans.items[0], "Plan"), "Plan Rows")->text)
         .value_or(INT64_MAX);
 }
 

@@ -34,7 +34,7 @@ Result<ParameterKey> parse_key(std::string_view text) {
 }
 
 Result<std::int64_t> parse_row_count(std::string_view subject, std::string_view text) {
-    const std::optional<std::int64_t> count = to_number(text);
+    const std::optional<std::int64_t> count = exact_number(text);
     if (!count) return Scanner(subject, text).unexpected("an integer");
     if (*count >= 0) return *count;
     return pgrst<103>("Requested range not satisfiable")

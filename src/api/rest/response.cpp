@@ -54,13 +54,13 @@ std::optional<Response> raised_response(const Diagnostic& error) {
 
 bool Response::add_headers(const Json& object) {
     for (const auto& [name, value] : object.members) {
-        const std::string key = lowered(name);
+        const std::string key = with_ascii_lower(name);
         if (value.kind != JsonKind::kString || name.empty() || percent_encoded(name) != name ||
             std::ranges::count(kConnectionHeaders, std::string_view(key)))
             return false;
         if (key == "location" || key == "content-range")
-            std::erase_if(headers,
-                          [&](const auto& header) { return lowered(header.first) == key; });
+            std::erase_if(
+                headers, [&](const auto& header) { return with_ascii_lower(header.first) == key; });
         if (key == "content-type")
             content_type = value.text;
         else
@@ -71,7 +71,7 @@ bool Response::add_headers(const Json& object) {
 }
 
 bool Response::set_status(std::string_view text) {
-    status = to_number<int>(text).value_or(0);
+    status = exact_number<int>(text).value_or(0);
     return status >= 200 && status <= 599;
 }
 
@@ -92,7 +92,7 @@ Status send_error(Exchange& exchange, Error failure) {
     }
     const std::string_view name = failure.diagnostic().custom_code;
     for (const ErrorCode& code : kErrorCodes)
-        if (name.starts_with("PGRST") && to_number<int>(name.substr(5)) == code.number)
+        if (name.starts_with("PGRST") && exact_number<int>(name.substr(5)) == code.number)
             return coded_response(failure.diagnostic(), code).send(exchange);
     return failure;
 }

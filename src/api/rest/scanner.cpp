@@ -77,7 +77,7 @@ Result<PathStep> Scanner::path_step() {
     if (std::optional<std::string> key = quoted()) return PathStep{std::move(*key), {}, as_text};
     const std::string_view key = trimmed(take(word_length(remaining(), is_key_character)));
     if (key.empty()) return unexpected("a JSON key or index");
-    return PathStep{std::string(key), to_number<std::int32_t>(key), as_text};
+    return PathStep{std::string(key), exact_number<std::int32_t>(key), as_text};
 }
 
 Result<Field> Scanner::field() {

@@ -34,7 +34,7 @@ Error invalid_configuration(std::string_view name, std::string_view value) {
 }
 
 bool read_switch(std::string_view text, bool& value) {
-    const std::string word = lowered(text);
+    const std::string word = with_ascii_lower(text);
     value = word == "true" || word == "on";
     return value || word == "false" || word == "off";
 }
@@ -48,7 +48,7 @@ struct ConfigurationParameter {
 constexpr ConfigurationParameter kConfigurationParameters[] = {
     {"pgrst.db_max_rows",
      [](std::string_view value, Configuration& out) {
-         out.limits.max_rows = to_number(value);
+         out.limits.max_rows = exact_number(value);
          return out.limits.max_rows > 0;
      }},
     {"pgrst.db_aggregates_enabled",
@@ -124,7 +124,7 @@ Result<ResponseSettings> ResponseSettings::read(SqlSession& session) {
                              "pg_catalog.current_setting('pgrst.updated', true)")));
     const TextRow& row = rows[0];
     return ResponseSettings{row[0].value_or(""), row[1].value_or(""),
-                            to_number(row[2].value_or("")).value_or(0)};
+                            exact_number(row[2].value_or("")).value_or(0)};
 }
 
 Status ResponseSettings::apply(Response& response) const {

@@ -1,14 +1,13 @@
 #pragma once
 
 #include <algorithm>
-#include <charconv>
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/number_spelling.h"
 #include "common/uri_text.h"
+#include "types/type_parts.h"
 
 namespace aerolith::api::rest {
 
@@ -16,14 +15,6 @@ namespace aerolith::api::rest {
 inline std::string_view trimmed(std::string_view text, std::string_view characters = " \t") {
     text.remove_prefix(std::min(text.size(), text.find_first_not_of(characters)));
     return text.substr(0, text.find_last_not_of(characters) + 1);
-}
-
-/// Returns `text` with its ASCII letters in lower case.
-inline std::string lowered(std::string_view text) {
-    std::string result(text);
-    for (char& c : result)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    return result;
 }
 
 /// Returns the trimmed strings before and after the first `separator`.
@@ -45,14 +36,6 @@ inline std::vector<std::string_view> split_list(std::string_view text, char sepa
         start = at + 1;
     }
     return items;
-}
-
-/// Returns the number that is all of `text`, or nullopt.
-template <class Number = std::int64_t>
-std::optional<Number> to_number(std::string_view text) {
-    Number value{};
-    const auto [end, failure] = std::from_chars(text.begin(), text.end(), value);
-    return failure == std::errc() && end == text.end() ? std::optional(value) : std::nullopt;
 }
 
 }  // namespace aerolith::api::rest

@@ -1,9 +1,8 @@
 #include "api/sessions/text_client.h"
 
-#include <charconv>
-
 #include "api/core/fibers.h"
 #include "api/sessions/sql_session.h"
+#include "common/number_spelling.h"
 #include "types/type_info.h"
 
 namespace aerolith::api {
@@ -51,9 +50,7 @@ Status TextClient::print_rows(const Chunk& rows) {
 }
 
 Status TextClient::complete(std::string_view tag) {
-    tag.remove_prefix(tag.rfind(' ') + 1);
-    row_count = 0;
-    std::from_chars(tag.data(), tag.data() + tag.size(), row_count);
+    row_count = number_or_zero<std::uint64_t>(tag.substr(tag.rfind(' ') + 1));
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include <boost/algorithm/string/split.hpp>
 
+#include "common/number_spelling.h"
 #include "copy/formats/delimited_encoder.h"
 #include "types/text/database_encoding.h"
 
@@ -165,8 +166,7 @@ class TextCopyReader final : public CopyReader {
         std::size_t digits = 0;
         while (digits < 2 && i + 1 < raw.size() &&
                std::isxdigit(static_cast<unsigned char>(raw[i + 1]))) {
-            char c = static_cast<char>(std::tolower(raw[++i]));
-            value = value * 16 + (c <= '9' ? c - '0' : c - 'a' + 10);
+            value = value * 16 + hex_digit_value(raw[++i]);
             ++digits;
         }
         if (digits == 0)

@@ -20,9 +20,7 @@ std::string retention_date_text(std::chrono::year_month_day date) {
 bool is_retention_date(std::string_view text) {
     if (text.size() != 10) return false;
     const auto number = [&](std::size_t begin, std::size_t end) {
-        std::uint16_t value = 0;
-        std::from_chars(text.data() + begin, text.data() + end, value);
-        return value;
+        return number_or_zero<std::uint16_t>(text.substr(begin, end - begin));
     };
     const auto date = std::chrono::year(number(0, 4)) / number(5, 7) / number(8, 10);
     return date.ok() && retention_date_text(date) == text;

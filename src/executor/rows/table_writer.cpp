@@ -1,6 +1,7 @@
 #include "executor/rows/table_writer.h"
 
 #include "catalog/key_equality.h"
+#include "common/clip_text.h"
 #include "executor/counts/transaction_counts.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/change_capture.h"
@@ -76,12 +77,7 @@ std::string failing_row(const Chunk& rows, std::size_t row, const FormatSettings
     for (std::size_t i = 0; i < rows.columns.size(); ++i) {
         if (i) text += ", ";
         std::string value = value_text(rows.columns[i], row, settings);
-        if (value.size() > 64) {
-            std::size_t cut = 64;
-            while (cut > 0 && (static_cast<unsigned char>(value[cut]) & 0xC0) == 0x80) --cut;
-            value = value.substr(0, cut) + "...";
-        }
-        text += value;
+        text += value.size() > 64 ? std::string(clip_text(value, 64)) + "..." : value;
     }
     return text + ")";
 }

@@ -1,6 +1,6 @@
 // The dict_int extension (PostgreSQL manual, F.13): a dictionary that limits the length of integers.
-#include <charconv>
 
+#include "common/number_spelling.h"
 #include "extensions/support/definitions.h"
 #include "functions/full_text/dictionaries/templates.h"
 
@@ -25,9 +25,7 @@ struct IntegerDictionary final : fts::Dictionary {
 Result<fts::DictionaryPtr> make_integer_dictionary(const fts::DictionaryParts& parts) {
     auto dictionary = std::make_shared<IntegerDictionary>();
     if (const auto* option = parts.option("maxlen")) {
-        const std::string& text = option->value;
-        dictionary->max_length = 0;
-        std::from_chars(text.data(), text.data() + text.size(), dictionary->max_length);
+        dictionary->max_length = number_or_zero<int>(option->value);
         if (dictionary->max_length < 1)
             return Error(SqlState::kInvalidParameterValue, "maxlen value has to be >= 1");
     }

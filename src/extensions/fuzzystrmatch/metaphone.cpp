@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "extensions/fuzzystrmatch/phonetic.h"
+#include "types/type_parts.h"
 
 namespace aerolith::phonetic {
 namespace {
@@ -74,10 +75,7 @@ Phoneme next_phoneme(const Letters& w) {
 
 }  // namespace
 
-Letters::Letters(std::string_view word) : text(word) {
-    for (char& c : text)
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-}
+Letters::Letters(std::string_view word) : text(with_ascii_upper(word)) {}
 
 bool Letters::has(int offset, std::string_view choices) const {
     if (at + offset < 0) return false;

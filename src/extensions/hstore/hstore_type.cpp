@@ -79,25 +79,16 @@ Result<Datum> parse_hstore(std::string_view text, std::int32_t, const FormatSett
     return pairs.finish(bytes);
 }
 
-void print_quoted(std::string_view text, std::string& out) {
-    out += '"';
-    for (char c : text) {
-        if (c == '"' || c == '\\') out += '\\';
-        out += c;
-    }
-    out += '"';
-}
-
 void print_hstore(Datum value, const FormatSettings&, std::string& out) {
     const JsonbView pairs(value.as<std::string_view>());
     for (std::size_t at = 0; at < pairs.size(); ++at) {
         if (at > 0) out += ", ";
-        print_quoted(pairs.key(at), out);
+        append_quoted_element(pairs.key(at), out);
         out += "=>";
         if (pairs.member(at).kind() == JsonKind::kNull)
             out += "NULL";
         else
-            print_quoted(pairs.member(at).text(), out);
+            append_quoted_element(pairs.member(at).text(), out);
     }
 }
 

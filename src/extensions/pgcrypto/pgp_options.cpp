@@ -1,8 +1,7 @@
 #include "extensions/pgcrypto/pgp_options.h"
 
-#include <charconv>
-
 #include "common/name_list.h"
+#include "common/number_spelling.h"
 #include "functions/text/text_functions.h"
 #include "types/type_parts.h"
 
@@ -37,12 +36,9 @@ Error illegal_option() {
 Result<std::uint32_t> option_number(const OptionRule& rule, std::string_view text) {
     if (rule.name.ends_with("cipher-algo")) return TRY(PgpCipher::named(text)).id;
     if (rule.name.ends_with("digest-algo")) return digest_named(text);
-    std::uint32_t value = 0;
-    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (failure != std::errc() || end != text.data() + text.size() || value < rule.min ||
-        value > rule.max)
-        return illegal_option();
-    return value;
+    const auto value = exact_number<std::uint32_t>(text);
+    if (!value || *value < rule.min || *value > rule.max) return illegal_option();
+    return *value;
 }
 
 }  // namespace

@@ -216,9 +216,7 @@ Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement,
     std::set<std::string> names;
     for (const ast::Identifier& name : statement.databases) {
         const DatabaseDescriptor* database = session.catalog().find_database(name.name);
-        if (!database)
-            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name.name)
-                .at(name.location);
+        if (!database) return undefined_database(name.name).at(name.location);
         scope.databases.insert(database->oid);
         names.insert(quoted_name(name.name));
     }

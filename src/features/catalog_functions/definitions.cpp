@@ -219,9 +219,7 @@ Result<Value> get_serial_sequence(CatalogView& session, const std::vector<Value>
     if (!table) return no_text();
     std::string_view name = arguments[1].as<std::string_view>();
     const ColumnDescriptor* column = table->find_column(name);
-    if (!column)
-        return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                     name, table->name);
+    if (!column) return undefined_column(name, table->name);
     for (const auto& [oid, relation] : session.catalog().relations()) {
         const auto& sequence = relation->sequence;
         if (!sequence || sequence->owner_table != table_oid ||

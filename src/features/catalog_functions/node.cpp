@@ -91,7 +91,7 @@ Result<const DatabaseDescriptor*> database_named_by(const Value& argument, const
     }
     const auto name = argument.as<std::string_view>();
     if (const DatabaseDescriptor* found = catalog.find_database(name)) return found;
-    return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+    return undefined_database(name);
 }
 
 /// Returns the size of the tables and indexes, plus one block for the catalog.

@@ -43,8 +43,7 @@ Result<std::vector<Question>> parse_questions(std::string_view text, Privileges 
         at = comma + 1;
         while (item.starts_with(' ')) item.erase(0, 1);
         while (item.ends_with(' ')) item.pop_back();
-        std::string name;
-        for (char c : item) name += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+        std::string name = with_ascii_upper(item);
         constexpr std::string_view kOption = " WITH GRANT OPTION";
         Question question;
         question.grantable = name.ends_with(kOption);
@@ -149,8 +148,7 @@ Result<std::int16_t> column_number_in(const RelationDescriptor& relation, const 
     for (const SystemColumn& column : kSystemColumns)
         if (relation.has_rows() && matches(column)) return column.number;
     if (by_number) return std::int16_t{0};
-    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                 wanted.as<std::string_view>(), relation.name);
+    return undefined_column(wanted.as<std::string_view>(), relation.name);
 }
 
 Result<Value> has_column_privilege(CatalogView& session, const std::vector<Value>& arguments) {
@@ -346,8 +344,7 @@ Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments
     Oid group = TRY(role_named(session, split.rest[0]));
     bool has_any = false;
     for (const std::string_view name : split_names(split.rest[1].as<std::string_view>())) {
-        std::string mode;
-        for (char c : name) mode += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+        const std::string mode = with_ascii_upper(name);
         if (mode.ends_with(" WITH GRANT OPTION") || mode.ends_with(" WITH ADMIN OPTION"))
             has_any |= authority_of(session).is_admin_of(split.role, group);
         else if (mode == "USAGE")

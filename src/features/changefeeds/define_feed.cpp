@@ -62,9 +62,7 @@ Status read_feed_options(ast::List<ast::Option> options, FeedRequest& request,
                          StatementContext& context) {
     std::set<std::string_view> seen;
     for (const ast::Option& option : options) {
-        if (!seen.insert(option.name).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+        if (!seen.insert(option.name).second) return conflicting_options().at(option.location);
         if (!TRY(read_feed_option(option, request, context)))
             return error(SqlState::kInvalidParameterValue,
                          "invalid value for option \"{}\": \"{}\"", option.name,
@@ -106,13 +104,9 @@ Status add_feed_table(const ast::PublicationTable& syntax, const RelationDescrip
                      "two tables of the changefeed have the topic \"{}\"", entry.topic);
     for (const auto& [name, location] : syntax.columns) {
         const ColumnDescriptor* column = table.find_column(name);
-        if (!column)
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist", name, table.name)
-                .at(location);
+        if (!column) return undefined_column(name, table.name).at(location);
         if (std::ranges::count(entry.rows.columns, column->number) > 0)
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once", name)
-                .at(location);
+            return repeated_column(name).at(location);
         entry.rows.columns.push_back(column->number);
     }
     if (syntax.filter)

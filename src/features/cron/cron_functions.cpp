@@ -72,7 +72,7 @@ Status check_cron_login(const Value& user, const Value& database, std::string_vi
     if (database.is_null()) return {};
     const auto name = database.as<std::string_view>();
     const DatabaseDescriptor* found = session.catalog().find_database(name);
-    if (!found) return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+    if (!found) return undefined_database(name);
     if (authority_of(session).on(role->oid, *found) & privilege::kConnect) return {};
     return error(SqlState::kInternalError, "User {} does not have CONNECT privilege on {}",
                  role->name, name);

@@ -117,8 +117,7 @@ Result<Value> file_fdw_validator(StatementContext& session, const std::vector<Va
     if (oid_at(arguments, 1) != kOnForeignTable) return no_text();
     TRY(file_copy_options(options));
     const bool has_program = options.contains("program");
-    if (has_program && options.contains("filename"))
-        return Error(SqlState::kSyntaxError, "conflicting or redundant options");
+    if (has_program && options.contains("filename")) return conflicting_options();
     if (!has_program && !options.contains("filename"))
         return Error(SqlState::kFdwDynamicParameterValueNeeded,
                      "either filename or program is required for file_fdw foreign tables");

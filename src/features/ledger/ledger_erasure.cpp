@@ -201,9 +201,7 @@ Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureFilt
         if (!(begins_version(entry.kind) || ends_version(entry.kind)) ||
             !TRY(wanted.matches(entry.fields)))
             return {};
-        if (entry.salt.empty())
-            return Error(SqlState::kSerializationFailure,
-                         "could not serialize access due to concurrent update");
+        if (entry.salt.empty()) return concurrent_update();
         positions.push_back(entry.position);
         ++erased;
         return positions.size() >= kMaxPositions ? record() : Status();
@@ -240,9 +238,7 @@ Result<Value> erase_ledger_rows(SessionContext& session, SessionFeatures& featur
     const std::vector<RelationPtr> family = TRY(lock_ledger_family(oid_at(arguments, 0), session));
     const auto name = arguments[1].as<std::string_view>();
     const ColumnDescriptor* column = family[0]->find_column(name);
-    if (!column)
-        return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                     name, family[0]->name);
+    if (!column) return undefined_column(name, family[0]->name);
     const AccessChecker authority(session.catalog(), session.database());
     if (masked_columns(*family[0], session.current_role(), authority).contains(column->number))
         return mask_forbids("erase from", *family[0], column->number);

@@ -100,8 +100,7 @@ Result<Catalog::IndexLocation> lock_for_statistics(std::string_view schema_name,
         const Catalog& catalog = session.catalog();
         const SchemaDescriptor* schema = catalog.find_schema(
             schema_name == "pg_temp" ? session.temporary_schema_name() : schema_name);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", schema_name);
+        if (!schema) return undefined_schema(schema_name);
         Catalog::IndexLocation place = catalog.find_index(schema->oid, name);
         if (!place.table) place.table = catalog.find_relation(schema->oid, name);
         if (!place.table)

@@ -1,21 +1,15 @@
 #include "features/subscriptions/publisher.h"
 
-#include <boost/algorithm/string/replace.hpp>
-
 #include "ddl/access/authorize.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "functions/json/populate.h"
 #include "functions/text/text_functions.h"
 #include "replication/stream/lsn.h"
 #include "types/text/database_encoding.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
-
-/// Quotes a string for a replication command, or for SQL with standard_conforming_strings.
-std::string publisher_literal(const std::string& text) {
-    return "'" + boost::replace_all_copy(text, "'", "''") + "'";
-}
 
 bool owner_needs_password(const SubscriptionRecord& subscription, CatalogView& session) {
     return subscription.password_required &&
@@ -106,7 +100,7 @@ Result<std::vector<std::string>> Publisher::column(const std::string& sql) {
 std::string Publisher::in_publications() const {
     std::vector<std::string> names;
     for (const std::string& name : subscription_->publications)
-        names.push_back(publisher_literal(name));
+        names.push_back(single_quoted(name));
     return fmt::format("pubname IN ({})", fmt::join(names, ", "));
 }
 
@@ -174,10 +168,10 @@ Result<bool> Publisher::drop_slot() {
 Result<std::string> Publisher::copy_source(const TableName& table,
                                            std::vector<std::string>& columns) {
     const std::string name = quoted_name(table.schema, true) + "." + quoted_name(table.name, true);
-    const std::string entries = fmt::format(
-        "FROM pg_publication_tables WHERE {} AND schemaname = {} AND tablename = {}",
-        in_publications(), publisher_literal(table.schema), publisher_literal(table.name));
-    const std::string oid = publisher_literal(name) + "::regclass";
+    const std::string entries =
+        fmt::format("FROM pg_publication_tables WHERE {} AND schemaname = {} AND tablename = {}",
+                    in_publications(), single_quoted(table.schema), single_quoted(table.name));
+    const std::string oid = single_quoted(name) + "::regclass";
     const auto filters = TRY(
         column(fmt::format("SELECT DISTINCT {} {}", major_ >= 15 ? "rowfilter" : "''", entries)));
     if (filters.empty())
@@ -226,7 +220,7 @@ Status Publisher::begin_stream(std::uint64_t lsn) {
     return connection_->begin_copy(fmt::format(
         "START_REPLICATION SLOT {} LOGICAL {} (proto_version '1', publication_names {}{})",
         quoted_name(subscription_->slot, true), lsn_text(lsn),
-        publisher_literal(publisher_identifiers(subscription_->publications)),
+        single_quoted(publisher_identifiers(subscription_->publications)),
         filters ? ", origin 'none'" : ""));
 }
 

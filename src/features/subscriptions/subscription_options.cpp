@@ -4,6 +4,7 @@
 
 #include "ddl/objects/definitions.h"
 #include "features/subscriptions/publisher.h"
+#include "replication/stream/change_stream.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
@@ -24,25 +25,12 @@ bool clause_takes_option(SubscriptionClause clause, std::string_view name) {
     return clause == kCreate && std::ranges::count(kAtCreation, name) > 0;
 }
 
-Status check_publisher_slot_name(const std::string& name) {
-    if (name.empty())
-        return Error(SqlState::kInvalidName, "replication slot name \"\" is too short");
-    if (name.size() > 63)
-        return error(SqlState::kNameTooLong, "replication slot name \"{}\" is too long", name);
-    if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == name.npos) return {};
-    return error(SqlState::kInvalidName, "replication slot name \"{}\" contains invalid character",
-                 name)
-        .hint(
-            "Replication slot names may only contain lower case letters, numbers, and the "
-            "underscore character.");
-}
-
 Status set_subscription_text(std::string_view name, const std::string& text,
                              SubscriptionRecord& subscription) {
     const std::string word = boost::to_lower_copy(text);
     if (name == "slot_name") {
         subscription.slot = text == "none" ? "" : text;
-        return check_publisher_slot_name(text);
+        return check_new_slot_name(text);
     }
     if (name == "lsn") {
         subscription.skip_lsn = text == "none" ? 0 : TRY(parse_remote_lsn(text));
@@ -118,8 +106,7 @@ Result<SubscriptionActions> read_subscription_options(ast::List<ast::Option> opt
             return error(SqlState::kSyntaxError, "unrecognized subscription parameter: \"{}\"",
                          option.name);
         if (!actions.given.insert(option.name).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
-                .at(option.location);
+            return conflicting_options().at(option.location);
         TRY(set_subscription_option(option, subscription, actions));
     }
     if (clause == SubscriptionClause::kCreate)

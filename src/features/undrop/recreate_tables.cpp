@@ -201,8 +201,7 @@ class Revival {
     Status create(const RelationDescriptor& past) {
         const std::string& schema_name = past_.catalog->schema(past.schema)->name;
         if (!session_.catalog().find_schema(schema_name))
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", schema_name)
-                .hint("Create it first.");
+            return undefined_schema(schema_name).hint("Create it first.");
         const Oid schema = TRY(creation_schema({.schema = schema_name, .name = past.name},
                                                ast::Persistence::kPermanent, session_));
         const RelationDescriptor& old = named_[past.oid] = TRY(with_free_names(past, schema));

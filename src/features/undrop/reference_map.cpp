@@ -165,8 +165,7 @@ Result<std::int16_t> ReferenceMap::find_column(const RelationDescriptor& old,
     const ColumnDescriptor* column =
         is_same ? &now->column(number) : now->find_column(old.column(number).name);
     if (column && !column->dropped) return column->number;
-    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                 old.column(number).name, now->name);
+    return undefined_column(old.column(number).name, now->name);
 }
 
 // Stored expressions refer to columns by number, and their operators and casts were chosen for the column's type.

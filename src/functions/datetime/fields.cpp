@@ -90,9 +90,7 @@ constexpr FieldName kFieldNames[] = {
 }
 
 Error bad_date_field(std::string_view unit, bool known, std::string_view type_name) {
-    std::string lower(unit);
-    for (char& c : lower)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
+    const std::string lower = with_ascii_lower(unit);
     if (known)
         return error(SqlState::kFeatureNotSupported, "unit \"{}\" not supported for type {}", lower,
                      type_name);

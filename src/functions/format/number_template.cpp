@@ -2,6 +2,7 @@
 
 #include "common/stop_point.h"
 #include "types/text/utf8.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -53,9 +54,7 @@ constexpr Word kWords[] = {
 
 bool same_letters(std::string_view text, std::string_view word) {
     if (text.size() < word.size()) return false;
-    std::string lower;
-    for (char c : word) lower += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return text.starts_with(word) || text.starts_with(lower);
+    return text.starts_with(word) || text.starts_with(with_ascii_lower(word));
 }
 
 class TemplateParser {

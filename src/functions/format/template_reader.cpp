@@ -235,8 +235,7 @@ class TemplateReader {
     /// Reads the longest abbreviation at the start of the remaining text.
     Status zone_abbreviation(const TemplatePart& part) {
         constexpr std::size_t kMaxLength = 10;
-        std::string word(rest_.substr(0, kMaxLength));
-        for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        std::string word = with_ascii_lower(rest_.substr(0, kMaxLength));
         for (; !word.empty(); word.pop_back()) {
             if (abbreviated_zone(word, abbreviations_))
                 return not_supported("a time zone abbreviation whose offset has changed, with TZ");

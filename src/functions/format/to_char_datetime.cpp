@@ -9,6 +9,7 @@
 #include "functions/vectorise.h"
 #include "types/datetime/interval_infinity.h"
 #include "types/datetime/zone.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 
@@ -51,21 +52,9 @@ struct Moment {
     std::string zone;
 };
 
-std::string lowered(std::string_view text) {
-    std::string out(text);
-    for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return out;
-}
-
-std::string uppered(std::string_view text) {
-    std::string out(text);
-    for (char& c : out) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    return out;
-}
-
 std::string cased(std::string_view text, TemplatePart::Case letters) {
-    if (letters == TemplatePart::Case::kUpper) return uppered(text);
-    return letters == TemplatePart::Case::kLower ? lowered(text) : std::string(text);
+    if (letters == TemplatePart::Case::kUpper) return with_ascii_upper(text);
+    return letters == TemplatePart::Case::kLower ? with_ascii_lower(text) : std::string(text);
 }
 
 class TemplatePrinter {
@@ -257,7 +246,7 @@ class TemplatePrinter {
         char sign = moment_.offset < 0 ? '-' : '+';
         if (part.field == kZone) {
             if (moment_.has_zone)
-                out_ += part.letters == TemplatePart::Case::kLower ? lowered(moment_.zone)
+                out_ += part.letters == TemplatePart::Case::kLower ? with_ascii_lower(moment_.zone)
                                                                    : moment_.zone;
             return {};
         }

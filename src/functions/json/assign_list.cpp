@@ -1,9 +1,9 @@
 
+#include "common/number_spelling.h"
 #include "common/stop_point.h"
 #include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
-#include "functions/json/path_index.h"
 #include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
 #include "functions/spec.h"
@@ -24,11 +24,11 @@ Error not_composite() {
 /// Returns the container to create for a missing path element: an array if the next subscript is an integer, otherwise
 /// an object.
 JsonTree container_for(const std::string& step) {
-    return path_index<std::int32_t>(step) ? JsonTree::array() : JsonTree::object();
+    return exact_number<std::int32_t>(step) ? JsonTree::array() : JsonTree::object();
 }
 
 Result<JsonTree*> element_at_step(JsonTree& array, const std::string& step, std::size_t depth) {
-    auto index = path_index<std::int32_t>(step);
+    auto index = exact_number<std::int32_t>(step);
     if (!index) {
         return error(SqlState::kInvalidTextRepresentation,
                      "path element at position {} is not an integer: \"{}\"", depth + 1, step);

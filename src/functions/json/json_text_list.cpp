@@ -1,7 +1,7 @@
 
+#include "common/number_spelling.h"
 #include "functions/families.h"
 #include "functions/json/json_text_iterator.h"
-#include "functions/json/path_index.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
@@ -84,7 +84,7 @@ MaybeText follow_json(std::string_view json, std::string_view path) {
             at = member(*at, name);
             continue;
         }
-        const auto index = path_index<std::int64_t>(name);
+        const auto index = exact_number<std::int64_t>(name);
         if (!index) return std::nullopt;
         at = element(*at, *index);
     }

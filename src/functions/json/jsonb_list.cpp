@@ -1,12 +1,12 @@
 
 #include <set>
+#include "common/number_spelling.h"
 #include "common/stop_point.h"
 #include "functions/argument_row.h"
 #include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
 #include "functions/json/containment_matcher.h"
-#include "functions/json/path_index.h"
 #include "functions/json/prefetch_document.h"
 #include "functions/json/to_json.h"
 #include "functions/numeric/to_float.h"
@@ -60,7 +60,7 @@ MaybeView follow(JsonbView value, Bytes path) {
         if (!step) return std::nullopt;
         if (at->is_object())
             at = at->find(*step);
-        else if (auto index = path_index<std::int64_t>(*step); at->is_array() && index)
+        else if (auto index = exact_number<std::int64_t>(*step); at->is_array() && index)
             at = at->find(*index);
         else
             return std::nullopt;
@@ -235,7 +235,7 @@ Status change_array(JsonTree& tree, const Steps& steps, std::size_t depth, Chang
                     const JsonTree& value) {
     const bool needs_element = change == Change::kDelete || change == Change::kReplace;
     if (tree.items.empty() && needs_element) return {};
-    auto index = path_index<std::int64_t>(*steps[depth]);
+    auto index = exact_number<std::int64_t>(*steps[depth]);
     if (!index) {
         return error(SqlState::kInvalidTextRepresentation,
                      "path element at position {} is not an integer: \"{}\"", depth + 1,

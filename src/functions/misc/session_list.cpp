@@ -1,8 +1,8 @@
 #include <sys/utsname.h>
 
-#include <charconv>
 #include <cmath>
 
+#include "common/number_spelling.h"
 #include "common/version.h"
 #include "functions/argument_row.h"
 #include "functions/datetime/fields.h"
@@ -120,10 +120,8 @@ Result<std::int64_t> set_value_called(EvalContext& context, std::int32_t sequenc
 /// Resolves a relation name, or a numeric OID, which is how regclass prints an OID that has no relation.
 Result<std::int32_t> relation_of(EvalContext& context, std::string_view name) {
     if (name == "-") return 0;
-    std::uint32_t number = 0;
-    auto [end, failure] = std::from_chars(name.data(), name.data() + name.size(), number);
-    bool is_number = failure == std::errc() && end == name.data() + name.size();
-    return static_cast<std::int32_t>(is_number ? number : TRY(context.relation_oid(name)));
+    const auto number = exact_number<std::uint32_t>(name);
+    return static_cast<std::int32_t>(number ? *number : TRY(context.relation_oid(name)));
 }
 
 double random_number(EvalContext& context) {

@@ -1,6 +1,7 @@
 #include <bit>
 
 #include "common/bytes.h"
+#include "common/number_spelling.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -71,10 +72,9 @@ Result<char32_t> escaped_character(std::string_view text, std::size_t& at) {
     std::size_t start = at + 1 + letters;
     bool valid = start + digits <= text.size();
     for (std::size_t i = start; valid && i < start + digits; ++i) {
-        char c = text[i], lower = static_cast<char>(c | 0x20);
-        bool decimal = c >= '0' && c <= '9';
-        valid = decimal || (lower >= 'a' && lower <= 'f');
-        code = code * 16 + static_cast<char32_t>(decimal ? c - '0' : lower - 'a' + 10);
+        const int digit = hex_digit_value(text[i]);
+        valid = digit >= 0;
+        code = code * 16 + static_cast<char32_t>(digit);
     }
     if (!valid) {
         return Error(SqlState::kSyntaxError, "invalid Unicode escape")

@@ -8,11 +8,10 @@
 #include "functions/text/on_database_bytes.h"
 #include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
+#include "types/bytea/bytea.h"
 
 namespace aerolith {
 namespace {
-
-constexpr std::string_view kHexDigits = "0123456789abcdef";
 
 template <auto algorithm>
 Status digest(std::string_view bytes, std::string& out) {
@@ -30,10 +29,7 @@ Status digest(std::string_view bytes, std::string& out) {
 Status md5_hex(std::string_view bytes, std::string& out) {
     std::string hash;
     TRY(digest<EVP_md5>(bytes, hash));
-    for (char c : hash) {
-        auto byte = static_cast<unsigned char>(c);
-        out.append({kHexDigits[byte >> 4], kHexDigits[byte & 15]});
-    }
+    append_hex(hash, out);
     return {};
 }
 

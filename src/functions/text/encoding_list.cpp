@@ -1,7 +1,9 @@
 #include "common/long_value.h"
+#include "common/number_spelling.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/bytea/bytea.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
 #include "types/type_parts.h"
@@ -29,10 +31,7 @@ void encode_hex(std::string_view bytes, std::string& out) {
 }
 
 Result<int> hex_digit(std::string_view text, std::size_t at) {
-    char c = text[at];
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
+    if (const int digit = hex_digit_value(text[at]); digit >= 0) return digit;
     return error(SqlState::kInvalidParameterValue, "invalid hexadecimal digit: \"{}\"",
                  letter_at(text, at));
 }
@@ -113,29 +112,6 @@ void encode_escape(std::string_view bytes, std::string& out) {
             out += c;
     }
 }
-Status decode_escape(std::string_view text, std::string& out) {
-    auto octal = [&](std::size_t at, char last) {
-        return at < text.size() && text[at] >= '0' && text[at] <= last;
-    };
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
-        if (text[at] != '\\') {
-            out += text[at];
-        } else if (octal(at + 1, '3') && octal(at + 2, '7') && octal(at + 3, '7')) {
-            out += static_cast<char>((text[at + 1] - '0') << 6 | (text[at + 2] - '0') << 3 |
-                                     (text[at + 3] - '0'));
-            at += 3;
-        } else if (at + 1 < text.size() && text[at + 1] == '\\') {
-            out += '\\';
-            ++at;
-        } else {
-            return Error(SqlState::kInvalidTextRepresentation,
-                         "invalid input syntax for type bytea");
-        }
-    }
-    return {};
-}
-
 Error unknown_encoding(std::string_view name) {
     return error(SqlState::kInvalidParameterValue, "unrecognized encoding: \"{}\"", name);
 }
@@ -156,7 +132,7 @@ Status decode_bytes(std::string_view text, std::string_view encoding, std::strin
     if (equals_ignoring_case(encoding, "base64")) return decode_base64(text, out);
     std::string buffer;
     if (equals_ignoring_case(encoding, "escape"))
-        return decode_escape(database_bytes(text, buffer), out);
+        return parse_bytea_escapes(database_bytes(text, buffer), out);
     return unknown_encoding(encoding);
 }
 

@@ -1,7 +1,5 @@
 #include "parser/antlr/tokenizer.h"
 
-#include <charconv>
-
 #include "common/number_spelling.h"
 #include "parser/antlr/bare_labels.h"
 #include "parser/antlr/lexer_tables.h"
@@ -18,9 +16,7 @@ bool is_space(char c) {
 bool fits_int4(std::string_view digits) {
     const std::optional<std::string> plain = plain_decimal(digits);
     if (plain) digits = *plain;
-    int value = 0;
-    const auto [end, failure] = std::from_chars(digits.begin(), digits.end(), value);
-    return failure == std::errc{} && end == digits.end();
+    return exact_number<int>(digits).has_value();
 }
 
 std::uint32_t operator_type(std::string_view op) {

@@ -1,7 +1,6 @@
 #include "parser/build/names.h"
 
 #include <fmt/ranges.h>
-#include <charconv>
 
 #include "common/number_spelling.h"
 #include "parser/literals.h"
@@ -161,10 +160,7 @@ std::string number_text(BuildContext& b, std::uint32_t token) {
 }
 
 std::int64_t integer_value(BuildContext& b, std::uint32_t token) {
-    const std::string digits = number_text(b, token);
-    std::int64_t value = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), value);
-    return value;
+    return number_or_zero<std::int64_t>(number_text(b, token));
 }
 
 // Accepts a signedInteger, or a signedNumber in a place that requires an integer.

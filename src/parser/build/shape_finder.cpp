@@ -1,8 +1,8 @@
 #include "parser/build/shape_finder.h"
 
 #include <cctype>
-#include <charconv>
 
+#include "common/number_spelling.h"
 #include "sql_symbols.h"
 
 namespace aerolith::build {
@@ -88,11 +88,9 @@ StatementShape ShapeFinder::find(std::string_view text, std::uint32_t statement,
                                   (is_number_token(token.type) || is_value_word(token.type)));
         if (is_constant && begin < StatementShape::kShownBytes)
             constants_.push_back({begin, token.end() - origin});
-        if (token.type == sql::PARAM) {
-            std::uint32_t number = 0;
-            std::from_chars(word.data() + 1, word.data() + word.size(), number);
-            shape.parameters = std::max(shape.parameters, number);
-        }
+        if (token.type == sql::PARAM)
+            shape.parameters =
+                std::max(shape.parameters, number_or_zero<std::uint32_t>(word.substr(1)));
         if (is_constant || token.type == sql::PARAM)
             fingerprint.add(0);
         else

@@ -5,6 +5,7 @@
 #include "jsonpath_symbols.h"
 #include "parser/antlr/tokenizer.h"
 #include "parser/jsonpath/methods.h"
+#include "types/type_parts.h"
 
 namespace aerolith::jsonpath {
 
@@ -289,8 +290,7 @@ std::uint32_t Builder::member(Cursor at) {
     bool quoted = at.is(STRING);
     at.skip();
     if (at.done()) return add({.kind = Kind::kKey, .text = tokenizer_.value(name)});
-    JsonPathNode method{.kind = Kind::kMethod, .text = tokenizer_.value(name)};
-    for (char& c : method.text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    JsonPathNode method{.kind = Kind::kMethod, .text = with_ascii_lower(tokenizer_.value(name))};
     if (quoted || !find_json_path_method(method.text)) fail(at.token());
     arguments(at.enter(), method);
     return add(std::move(method));

@@ -3,6 +3,7 @@
 #include "PlPgSqlParser.h"
 #include "parser/antlr/tokenizer.h"
 #include "parser/plpgsql/builder.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -96,8 +97,7 @@ class BodyReader {
     }
 
     static std::uint32_t word_type(std::string_view raw, bool begins, std::uint32_t next) {
-        std::string word(raw);
-        for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        const std::string word = with_ascii_lower(raw);
         if (word == "loop") return PlPgSqlParser::K_LOOP;
         if (word == "while") return PlPgSqlParser::K_WHILE;
         if (word == "foreach") return PlPgSqlParser::K_FOREACH;

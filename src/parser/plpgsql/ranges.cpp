@@ -6,6 +6,7 @@
 #include "parser/parser.h"
 #include "parser/plpgsql/builder.h"
 #include "plpgsql_symbols.h"
+#include "types/type_parts.h"
 
 /// Builder's helpers for tokens and token ranges.
 namespace aerolith::plpgsql {
@@ -19,9 +20,7 @@ void Builder::fail(std::uint32_t token, Error error) const {
 }
 
 std::string Builder::word_at(std::uint32_t token) const {
-    std::string word(text_.substr(tokens_[token].begin, tokens_[token].length));
-    for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return word;
+    return with_ascii_lower(text_.substr(tokens_[token].begin, tokens_[token].length));
 }
 
 bool Builder::is_name(std::uint32_t token) const {

@@ -2,15 +2,10 @@
 
 #include "functions/json/query_options.h"
 #include "planner/deparse/catalog_names.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
-
-std::string in_capitals(std::string_view word) {
-    std::string capitals;
-    for (char letter : word) capitals += static_cast<char>(std::toupper(letter));
-    return capitals;
-}
 
 bool is_set(const ExprPtr& flag) {
     return flag->value().as<bool>();
@@ -40,7 +35,7 @@ std::string JsonSyntax::call(const Expr& expr, std::string_view order) const {
     const std::vector<ExprPtr>& arguments = expr.children;
     if (name == "json_text") return value(*arguments[0]) + " FORMAT JSON";
     if (name == "is_json") {
-        const std::string kind = in_capitals(arguments[1]->value().as<std::string_view>());
+        const std::string kind = with_ascii_upper(arguments[1]->value().as<std::string_view>());
         return fmt::format("{} IS JSON{}{}", value(*arguments[0]),
                            kind == "VALUE" ? "" : ' ' + kind,
                            is_set(arguments[2]) ? " WITH UNIQUE KEYS" : "");
@@ -55,7 +50,7 @@ std::string JsonSyntax::call(const Expr& expr, std::string_view order) const {
         inside = name == "json_serialize" ? value(*arguments[0]) : parts(expr, order);
         inside += " RETURNING " + type(expr.type);
     }
-    return fmt::format("{}({})", in_capitals(name), inside);
+    return fmt::format("{}({})", with_ascii_upper(name), inside);
 }
 
 std::string JsonSyntax::parts(const Expr& expr, std::string_view order) const {

@@ -58,15 +58,6 @@ std::string type_text(Type type) {
     return format_type(type);
 }
 
-std::string single_quoted(std::string_view text) {
-    std::string quoted = "'";
-    for (char c : text) {
-        if (c == '\'') quoted += '\'';
-        quoted += c;
-    }
-    return quoted + "'";
-}
-
 bool is_cast(const Expr& expr) {
     if (expr.kind == ExprKind::kFunction) return expr.call().is_cast;
     return expr.kind == ExprKind::kRelabel || expr.kind == ExprKind::kInOut ||

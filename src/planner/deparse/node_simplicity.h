@@ -6,8 +6,6 @@ namespace aerolith {
 
 /// Returns the name of `type` for use in a cast. For example, character without a length is printed as bpchar.
 std::string type_text(Type type);
-/// Returns `text` as a standard string literal, in which a backslash is an ordinary character.
-std::string single_quoted(std::string_view text);
 
 /// Returns whether `expr` is an explicit or implicit cast.
 bool is_cast(const Expr& expr);

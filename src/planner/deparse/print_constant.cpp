@@ -2,6 +2,7 @@
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 #include "types/xml/xml.h"
 
 namespace aerolith {

@@ -3,6 +3,7 @@
 #include "planner/deparse/xml_syntax.h"
 #include "planner/physical/explain.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {

@@ -24,8 +24,7 @@ std::vector<std::string_view> ledger_words(std::string_view line) {
 }
 
 Result<std::uint64_t> parse_ledger_number(std::string_view word) {
-    std::uint64_t number = 0;
-    std::from_chars(word.data(), word.data() + word.size(), number);
+    const auto number = number_or_zero<std::uint64_t>(word);
     if (std::to_string(number) != word) return ledger_invalid("a number is malformed");
     return number;
 }

@@ -8,6 +8,14 @@
 namespace aerolith {
 namespace {
 
+Status check_slot_database(const SlotState& slot, Oid database) {
+    if (slot.definition.database == database) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "replication slot \"{}\" was not created in this database", slot.definition.name);
+}
+
+}  // namespace
+
 Status check_new_slot_name(std::string_view name) {
     constexpr std::size_t kMaxBytes = 63;
     if (name.empty())
@@ -21,14 +29,6 @@ Status check_new_slot_name(std::string_view name) {
             "Replication slot names may only contain lower case letters, numbers, and the "
             "underscore character.");
 }
-
-Status check_slot_database(const SlotState& slot, Oid database) {
-    if (slot.definition.database == database) return {};
-    return error(SqlState::kObjectNotInPrerequisiteState,
-                 "replication slot \"{}\" was not created in this database", slot.definition.name);
-}
-
-}  // namespace
 
 ChangeStream::ChangeStream(ChangeStreamHost host)
     : host_(std::move(host)), maintenance_(std::make_unique<SlotMaintenance>(host_)) {}

@@ -166,4 +166,7 @@ class ChangeStream {
     const std::unique_ptr<SlotMaintenance> maintenance_;
 };
 
+/// Fails with 42602 or 42622 unless `name` is a valid name for a replication slot.
+Status check_new_slot_name(std::string_view name);
+
 }  // namespace aerolith

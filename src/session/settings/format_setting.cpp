@@ -3,15 +3,10 @@
 #include "types/datetime/calendar.h"
 #include "types/datetime/interval.h"
 #include "types/datetime/zone.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
-
-std::string lower_case(std::string_view text) {
-    std::string lower;
-    for (char c : text) lower += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return lower;
-}
 
 Status apply_abbreviations(const SettingSpec& spec, std::string_view value,
                            FormatSettings& format) {
@@ -27,7 +22,7 @@ Status apply_abbreviations(const SettingSpec& spec, std::string_view value,
 }
 
 Status apply_date_style(const SettingSpec& spec, std::string_view value, FormatSettings& format) {
-    std::string word, text = lower_case(value) + ",";
+    std::string word, text = with_ascii_lower(value) + ",";
     bool ordered = false, german = false;
     for (char c : text) {
         if (c != ',' && c != ' ') {
@@ -64,7 +59,7 @@ Status apply_date_style(const SettingSpec& spec, std::string_view value, FormatS
 Result<std::optional<std::int32_t>> zone_offset(const SettingSpec& spec, const std::string& value) {
     constexpr std::string_view kInterval = "interval '";
     std::int64_t seconds = 0;
-    if (lower_case(value).starts_with(kInterval) && value.ends_with('\'')) {
+    if (with_ascii_lower(value).starts_with(kInterval) && value.ends_with('\'')) {
         const std::string text =
             value.substr(kInterval.size(), value.size() - kInterval.size() - 1);
         const Interval interval = TRY(parse_interval(text, -1, FormatSettings()));

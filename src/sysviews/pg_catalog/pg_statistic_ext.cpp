@@ -55,8 +55,7 @@ void set_common_combinations(RowBuilder& row, const ColumnGroupStatistics& group
             elements.emplace_back("NULL");
             if (column.sample[item] == 0) continue;
             const Value& value = column.common_values[column.sample[item] - 1U];
-            std::string text = printed_text(value, format);
-            text = array_text({text});
+            const std::string text = array_text({printed_text(value, format)});
             elements.back() = text.substr(1, text.size() - 2);
         }
         values.push_back(braced(elements));

@@ -214,16 +214,10 @@ bool needs_quotes(std::string_view text, char delimiter) {
 }
 
 void append_element(std::string_view text, char delimiter, std::string& out) {
-    if (!needs_quotes(text, delimiter)) {
+    if (needs_quotes(text, delimiter))
+        append_quoted_element(text, out);
+    else
         out += text;
-        return;
-    }
-    out += '"';
-    for (char c : text) {
-        if (c == '"' || c == '\\') out += '\\';
-        out += c;
-    }
-    out += '"';
 }
 
 void print_level(const ArrayView& array, ArrayView::Cursor& cursor, std::size_t depth,

@@ -1,5 +1,6 @@
 #include "types/bytea/bytea.h"
 
+#include "common/long_value.h"
 #include "common/number_spelling.h"
 #include "types/behaviours.h"
 #include "types/text/database_encoding.h"
@@ -12,30 +13,6 @@ namespace {
 Error bad_hex_digit(std::string_view rest) {
     return error(SqlState::kInvalidParameterValue, "invalid hexadecimal digit: \"{}\"",
                  rest.substr(0, utf8_length(rest[0])));
-}
-
-Status parse_escaped(std::string_view text, std::string& bytes) {
-    for (std::size_t at = 0; at < text.size();) {
-        if (text[at] != '\\') {
-            bytes += text[at++];
-            continue;
-        }
-        auto octal = [&](std::size_t i, char highest) {
-            return at + i < text.size() && text[at + i] >= '0' && text[at + i] <= highest;
-        };
-        if (octal(1, '3') && octal(2, '7') && octal(3, '7')) {
-            bytes += static_cast<char>((text[at + 1] - '0') << 6 | (text[at + 2] - '0') << 3 |
-                                       (text[at + 3] - '0'));
-            at += 4;
-        } else if (at + 1 < text.size() && text[at + 1] == '\\') {
-            bytes += '\\';
-            at += 2;
-        } else {
-            return error(SqlState::kInvalidTextRepresentation,
-                         "invalid input syntax for type bytea");
-        }
-    }
-    return {};
 }
 
 Result<Datum> parse_bytea_datum(std::string_view text, std::int32_t, const FormatSettings&,
@@ -58,6 +35,29 @@ void encode_bytea_key(Datum value, std::string& out) {
 }
 
 }  // namespace
+
+Status parse_bytea_escapes(std::string_view text, std::string& out) {
+    auto octal = [&](std::size_t at, char last) {
+        return at < text.size() && text[at] >= '0' && text[at] <= last;
+    };
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        stop_point_for_bytes(at, at + 1);
+        if (text[at] != '\\') {
+            out += text[at];
+        } else if (octal(at + 1, '3') && octal(at + 2, '7') && octal(at + 3, '7')) {
+            out += static_cast<char>((text[at + 1] - '0') << 6 | (text[at + 2] - '0') << 3 |
+                                     (text[at + 3] - '0'));
+            at += 3;
+        } else if (at + 1 < text.size() && text[at + 1] == '\\') {
+            out += '\\';
+            ++at;
+        } else {
+            return Error(SqlState::kInvalidTextRepresentation,
+                         "invalid input syntax for type bytea");
+        }
+    }
+    return {};
+}
 
 void append_hex(std::string_view bytes, std::string& out) {
     constexpr char kDigits[] = "0123456789abcdef";
@@ -107,7 +107,7 @@ void print_bytea(std::string_view bytes, ByteaOutput form, std::string& out) {
 Status parse_bytea(std::string_view text, std::string& bytes) {
     if (text.starts_with("\\x")) return parse_hex(text.substr(2), bytes);
     std::string buffer;
-    return parse_escaped(database_bytes(text, buffer), bytes);
+    return parse_bytea_escapes(database_bytes(text, buffer), bytes);
 }
 
 void describe_bytea(TypeInfo& type) {

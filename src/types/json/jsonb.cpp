@@ -1,9 +1,9 @@
 #include "types/json/jsonb.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "common/bytes.h"
+#include "common/number_spelling.h"
 #include "common/stop_point.h"
 #include "types/numeric/numeric.h"
 #include "types/text/text.h"
@@ -271,10 +271,7 @@ int compare_json_numbers(JsonbView left, JsonbView right) {
 
 std::optional<std::int64_t> jsonb_integer(JsonbView value) {
     if (value.kind() != JsonKind::kNumber) return std::nullopt;
-    std::int64_t number = 0;
-    const auto [end, failure] = std::from_chars(value.text().begin(), value.text().end(), number);
-    return failure == std::errc() && end == value.text().end() ? std::optional(number)
-                                                               : std::nullopt;
+    return exact_number(value.text());
 }
 
 std::string_view json_kind_name(JsonKind kind) {

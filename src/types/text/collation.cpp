@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
-#include <charconv>
 #include <map>
 #include <mutex>
 #include <unordered_map>
 
+#include "common/number_spelling.h"
 #include "types/text/database_encoding.h"
 #include "types/text/libc_locale.h"
 #include "types/text/utf8.h"
@@ -217,9 +217,7 @@ std::string built_in_locale(const Collation& collation) {
 }
 
 Oid user_collation_oid(std::string_view key) {
-    Oid oid = kInvalidOid;
-    std::from_chars(key.data(), key.data() + key.size(), oid);
-    return oid;
+    return number_or_zero<Oid>(key);
 }
 
 [[gnu::noinline]] const Collation* find_collation(std::string_view key) {

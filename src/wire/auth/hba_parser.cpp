@@ -1,6 +1,6 @@
 
-#include <charconv>
 
+#include "common/number_spelling.h"
 #include "common/uri_text.h"
 #include "wire/auth/hba.h"
 
@@ -99,11 +99,8 @@ Result<std::size_t> parse_address(HbaRule& rule, const std::vector<Field>& field
                                    word.text));
     }
     if (slash != std::string::npos) {
-        int bits = -1;
-        const char* end = word.text.data() + word.text.size();
-        auto parsed = std::from_chars(word.text.data() + slash + 1, end, bits);
-        if (parsed.ec != std::errc() || parsed.ptr != end || bits < 0 ||
-            bits > static_cast<int>(rule.network.size() * 8)) {
+        const int bits = exact_number<int>(word.text.substr(slash + 1)).value_or(-1);
+        if (bits < 0 || bits > static_cast<int>(rule.network.size() * 8)) {
             return invalid(fmt::format("invalid CIDR mask in address \"{}\"", word.text));
         }
         rule.mask = mask_of_bits(rule.network.size(), bits);
@@ -154,7 +151,8 @@ Result<HbaRule> parse_rule(const std::vector<Field>& fields) {
         for (const Word& word : names) {
             if (!word.quoted && (word.text[0] == '+' || word.text[0] == '@')) {
                 return invalid(fmt::format(
-                    "invalid name \"{}\": +role and @file are not supported in pg_hba.conf yet", word.text));
+                    "invalid name \"{}\": +role and @file are not supported in pg_hba.conf yet",
+                    word.text));
             }
         }
     }

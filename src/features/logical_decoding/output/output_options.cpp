@@ -1,8 +1,9 @@
 #include "features/logical_decoding/output/output_options.h"
 
-#include <charconv>
 #include <set>
 
+#include "common/number_spelling.h"
+#include "ddl/errors.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
@@ -15,11 +16,7 @@ Result<bool> OutputOption::boolean() const {
 
 std::optional<std::int64_t> OutputOption::integer() const {
     if (!value) return std::nullopt;
-    std::int64_t number = 0;
-    const char* end = value->data() + value->size();
-    const auto parsed = std::from_chars(value->data(), end, number);
-    if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-    return number;
+    return exact_number(*value);
 }
 
 Error OutputOption::bad_value(SqlState state) const {
@@ -35,8 +32,7 @@ Error OutputOption::unknown() const {
 Status check_distinct_options(const OutputOptions& options) {
     std::set<std::string_view> names;
     for (const OutputOption& option : options)
-        if (!names.insert(option.name).second)
-            return Error(SqlState::kSyntaxError, "conflicting or redundant options");
+        if (!names.insert(option.name).second) return conflicting_options();
     return {};
 }
 

@@ -1,12 +1,13 @@
 #include "functions/json/documents/field_path.h"
-#include "functions/json/path_index.h"
+
+#include "common/number_spelling.h"
 
 namespace aerolith {
 namespace {
 
 std::optional<std::uint32_t> array_position_of(std::string_view name) {
     if (name.size() > 1 && name[0] == '0') return std::nullopt;
-    return path_index<std::uint32_t>(name);
+    return exact_number<std::uint32_t>(name);
 }
 
 }  // namespace

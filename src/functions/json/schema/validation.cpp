@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "common/number_spelling.h"
 #include "common/scoped_value.h"
 #include "common/stack_depth.h"
 #include "common/stop_point.h"
@@ -76,10 +77,9 @@ std::optional<JsonbView> resolve_schema_reference(JsonbView root, std::string_vi
     while (part && !reference.empty()) {
         const std::string_view written = reference.substr(1, reference.find('/', 1) - 1);
         reference.remove_prefix(written.size() + 1);
-        std::uint32_t index = 0;
-        const auto [end, failure] = std::from_chars(written.begin(), written.end(), index);
-        const bool is_index = part->is_array() && failure == std::errc() && end == written.end();
-        part = is_index ? part->find(std::int64_t{index}) : part->find(unescaped_step(written));
+        const auto index = exact_number<std::uint32_t>(written);
+        part = part->is_array() && index ? part->find(std::int64_t{*index})
+                                         : part->find(unescaped_step(written));
     }
     return part;
 }
