@@ -133,6 +133,13 @@ class [[nodiscard]] Error {
         return std::move(*this);
     }
 
+    /// Marks the error position as an offset into `query`, which the statement has run or compiled.
+    Error&& in_query(std::string_view query) && {
+        diagnostic_->internal_query = query;
+        diagnostic_->internal_position = std::exchange(diagnostic_->position, -1);
+        return std::move(*this);
+    }
+
     /// Returns a deep copy. Error is move-only, so copying must be explicit.
     Error clone() const;
 

@@ -110,11 +110,7 @@ std::shared_ptr<const Expr> FunctionSql::simple_expression(const Prepared& prepa
 
 Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> columns,
                                const std::function<Status(const Chunk&)>& each) {
-    struct : Variables {
-        Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
-            return std::optional<Variable>();
-        }
-    } none;
+    NoVariables none;
     CallbackTarget rows([&](const Chunk& chunk) -> Result<bool> {
         TRY(each(chunk));
         return true;
@@ -122,12 +118,7 @@ Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> column
     TRY(check_stack_depth());
     TRY(check_not_speculative());
     Result<PreparedPtr> prepared = prepare(std::string(sql), none);
-    if (!prepared.ok()) {
-        Diagnostic& diagnostic = prepared.error().diagnostic();
-        diagnostic.internal_query = sql;
-        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
-        return prepared.take_error();
-    }
+    if (!prepared.ok()) return prepared.take_error().in_query(sql);
     auto type_of = [](const ResultField& field) { return base_type(field.type).oid; };
     if (!(*prepared)->is_query) return false;
     if (!columns.empty() && !std::ranges::equal((*prepared)->fields, columns, {}, type_of))

@@ -70,11 +70,6 @@ bool is_scalar_tree(const Expr& expr, bool (*accepts)(const Expr&), std::size_t 
            });
 }
 
-[[gnu::always_inline]] inline std::int64_t integer_in(const Datum& datum, Physical physical) {
-    if (physical == Physical::kInt32) return datum.as<std::int32_t>();
-    return physical == Physical::kInt64 ? datum.as<std::int64_t>() : datum.as<std::int16_t>();
-}
-
 }  // namespace
 
 std::shared_ptr<ScalarTree> ScalarTree::compile(std::shared_ptr<const Expr> expr, bool may_buffer) {
@@ -154,9 +149,9 @@ Status ScalarTree::compute_integer(Node& node, const Frame& frame, Cell& out) {
     TRY(compute(node.children[1], frame, cells[1]));
     out.is_null = cells[0].is_null || cells[1].is_null;
     if (out.is_null) return {};
-    std::int64_t result = integer_in(cells[0].datum, node.children[0].physical);
-    const bool is_done =
-        apply_integer_op(node.op, result, integer_in(cells[1].datum, node.children[1].physical));
+    std::int64_t result = widened_integer(cells[0].datum, node.children[0].physical);
+    const bool is_done = apply_integer_op(
+        node.op, result, widened_integer(cells[1].datum, node.children[1].physical));
     if (is_done && node.physical == Physical::kInt64)
         out.datum = Datum::of(result);
     else if (is_done && node.physical == Physical::kBool)

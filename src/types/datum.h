@@ -149,4 +149,10 @@ class Datum {
     };
 };
 
+/// Returns the value of an integer. REQUIRES: `physical` is kInt16, kInt32 or kInt64.
+[[gnu::always_inline]] inline std::int64_t widened_integer(const Datum& datum, Physical physical) {
+    if (physical == Physical::kInt32) return datum.as<std::int32_t>();
+    return physical == Physical::kInt64 ? datum.as<std::int64_t>() : datum.as<std::int16_t>();
+}
+
 }  // namespace aerolith

@@ -93,21 +93,6 @@ std::string string_member(const Json& object, std::string_view key) {
 
 void append_json(const Json& value, std::string& out) {
     switch (value.kind) {
-        case JsonKind::kNull:
-            out += "null";
-            break;
-        case JsonKind::kFalse:
-            out += "false";
-            break;
-        case JsonKind::kTrue:
-            out += "true";
-            break;
-        case JsonKind::kNumber:
-            out += value.text;
-            break;
-        case JsonKind::kString:
-            append_json_string(value.text, out);
-            break;
         case JsonKind::kArray:
             out += '[';
             for (const Json& item : value.items) {
@@ -126,6 +111,8 @@ void append_json(const Json& value, std::string& out) {
             }
             out += '}';
             break;
+        default:
+            append_json_scalar(value.kind, value.text, out);
     }
 }
 

@@ -47,11 +47,8 @@ Status set_expiry_option(const ast::Option& option, RelationDescriptor& table,
             .detail("Only the rows of permanent tables can expire.");
     const std::string sql = option_text(option);
     Result<StoredTree> tree = define_expiry(sql, table, context);
-    if (!tree.ok() && tree.error().diagnostic().position >= 0) {
-        Diagnostic& diagnostic = tree.error().diagnostic();
-        diagnostic.internal_query = sql;
-        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
-    }
+    if (!tree.ok() && tree.error().diagnostic().position >= 0)
+        return tree.take_error().in_query(sql);
     table.expiry = TRY(std::move(tree));
     return {};
 }

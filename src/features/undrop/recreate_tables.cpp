@@ -12,6 +12,7 @@
 #include "ddl/tables/table_builder.h"
 #include "executor/rows/table_writer.h"
 #include "features/undrop/dependent_objects.h"
+#include "planner/logical/comparisons.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_context.h"
 #include "session/state/session_transaction.h"
@@ -21,17 +22,8 @@ namespace aerolith {
 namespace {
 
 std::optional<std::int64_t> integer_in(const Value& value) {
-    if (value.is_null()) return std::nullopt;
-    switch (value.type().oid) {
-        case type_oid::kInt2:
-            return value.as<std::int16_t>();
-        case type_oid::kInt4:
-            return value.as<std::int32_t>();
-        case type_oid::kInt8:
-            return value.as<std::int64_t>();
-        default:
-            return std::nullopt;
-    }
+    if (value.is_null() || !is_integer_type(value.type().oid)) return std::nullopt;
+    return widened_integer(value.datum(), physical_of_type(value.type().oid));
 }
 
 /// Returns the OIDs of a relation and of all its parts.

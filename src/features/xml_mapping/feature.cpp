@@ -28,20 +28,11 @@ XmlMapped mapped_result(const Prepared& query) {
 }
 
 Result<XmlMapped> mapped_query(RoutineCalls& routines, const Value& sql) {
-    struct : Variables {
-        Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
-            return std::optional<Variable>();
-        }
-    } none;
+    NoVariables none;
     const std::string text(sql.as<std::string_view>());
     TRY(routines.sql().check_not_speculative());
     Result<PreparedPtr> query = routines.sql().prepare(text, none);
-    if (!query.ok()) {
-        Diagnostic& diagnostic = query.error().diagnostic();
-        diagnostic.internal_query = text;
-        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
-        return query.take_error();
-    }
+    if (!query.ok()) return query.take_error().in_query(text);
     if (!(*query)->is_query) return Error(SqlState::kDataException, "invalid query");
     return mapped_result(**query);
 }

@@ -66,11 +66,7 @@ Result<JsonTree> level_tree(const FormatSettings& settings, const ArrayView& arr
 
 /// REQUIRES: `tree` is a Boolean, a number or a string.
 void print_scalar_tree(const JsonTree& tree, std::string& out) {
-    if (tree.kind == JsonKind::kString) return append_json_string(tree.text, out);
-    if (tree.kind == JsonKind::kNumber)
-        out += tree.text;
-    else
-        out += tree.kind == JsonKind::kTrue ? "true" : "false";
+    append_json_scalar(tree.kind, tree.text, out);
 }
 
 bool deeper_than(JsonbView value, int levels) {

@@ -54,4 +54,11 @@ class Variables {
     virtual std::optional<Rows> find_rows(std::string_view) { return {}; }
 };
 
+/// The variables of dynamic SQL, which has none.
+struct NoVariables final : Variables {
+    Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
+        return std::optional<Variable>();
+    }
+};
+
 }  // namespace aerolith

@@ -36,9 +36,7 @@ std::optional<ConstantTest> constant_test(const Expr& expr) {
 }
 
 std::int64_t integer_value(const Value& value) {
-    if (value.type().oid == type_oid::kInt2) return value.as<std::int16_t>();
-    return value.type().oid == type_oid::kInt4 ? value.as<std::int32_t>()
-                                               : value.as<std::int64_t>();
+    return widened_integer(value.datum(), physical_of_type(value.type().oid));
 }
 
 /// Returns nullopt if the values have no common order.

@@ -75,9 +75,7 @@ Status Tallies::add(IncrementalAggregate::Kind kind, const Vector& column, std::
         return number.finite() ? add_exact(number.scale, number)
                                : add_to(non_finite_class(number.nan, number.negative), weight, {});
     }
-    return add_exact(0, Numeric::of(physical == Physical::kInt16   ? value.as<std::int16_t>()
-                                    : physical == Physical::kInt32 ? value.as<std::int32_t>()
-                                                                   : value.as<std::int64_t>()));
+    return add_exact(0, Numeric::of(widened_integer(value, physical)));
 }
 
 Status Tallies::merge(const Tallies& other) {

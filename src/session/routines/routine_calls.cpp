@@ -424,13 +424,7 @@ Status RoutineCalls::run_block(std::string_view language, std::string_view body)
                      "language \"{}\" does not support inline code execution", language);
     const auto routine = std::make_shared<const Routine>(std::move(block));
     Result<ProgramPtr> program = handler.compile(routine->descriptor, {}, sql_, true);
-    if (!program.ok()) {
-        Error failure = program.take_error();
-        Diagnostic& diagnostic = failure.diagnostic();
-        diagnostic.internal_query = body;
-        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
-        return failure;
-    }
+    if (!program.ok()) return program.take_error().in_query(body);
     (*program)->name = "inline_code_block";
     Activation function(**program, sql_);
     function.result_type = {type_oid::kVoid};

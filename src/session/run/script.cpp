@@ -7,12 +7,6 @@
 namespace aerolith {
 namespace {
 
-struct ScriptVariables final : Variables {
-    Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
-        return std::optional<Variable>();
-    }
-};
-
 struct DiscardedScriptRows final : PushTarget {
     Result<bool> push(Chunk&) override { return true; }
 };
@@ -22,7 +16,7 @@ struct DiscardedScriptRows final : PushTarget {
 Status StatementRunner::run_script_statements(std::string_view sql) {
     // A procedure or DO block in the script must not end the transaction.
     const ScopedValue frame(session_.frame(), StatementFrame{.is_multi_statement = true});
-    ScriptVariables none;
+    NoVariables none;
     for (const RawStatement& raw : TRY(Parser().parse(sql))) {
         TRY(session_.eval().check_interrupts());
         if (raw.kind == ast::StatementKind::kTransaction)

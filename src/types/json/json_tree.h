@@ -20,8 +20,8 @@ struct JsonMember;
 /// numeric.
 struct JsonTree {
     JsonKind kind = JsonKind::kNull;
-    std::string text;  // the value of a number or string
-    std::vector<JsonTree> items;  // the elements of an array
+    std::string text;                 // the value of a number or string
+    std::vector<JsonTree> items;      // the elements of an array
     std::vector<JsonMember> members;  // the members of an object, in any order
 
     static JsonTree null();
@@ -66,5 +66,14 @@ Status check_json(std::string_view text);
 
 /// Appends `text` to `out` as a quoted and escaped JSON string.
 void append_json_string(std::string_view text, std::string& out);
+/// Appends a scalar as JSON. `text` is the content of a number or string.
+inline void append_json_scalar(JsonKind kind, std::string_view text, std::string& out) {
+    if (kind == JsonKind::kString)
+        append_json_string(text, out);
+    else if (kind == JsonKind::kNumber)
+        out += text;
+    else
+        out += kind == JsonKind::kNull ? "null" : kind == JsonKind::kTrue ? "true" : "false";
+}
 
 }  // namespace aerolith

@@ -55,28 +55,9 @@ void encode_array(const JsonTree& tree, std::string& out) {
     }
 }
 
-void print_scalar(JsonbView value, std::string& out) {
-    switch (value.kind()) {
-        case JsonKind::kNull:
-            out += "null";
-            break;
-        case JsonKind::kFalse:
-            out += "false";
-            break;
-        case JsonKind::kTrue:
-            out += "true";
-            break;
-        case JsonKind::kNumber:
-            out += value.text();
-            break;
-        default:
-            append_json_string(value.text(), out);
-    }
-}
-
 /// Prints `value` at nesting depth `indent`, or on a single line if `indent` is negative.
 void print_level(JsonbView value, int indent, std::string& out) {
-    if (value.is_scalar()) return print_scalar(value, out);
+    if (value.is_scalar()) return append_json_scalar(value.kind(), value.text(), out);
     bool object = value.is_object(), pretty = indent >= 0;
     auto new_line = [&](int depth) {
         out += '\n';

@@ -1,5 +1,3 @@
-
-
 #include "common/number_spelling.h"
 #include "common/uri_text.h"
 #include "wire/auth/hba.h"
