@@ -85,8 +85,7 @@ class InstanceBackend final : public WireBackend {
         : instance_(instance), defaults_(std::move(defaults)) {}
 
     Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override {
-        const auto found = TRY(instance_.credentials(asked));
-        return found ? std::optional(found->password_verifier) : std::nullopt;
+        return instance_.password_verifier(asked);
     }
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override {

@@ -319,12 +319,11 @@ static std::string valid_password(const RoleDescriptor& role) {
     return role.valid_until && *role.valid_until < now ? std::string() : role.password;
 }
 
-Result<std::optional<Instance::Credentials>> Instance::credentials(const SessionOptions& asked) {
+Result<std::optional<std::string>> Instance::password_verifier(const SessionOptions& asked) {
     TRY(parts_->await_roles(asked));
     CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
     const RoleDescriptor* found = catalog->find_role(asked.user);
-    if (!found) return std::optional<Credentials>();
-    return std::optional(Credentials{valid_password(*found), found->can_login, found->superuser});
+    return found ? std::optional<std::string>(valid_password(*found)) : std::nullopt;
 }
 
 Status Instance::admit_login(const SessionOptions& asked, Status authenticated) {

@@ -64,15 +64,10 @@ class Instance {
     /// responds.
     Status join(const std::function<bool()>& keep_waiting);
 
-    /// The attributes of a role that authentication needs.
-    struct Credentials {
-        std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty: none, or expired
-        bool can_login = false;
-        bool superuser = false;
-    };
-    /// Returns the credentials of the role `asked.user`, or nullopt if the role does not exist. Waits until this node
-    /// has applied all committed role changes.
-    Result<std::optional<Credentials>> credentials(const SessionOptions& asked);
+    /// Returns the password verifier (SCRAM-SHA-256$... or md5...) of the role `asked.user`, an empty string if it has
+    /// none or it has expired, or nullopt if the role does not exist. Waits until this node has applied all committed
+    /// role changes.
+    Result<std::optional<std::string>> password_verifier(const SessionOptions& asked);
     /// Must be called with the outcome of each check of a credential, before the client learns it. Returns that outcome,
     /// or 28000 whatever the outcome while the user is throttled at this address. `asked` needs the user, the database and
     /// the client's address. May wait for a commit.
