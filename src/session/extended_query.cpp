@@ -411,7 +411,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     Result<PortalPtr> found = backend_.portals().find(name, "portal");
     if (!found.ok()) {
         // The error that aborted a block also closed its portals. PostgreSQL keeps them until ROLLBACK.
-        TRY(check_block_not_failed());
+        TRY(transaction_.check_not_failed());
         return fail(found.take_error());
     }
     const PortalPtr portal = std::move(*found);

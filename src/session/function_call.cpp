@@ -68,7 +68,7 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
     const ScopedValue<Client*> hears(process_.client, &keeper);
     const CancelTimer timer = begin_message("fastpath function call", "");
     auto run = [&]() -> Status {
-        TRY(check_block_not_failed());
+        TRY(transaction_.check_not_failed());
         TRY(transaction_.ensure());
         TRY(backend_.catalog_state().load());
         backend_.eval().set_statement_time(backend_.eval().clock_time());

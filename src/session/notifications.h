@@ -110,39 +110,4 @@ class NotificationHub {
     Service* reader_ = nullptr;
 };
 
-/// The LISTEN, UNLISTEN and NOTIFY commands of the current transaction. They take effect when it commits.
-class PendingNotifications {
-  public:
-    enum class Kind : std::uint8_t { kListen, kUnlisten, kUnlistenAll, kNotify };
-
-    void add(Kind kind, std::string channel = {}, std::string payload = {});
-    /// Returns the current position, to pass to drop_after() when rolling back to a savepoint.
-    std::size_t position() const { return actions_.size(); }
-    void drop_after(std::size_t position);
-    bool listens() const { return std::ranges::count(actions_, Kind::kListen, &Action::kind) > 0; }
-    /// Returns whether a session of this node listens on a channel that the transaction notifies.
-    bool has_local_listener(NotificationHub& hub, Oid database) const;
-
-    /// Must be called before the commit. Applies the LISTEN commands early, because the transaction's own notifications
-    /// are delivered during its commit. Returns the serialized NotificationBatch, or an empty string if there is
-    /// nothing to send.
-    std::string begin_commit(NotificationHub& hub, Oid database, std::int32_t process_id,
-                             const std::shared_ptr<Mailbox>& mailbox,
-                             const NotificationHub::Now& now);
-    /// Must be called after a commit or rollback. Applies the UNLISTEN commands if `committed`, and otherwise undoes
-    /// begin_commit().
-    void finish(bool committed, NotificationHub& hub, Oid database, Mailbox& mailbox);
-
-  private:
-    struct Action {
-        Kind kind;
-        std::string channel, payload;
-    };
-    void unlisten(NotificationHub& hub, Oid database, Mailbox& mailbox) const;
-
-    std::vector<Action> actions_;
-    std::set<std::pair<std::string, std::string>> sent_;  // suppresses duplicates
-    std::vector<std::string> listened_;  // channels subscribed to by begin_commit()
-};
-
 }  // namespace aerolith

@@ -81,12 +81,6 @@ TransactionStatus SessionImpl::transaction_status() const {
                                                              : TransactionStatus::kIdle;
 }
 
-Status SessionImpl::check_block_not_failed() const {
-    if (transaction_.state() != TransactionState::kFailed) return {};
-    return Error(SqlState::kInFailedSqlTransaction,
-                 "current transaction is aborted, commands ignored until end of transaction block");
-}
-
 Status SessionImpl::check_failed_block(const ast::Statement& statement) const {
     if (statement.kind == ast::StatementKind::kTransaction) {
         auto kind = statement.as<ast::TransactionStatement>().transaction;
@@ -94,7 +88,7 @@ Status SessionImpl::check_failed_block(const ast::Statement& statement) const {
             kind == ast::TransactionKind::kRollbackTo || kind == ast::TransactionKind::kPrepare)
             return {};
     }
-    return check_block_not_failed();
+    return transaction_.check_not_failed();
 }
 
 Result<std::vector<RawStatement>> SessionImpl::parse_text(std::string_view sql) {

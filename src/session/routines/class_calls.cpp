@@ -142,10 +142,7 @@ class SessionClassCalls final : public ClassCalls {
     /// The function can make the session load a newer catalog while a binder, which is parsing a literal, uses this one.
     Result<const Catalog*> retained_catalog() {
         // Parameters are decoded before their statement begins.
-        if (transaction_.state() == TransactionState::kFailed)
-            return Error(
-                SqlState::kInFailedSqlTransaction,
-                "current transaction is aborted, commands ignored until end of transaction block");
+        TRY(transaction_.check_not_failed());
         TRY(transaction_.ensure());
         const std::int64_t now = session_.eval().transaction_time();
         if (std::exchange(transaction_time_, now) != now) catalogs_.clear();

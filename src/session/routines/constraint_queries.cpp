@@ -1,5 +1,7 @@
 #include "session/routines/constraint_queries.h"
 
+#include <boost/scope_exit.hpp>
+
 #include "catalog/key_equality.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -18,35 +20,6 @@
 namespace aerolith {
 
 namespace {
-
-class CountTarget final : public RowSink {
-  public:
-    Result<bool> push(Chunk& chunk) override {
-        for (const Vector& column : chunk.columns) {
-            if (rows == 0 && first_row && chunk.size > 0) first_row->push_back(column.value(0));
-        }
-        rows += chunk.size;
-        return true;
-    }
-    std::uint64_t rows = 0;
-    std::vector<Value>* first_row = nullptr;
-};
-
-/// Reads in this scope need no validation at commit if `found` is set, because locks protect the rows found.
-class GuardedReads {
-  public:
-    explicit GuardedReads(Transaction& transaction) : transaction_(transaction) {
-        transaction.begin_guarded_reads();
-    }
-    ~GuardedReads() { transaction_.end_guarded_reads(found); }
-    GuardedReads(const GuardedReads&) = delete;
-    GuardedReads& operator=(const GuardedReads&) = delete;
-
-    bool found = false;
-
-  private:
-    Transaction& transaction_;
-};
 
 /// Makes the owner of a table the current user for a foreign key's check or action. Settings that a
 /// trigger changes meanwhile last, as in PostgreSQL, except those of another role in a background job.
@@ -213,18 +186,24 @@ Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
     if (session_.transaction().isolation() != IsolationLevel::kReadCommitted)
         timestamp = session_.transaction().snapshot().timestamp;
     const AsTableOwner owner(table, session_);
-    GuardedReads reads(session_.transaction());
+    // These reads need no validation at commit if a row is found, because locks protect the rows found.
+    Transaction& transaction = session_.transaction();
+    bool found = false;
+    transaction.begin_guarded_reads();
+    BOOST_SCOPE_EXIT_ALL(&) {
+        transaction.end_guarded_reads(found);
+    };
     if (!timestamp && is_by_row_key && !table.partition_key && !table.partition_bound) {
         // Remote rows that were locked in a batch are cached for the statement's snapshot. The locking clause
         // rechecks a row that has changed since then, so only a miss needs a newer snapshot.
-        Result<std::uint64_t> rows = run_at(session_.transaction().snapshot().timestamp,
-                                            {{table.oid}}, sql, parameters, nullptr);
+        Result<std::uint64_t> rows =
+            run_at(transaction.snapshot().timestamp, {{table.oid}}, sql, parameters, nullptr);
         if (rows.ok() && *rows > 0) return true;
         if (!rows.ok() && rows.error().state() != SqlState::kSnapshotTooOld)
             return rows.take_error();
     }
-    reads.found = TRY(run_at(timestamp, {{table.oid}}, sql, std::move(parameters), nullptr)) > 0;
-    return reads.found;
+    found = TRY(run_at(timestamp, {{table.oid}}, sql, std::move(parameters), nullptr)) > 0;
+    return found;
 }
 
 /// Without `timestamp`, the statement sees everything committed by the time its tables are locked.
@@ -248,10 +227,15 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     ExecContext& context = run.open_at(snapshot);
     context.statement.parameters = std::move(parameters);
     context.statement.trigger_state = trigger_state;
-    CountTarget rows;
-    rows.first_row = first_row;
+    std::uint64_t rows = 0;
+    CallbackSink counter([&](const Chunk& chunk) {
+        if (rows == 0 && first_row && chunk.size > 0)
+            for (const Vector& column : chunk.columns) first_row->push_back(column.value(0));
+        rows += chunk.size;
+        return Status();
+    });
     const auto execute = [&]() -> Status {
-        EventQueue events = TRY(run.run_operators(rows));
+        EventQueue events = TRY(run.run_operators(counter));
         return internal_events_.append(std::move(events), context.temp,
                                        context.settings.work_mem_bytes);
     };
@@ -259,8 +243,7 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     TRY(concealment_.is_active() && !prepared->tables.empty()
             ? concealment_.with_trusted_path(*prepared->tables.front().table, execute)
             : execute());
-    return prepared->kind == ast::StatementKind::kSelect ? rows.rows
-                                                         : context.statement.rows_affected;
+    return prepared->kind == ast::StatementKind::kSelect ? rows : context.statement.rows_affected;
 }
 
 Status ConstraintQueries::run_past(const HistoricalQuery& query, const ExecContext& outer,

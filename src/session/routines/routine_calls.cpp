@@ -1,6 +1,7 @@
 #include "session/routines/routine_calls.h"
 
 #include "common/scoped_value.h"
+#include "executor/expression/slices.h"
 #include "executor/operators/later_runs.h"
 #include "executor/spill/row_spool.h"
 #include "planner/physical/builder.h"
@@ -79,11 +80,8 @@ class ReturnedRows final : public SetSource {
 
   private:
     void pack(const Chunk& rows, Vector& records) const {
-        for (std::size_t at = 0; at < rows.size; ++at) {
-            std::vector<Value> row;
-            for (const Vector& column : rows.columns) row.push_back(column.value(at));
-            records.set_value(at, record_of(fields, row, records.type()));
-        }
+        for (std::size_t at = 0; at < rows.size; ++at)
+            records.set_value(at, record_of(fields, row_of(rows, at), records.type()));
     }
     /// The function's row type can be altered between the planning of the query and the call.
     Status check_columns(const Chunk& wanted) const {

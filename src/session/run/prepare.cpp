@@ -34,6 +34,17 @@ const ast::Statement* query_inside(const ast::Statement& statement, bool may_hav
     return inner && is_query_kind(inner->kind) ? inner : nullptr;
 }
 
+PreparedPtr unplanned_statement(const RawStatement& raw, std::string_view sql,
+                                std::vector<Oid> parameter_types) {
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = raw;
+    prepared->text = sql;
+    prepared->kind = raw.kind;
+    prepared->is_query = is_query_kind(raw.kind);
+    prepared->parameters = std::move(parameter_types);
+    return prepared;
+}
+
 /// Converts the only column, or fails as an assignment would.
 Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& environment) {
     if (bound.fields.size() != 1) {
@@ -70,9 +81,8 @@ Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& envir
 }
 
 bool same_types(const std::vector<ResultField>& a, const std::vector<ResultField>& b) {
-    return std::ranges::equal(
-        a, b, {}, [](const ResultField& field) { return field.type.oid; },
-        [](const ResultField& field) { return field.type.oid; });
+    const auto type = [](const ResultField& field) { return field.type.oid; };
+    return std::ranges::equal(a, b, {}, type, type);
 }
 
 /// Determines the parameter types and result columns of a CALL in a Parse message.
@@ -153,15 +163,10 @@ Result<PreparedPtr> StatementPlanner::try_prepare(const RawStatement& raw, std::
                                                   std::vector<Oid> parameter_types,
                                                   bool more_parameters,
                                                   LiteralParameters* literals) {
-    auto prepared = std::make_shared<Prepared>();
+    PreparedPtr prepared = unplanned_statement(raw, sql, std::move(parameter_types));
     if (literals)
         prepared->parameter_origin =
             more_parameters ? ParameterOrigin::kUnnamed : ParameterOrigin::kLiterals;
-    prepared->raw = raw;
-    prepared->text = sql;
-    prepared->kind = raw.kind;
-    prepared->is_query = is_query_kind(raw.kind);
-    prepared->parameters = std::move(parameter_types);
     prepared->more_parameters = more_parameters;
     if (prepared->is_query && !(raw.kind == ast::StatementKind::kSelect &&
                                 raw.statement->as<ast::SelectStatement>().into)) {
@@ -194,13 +199,8 @@ Result<PreparedPtr> StatementPlanner::prepare(const RawStatement& raw, std::stri
 Result<PreparedPtr> StatementPlanner::prepare_embedded(const RawStatement& raw,
                                                        std::string_view sql, Variables& variables,
                                                        Type wanted, StoredTree stored) {
-    auto prepared = std::make_shared<Prepared>();
-    prepared->raw = raw;
+    PreparedPtr prepared = unplanned_statement(raw, sql, variables.parameter_types());
     prepared->stored = std::move(stored);
-    prepared->text = sql;
-    prepared->kind = raw.kind;
-    prepared->is_query = is_query_kind(raw.kind);
-    prepared->parameters = variables.parameter_types();
     prepared->variables = &variables;
     prepared->wanted = wanted;
     prepared->as_of_mode = AsOfMode::kQueries;
@@ -212,21 +212,13 @@ Result<PreparedPtr> StatementPlanner::prepare_embedded(const RawStatement& raw,
 Result<PreparedPtr> StatementPlanner::prepare_generated(std::string_view sql,
                                                         const std::vector<Value>& parameters,
                                                         GeneratedFor generated) {
-    std::vector<Oid> types;
     std::string key = std::string(sql) + generated.embedded.cache_key();
     for (Oid table : generated.tables)
         key += fmt::format(" {}{}", generated.only_inspects ? 'i' : 'o', table);
-    for (const Value& value : parameters) {
-        types.push_back(value.type().oid);
-        key += fmt::format(" {}", value.type().oid);
-    }
+    for (const Value& value : parameters) key += fmt::format(" {}", value.type().oid);
     if (auto found = generated_.find(key); found != generated_.end()) return found->second;
-    std::vector<RawStatement> statements = TRY(Parser().parse(sql));
-    auto prepared = std::make_shared<Prepared>();
-    prepared->raw = statements.front();
-    prepared->text = sql;
-    prepared->kind = statements.front().kind;
-    prepared->parameters = std::move(types);
+    PreparedPtr prepared =
+        unplanned_statement(TRY(Parser().parse(sql)).front(), sql, types_of(parameters));
     prepared->is_query = true;
     prepared->generated = std::move(generated);
     TRY(plan(*prepared));

@@ -17,25 +17,6 @@ namespace aerolith {
 
 namespace {
 
-/// Sends rows to the client as they come.
-class ClientTarget final : public RowSink {
-  public:
-    ClientTarget(Client& client, std::span<const ValueFormat> formats, SessionEval& eval)
-        : client_(client), formats_(formats), eval_(eval) {}
-    Result<bool> push(Chunk& chunk) override {
-        rows += chunk.size;
-        eval_.return_home();
-        TRY(client_.send_rows(chunk, formats_));
-        return true;
-    }
-    std::uint64_t rows = 0;
-
-  private:
-    Client& client_;
-    std::span<const ValueFormat> formats_;
-    SessionEval& eval_;
-};
-
 /// Runs the statement and logs its plan if it is slow (PostgreSQL manual, F.4 auto_explain).
 Status run_explained(StatementRun& run, ExecContext& context, const Prepared& prepared,
                      PushTarget& target, const SessionSettings& settings, SessionLog& log) {
@@ -57,17 +38,11 @@ Status run_explained(StatementRun& run, ExecContext& context, const Prepared& pr
 /// Runs a statement that changes rows to its end, with its foreign keys and AFTER triggers, before the
 /// first row is sent. The reader of a portal may stop at any row.
 Status run_before_sending(StatementRun& run, PushTarget& target, SessionContext& session) {
-    struct Spool final : RowSink {
-        Result<bool> push(Chunk& chunk) override {
-            TRY(rows->add(chunk));
-            return true;
-        }
-        std::unique_ptr<CursorRows> rows;
-    } spool;
-    spool.rows = session.new_cursor_rows();
-    TRY(run.run(spool));
-    TRY(spool.rows->finish());
-    return spool.rows->send(1, 1, spool.rows->size(), [&](Chunk& rows) -> Status {
+    const std::unique_ptr<CursorRows> spool = session.new_cursor_rows();
+    CallbackSink to_spool([&](const Chunk& rows) { return spool->add(rows); });
+    TRY(run.run(to_spool));
+    TRY(spool->finish());
+    return spool->send(1, 1, spool->size(), [&](Chunk& rows) -> Status {
         TRY(target.push(rows));
         return {};
     });
@@ -127,7 +102,12 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     if (pipeline && pipeline->is_mixed()) TRY(MixedRun::lock_ahead(*pipeline, session_, runner_));
     StatementRun run = TRY(StatementRun::begin(prepared, runner_, StatementRun::Start::kAtOnce));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
-    ClientTarget target(client, portal.formats, session_.eval());
+    std::uint64_t sent = 0;
+    CallbackSink target([&](const Chunk& chunk) {
+        sent += chunk.size;
+        session_.eval().return_home();
+        return client.send_rows(chunk, portal.formats);
+    });
     std::optional<RepeatedRun> repeated;
     std::optional<MixedRun> mixed;
     if (pipeline && pipeline->is_mixed())
@@ -151,9 +131,8 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!session_.in_transaction_block()) TRY(constraints_.settle_deferred(true));
     portal.done = true;
-    std::uint64_t rows = prepared.kind == ast::StatementKind::kSelect
-                             ? target.rows
-                             : context->statement.rows_affected;
+    std::uint64_t rows =
+        prepared.kind == ast::StatementKind::kSelect ? sent : context->statement.rows_affected;
     return client.complete(query_tag(prepared.kind, rows));
 }
 

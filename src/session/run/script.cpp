@@ -5,13 +5,6 @@
 #include "session/state/session_context.h"
 
 namespace aerolith {
-namespace {
-
-struct DiscardedScriptRows final : PushTarget {
-    Result<bool> push(Chunk&) override { return true; }
-};
-
-}  // namespace
 
 Status StatementRunner::run_script_statements(std::string_view sql) {
     // A procedure or DO block in the script must not end the transaction.
@@ -24,10 +17,10 @@ Status StatementRunner::run_script_statements(std::string_view sql) {
                 SqlState::kFeatureNotSupported,
                 "transaction control statements are not allowed within an extension script");
         const PreparedPtr prepared = TRY(planner_.prepare_embedded(raw, sql, none));
-        DiscardedScriptRows rows;
+        CallbackTarget discard([](Chunk&) { return true; });
         CapturingClient client;
         if (prepared->is_query)
-            TRY(run_embedded(*prepared, {}, false, rows, nullptr));
+            TRY(run_embedded(*prepared, {}, false, discard, nullptr));
         else
             TRY(run_embedded_utility(*prepared, {}, client));
     }

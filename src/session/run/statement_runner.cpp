@@ -16,24 +16,6 @@
 
 namespace aerolith {
 
-namespace {
-
-class CountingTarget final : public PushTarget {
-  public:
-    explicit CountingTarget(PushTarget& target) : target_(target) {}
-    Result<bool> push(Chunk& chunk) override {
-        rows += chunk.size;
-        return target_.push(chunk);
-    }
-    std::uint64_t wanted() const override { return target_.wanted(); }
-    std::uint64_t rows = 0;
-
-  private:
-    PushTarget& target_;
-};
-
-}  // namespace
-
 /// Times a statement inside a function, if pg_stat_statements.track is all.
 class StatementRunner::NestedStatement {
   public:
@@ -133,11 +115,14 @@ Result<std::uint64_t> StatementRunner::run_embedded(Prepared& statement,
     std::optional<LaterRunsLoop> loop;
     if (later && reads_as_caller && callers) loop.emplace(prepared.plan, *later, *context);
     if (repeated) repeated->attach(*context);
-    CountingTarget counted(target);
+    std::uint64_t returned = 0;
+    TransformTarget counted(target, [&](Chunk& chunk) {
+        returned += chunk.size;
+        return target.push(chunk);
+    });
     TRY(run.run(counted));
-    const std::uint64_t count = prepared.kind == ast::StatementKind::kSelect
-                                    ? counted.rows
-                                    : context->statement.rows_affected;
+    const std::uint64_t count =
+        prepared.kind == ast::StatementKind::kSelect ? returned : context->statement.rows_affected;
     counter.record(count);
     return count;
 }

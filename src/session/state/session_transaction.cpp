@@ -34,6 +34,12 @@ Status commit_away(Transaction& transaction, const CommitOptions& options,
 
 }  // namespace
 
+Status SessionTransaction::check_not_failed() const {
+    if (state_ != TransactionState::kFailed) return {};
+    return Error(SqlState::kInFailedSqlTransaction,
+                 "current transaction is aborted, commands ignored until end of transaction block");
+}
+
 Status SessionTransaction::ensure() {
     if (transaction_) return {};
     BackendProcess& process = session_.process();
@@ -212,7 +218,7 @@ Status SessionTransaction::ready_to_prepare(std::string_view id) {
     if (id.size() >= kMaxIdBytes)
         return error(SqlState::kInvalidParameterValue, "transaction identifier \"{}\" is too long",
                      id);
-    if (notifications_.pending().position() > 0)
+    if (notifications_.position() > 0)
         return cannot_prepare("executed LISTEN, UNLISTEN, or NOTIFY");
     if (session_.process().slot->locks().holds_lock_at_both_levels())
         return Error(SqlState::kFeatureNotSupported,
@@ -343,7 +349,7 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
     catalog.own_changes_undone(catalog.has_own_changes());
     session_.settings().rollback_to(savepoint.settings_depth);
     session_.settings().show_transaction(transaction_->options());
-    notifications_.pending().drop_after(savepoint.notifications);
+    notifications_.drop_after(savepoint.notifications);
     constraints_.deferred().roll_back_to(savepoint.deferred);
     forgotten_sequences_.resize(savepoint.forgotten_sequences);
     savepoints_.resize(position + 1);
@@ -360,9 +366,9 @@ void SessionTransaction::release(std::size_t position) {
 
 std::size_t SessionTransaction::add_savepoint(std::string_view name) {
     savepoints_.push_back({std::string(name), transaction_->savepoint(),
-                           session_.settings().savepoint_depth(),
-                           notifications_.pending().position(), forgotten_sequences_.size(),
-                           portals_.last_number(), constraints_.deferred().mark()});
+                           session_.settings().savepoint_depth(), notifications_.position(),
+                           forgotten_sequences_.size(), portals_.last_number(),
+                           constraints_.deferred().mark()});
     statistics_.counts().add_savepoint();
     return savepoints_.size() - 1;
 }

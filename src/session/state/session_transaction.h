@@ -46,6 +46,8 @@ class SessionTransaction {
     bool is_in_block() const {
         return state_ == TransactionState::kBlock || state_ == TransactionState::kFailed;
     }
+    /// Fails with 25P02 if the transaction block is aborted.
+    Status check_not_failed() const;
     /// REQUIRES: is_open().
     Transaction& current() { return *transaction_; }
     /// Returns the number of transactions that this session has begun.

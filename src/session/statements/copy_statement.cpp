@@ -68,11 +68,10 @@ Status check_force_columns(std::string_view option, ast::List<ast::Identifier> c
     return {};
 }
 
-/// Counts the rows that pass through it as the progress of a job.
-class CountedRows final : public RowSource, public PushTarget {
+/// Counts the rows that are read as the progress of a job.
+class CountedRows final : public RowSource {
   public:
-    CountedRows(RowSource& source, Job& job) : source_(&source), job_(job) {}
-    CountedRows(PushTarget& target, Job& job) : target_(&target), job_(job) {}
+    CountedRows(RowSource& source, Job& job) : source_(source), job_(job) {}
 
     /// Also reports how many of the rows that were read the statement of `context` has inserted.
     void report_inserts(const ExecContext& context, CommandProgress& progress, bool has_where) {
@@ -86,21 +85,13 @@ class CountedRows final : public RowSource, public PushTarget {
 
     Status next(Chunk& out) override {
         if (before_next_) before_next_();
-        TRY(source_->next(out));
+        TRY(source_.next(out));
         job_.advance(out.size);
         return {};
     }
-    Result<bool> push(Chunk& chunk) override {
-        const std::size_t rows = chunk.size;
-        const bool goes_on = TRY(target_->push(chunk));
-        job_.advance(rows);
-        return goes_on;
-    }
-    std::uint64_t wanted() const override { return target_->wanted(); }
 
   private:
-    RowSource* source_ = nullptr;
-    PushTarget* target_ = nullptr;
+    RowSource& source_;
     Job& job_;
     std::function<void()> before_next_;
 };
@@ -333,7 +324,12 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     PhysicalPlanPtr plan = plan_statement(bound, session.eval());
     CopyWriter writer(client, options, std::move(columns), session.format());
     TRY(writer.begin());
-    CountedRows counted(writer, job);
+    TransformTarget counted(writer, [&](Chunk& chunk) {
+        const std::size_t rows = chunk.size;
+        Result<bool> goes_on = writer.push(chunk);
+        if (goes_on.ok()) job.advance(rows);
+        return goes_on;
+    });
     StatementRun run(plan, runner);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.variables = session.frame().embedding.values;

@@ -26,7 +26,7 @@ Result<std::string> execute_discard(const ast::Statement& syntax, SessionContext
             statements.close_all();
             session.storage().transactions().lock_manager().release_all_advisory(
                 session.process().slot->locks());
-            notifications.pending().add(PendingNotifications::Kind::kUnlistenAll);
+            notifications.add(SessionNotifications::Kind::kUnlistenAll);
             sequences.clear();
             TRY(drop_temporary_objects(session));
             return std::string("DISCARD ALL");

@@ -6,7 +6,7 @@ namespace aerolith {
 
 namespace {
 
-using NotifyKind = PendingNotifications::Kind;
+using NotifyKind = SessionNotifications::Kind;
 
 }  // namespace
 
@@ -19,8 +19,7 @@ Result<std::string> execute_notify(const ast::Statement& syntax,
 
 Result<std::string> execute_listen(const ast::Statement& syntax,
                                    SessionNotifications& notifications) {
-    notifications.pending().add(NotifyKind::kListen,
-                                std::string(syntax.as<ast::ListenStatement>().channel));
+    notifications.add(NotifyKind::kListen, std::string(syntax.as<ast::ListenStatement>().channel));
     return std::string("LISTEN");
 }
 
@@ -28,7 +27,7 @@ Result<std::string> execute_unlisten(const ast::Statement& syntax,
                                      SessionNotifications& notifications) {
     std::string channel(syntax.as<ast::UnlistenStatement>().channel);
     NotifyKind kind = channel.empty() ? NotifyKind::kUnlistenAll : NotifyKind::kUnlisten;
-    notifications.pending().add(kind, std::move(channel));
+    notifications.add(kind, std::move(channel));
     return std::string("UNLISTEN");
 }
 
