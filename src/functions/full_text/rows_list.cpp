@@ -1,10 +1,10 @@
 // The set-returning functions of full-text search.
-#include <deque>
 #include <map>
 
 #include "common/qualified_name.h"
 #include "functions/families.h"
 #include "functions/full_text/configuration.h"
+#include "functions/set/value_rows.h"
 #include "functions/text/text_functions.h"
 #include "types/array/array.h"
 #include "types/full_text/lexeme_text.h"
@@ -16,29 +16,13 @@ namespace aerolith::fts {
 namespace {
 
 using Arguments = std::span<const Value>;
-using Rows = std::deque<std::vector<Value>>;
 using Column = std::pair<std::string_view, Oid>;
 
-/// A SetSource for a function that computes all its rows at once.
-template <Result<Rows> (*make)(EvalContext&, Arguments)>
-class MadeRows final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext& context, Arguments arguments) {
-        auto source = std::make_unique<MadeRows>();
-        source->rows_ = TRY(make(context, arguments));
-        return std::unique_ptr<SetSource>(std::move(source));
-    }
-
-    Status next(EvalContext&, Chunk& out) override {
-        for (out.size = 0; !rows_.empty() && out.size < kVectorSize; ++out.size, rows_.pop_front())
-            for (std::size_t i = 0; i < out.columns.size(); ++i)
-                out.columns[i].set_value(out.size, rows_.front()[i]);
-        return {};
-    }
-
-  private:
-    Rows rows_;
-};
+/// Implements SetFunctionSpec::open for a function that computes all its rows at once.
+template <auto make>
+Result<std::unique_ptr<SetSource>> open_made_rows(EvalContext& context, Arguments arguments) {
+    return listed_rows(TRY(make(context, arguments)));
+}
 
 Status check_parser(const Value& parser, EvalContext& context) {
     if (parser.type().oid == type_oid::kOid) {
@@ -61,29 +45,29 @@ Status check_parser(const Value& parser, EvalContext& context) {
                  fmt::join(name, "."));
 }
 
-Result<Rows> token_types(EvalContext& context, Arguments arguments) {
+Result<PendingRows> token_types(EvalContext& context, Arguments arguments) {
     TRY(check_parser(arguments[0], context));
-    Rows rows;
+    PendingRows rows;
     for (const TokenType& type : kTokenTypes)
         rows.push_back({Value::int4(static_cast<int>(type.kind())), Value::text(type.alias),
                         Value::text(type.description)});
     return rows;
 }
 
-Result<Rows> parsed_tokens(EvalContext& context, Arguments arguments) {
+Result<PendingRows> parsed_tokens(EvalContext& context, Arguments arguments) {
     TRY(check_parser(arguments[0], context));
-    Rows rows;
+    PendingRows rows;
     for (const Token& token : tokenize(arguments[1].as<std::string_view>()))
         rows.push_back({Value::int4(static_cast<int>(token.kind)), Value::text(token.text)});
     return rows;
 }
 
 /// Implements ts_debug(): looks up each token separately, in the first dictionary that recognizes it.
-Result<Rows> explained_tokens(EvalContext& context, Arguments arguments) {
+Result<PendingRows> explained_tokens(EvalContext& context, Arguments arguments) {
     const ConfigurationPtr configuration = TRY(context.text_search_configuration(
         arguments.size() == 2 ? static_cast<Oid>(arguments[0].as<std::int32_t>())
                               : TRY(default_configuration(context))));
-    Rows rows;
+    PendingRows rows;
     for (const Token& token : tokenize(arguments.back().as<std::string_view>())) {
         ArrayBuilder asked(kRegdictionary);
         Value knowing = Value::null({kRegdictionary}),
@@ -106,8 +90,8 @@ Result<Rows> explained_tokens(EvalContext& context, Arguments arguments) {
     return rows;
 }
 
-Result<Rows> each_lexeme(EvalContext&, Arguments arguments) {
-    Rows rows;
+Result<PendingRows> each_lexeme(EvalContext&, Arguments arguments) {
+    PendingRows rows;
     const TsVector vector = TRY(TsVector::decode(arguments[0].as<std::string_view>()));
     for (const Lexeme& lexeme : vector.lexemes) {
         ArrayBuilder positions(type_oid::kInt2), weights(type_oid::kText);
@@ -124,7 +108,7 @@ Result<Rows> each_lexeme(EvalContext&, Arguments arguments) {
     return rows;
 }
 
-Result<Rows> word_counts(EvalContext& context, Arguments arguments) {
+Result<PendingRows> word_counts(EvalContext& context, Arguments arguments) {
     QueryNode wanted;
     for (char letter : arguments.size() > 1 ? arguments[1].as<std::string_view>() : "")
         if (const std::optional<int> weight = TextReader({}, {&letter, 1}).weight())
@@ -154,7 +138,7 @@ Result<Rows> word_counts(EvalContext& context, Arguments arguments) {
     if (!TRY(context.read_query(arguments[0].as<std::string_view>(), std::array{kTsVector}, count)))
         return Error(SqlState::kInvalidParameterValue,
                      "ts_stat query must return one tsvector column");
-    Rows rows;
+    PendingRows rows;
     for (const auto& [word, known] : counts)
         rows.push_back(
             {Value::text(word), Value::int4(known.documents), Value::int4(known.entries)});
@@ -183,7 +167,7 @@ constexpr SetFunctionSpec made_rows(Oid oid, std::string_view signature,
             .summary = summary,
             .columns = columns,
             .volatility = volatility,
-            .open = MadeRows<make>::open};
+            .open = open_made_rows<make>};
 }
 
 using enum Volatility;

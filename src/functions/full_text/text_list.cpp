@@ -135,16 +135,14 @@ Status to_vector(const Call& call, std::string& out) {
 }
 
 Status finish_query(const TsQuery& query, const Call& call, std::string& out) {
-    if (query.nodes.empty()) {
-        Diagnostic notice;
-        notice.severity = Severity::kNotice;
-        notice.state = SqlState::kSuccessfulCompletion;
-        notice.message =
-            call[0].empty()
-                ? "text-search query doesn't contain lexemes: \"\""
-                : "text-search query contains only stop words or doesn't contain lexemes, ignored";
-        call.context.notice(std::move(notice));
-    }
+    const char* message =
+        call[0].empty()
+            ? "text-search query doesn't contain lexemes: \"\""
+            : "text-search query contains only stop words or doesn't contain lexemes, ignored";
+    if (query.nodes.empty())
+        call.context.notice({.severity = Severity::kNotice,
+                             .state = SqlState::kSuccessfulCompletion,
+                             .message = message});
     return query.encode(out);
 }
 Status to_query(const Call& call, std::string& out) {

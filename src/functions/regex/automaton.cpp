@@ -89,15 +89,6 @@ int RegexAutomaton::build_repeat(const RegexNode& node, int next, bool text_only
     return next;
 }
 
-std::size_t RegexAutomaton::Hash::operator()(const Steps& steps) const {
-    std::uint64_t hash = steps.size();
-    for (std::int32_t step : steps) {
-        hash = (hash ^ static_cast<std::uint32_t>(step)) * 0x9E3779B97F4A7C15;
-        hash ^= hash >> 32;
-    }
-    return hash;
-}
-
 void RegexAutomaton::start_visits() {
     if (++visit_ != 0) return;
     std::fill(visits_.begin(), visits_.end(), 0);

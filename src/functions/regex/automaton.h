@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/container_hash/hash.hpp>
 #include <unordered_map>
 
 #include "functions/regex/alphabet.h"
@@ -63,9 +64,6 @@ class RegexAutomaton {
     /// class of the preceding character if an assertion needs it, and kNoPrecedingLetter otherwise.
     using Steps = std::vector<std::int32_t>;
     static constexpr std::int32_t kNoPrecedingLetter = -1;
-    struct Hash {
-        std::size_t operator()(const Steps& steps) const;
-    };
 
     int add(Step step);
     int build(const RegexNode& node, int next, bool text_only);
@@ -90,7 +88,7 @@ class RegexAutomaton {
     int start_ = 0;
 
     std::vector<Move> moves_;
-    std::unordered_map<Steps, State, Hash> states_;
+    std::unordered_map<Steps, State, boost::hash<Steps>> states_;
     std::vector<const Steps*> steps_of_;  // the key of each DFA state, by its row in `moves_`
     std::vector<State> begins_;           // start states, indexed by the preceding letter
     std::size_t memory_ = 0;

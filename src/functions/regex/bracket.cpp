@@ -1,12 +1,93 @@
 #include "functions/regex/bracket.h"
 
+#include <algorithm>
+
 #include "functions/regex/byte_codes.h"
-#include "functions/regex/collating_element.h"
 #include "functions/regex/escape.h"
 #include "functions/regex/parser.h"
 
 namespace aerolith {
 namespace {
+
+constexpr std::string_view kControlNames[] = {
+    "NUL", "SOH", "STX", "ETX", "EOT", "ENQ", "ACK", "BEL", "BS",  "HT",  "LF",
+    "VT",  "FF",  "CR",  "SO",  "SI",  "DLE", "DC1", "DC2", "DC3", "DC4", "NAK",
+    "SYN", "ETB", "CAN", "EM",  "SUB", "ESC", "IS4", "IS3", "IS2", "IS1"};
+
+constexpr std::string_view kDigitNames[] = {"zero", "one", "two",   "three", "four",
+                                            "five", "six", "seven", "eight", "nine"};
+
+constexpr std::pair<std::string_view, char32_t> kOtherCharacterNames[] = {
+    {"alert", '\a'},
+    {"backspace", '\b'},
+    {"tab", '\t'},
+    {"newline", '\n'},
+    {"vertical-tab", '\v'},
+    {"form-feed", '\f'},
+    {"carriage-return", '\r'},
+    {"FS", '\x1C'},
+    {"GS", '\x1D'},
+    {"RS", '\x1E'},
+    {"US", '\x1F'},
+    {"DEL", '\x7F'},
+    {"space", ' '},
+    {"exclamation-mark", '!'},
+    {"quotation-mark", '"'},
+    {"number-sign", '#'},
+    {"dollar-sign", '$'},
+    {"percent-sign", '%'},
+    {"ampersand", '&'},
+    {"apostrophe", '\''},
+    {"left-parenthesis", '('},
+    {"right-parenthesis", ')'},
+    {"asterisk", '*'},
+    {"plus-sign", '+'},
+    {"comma", ','},
+    {"hyphen", '-'},
+    {"hyphen-minus", '-'},
+    {"period", '.'},
+    {"full-stop", '.'},
+    {"slash", '/'},
+    {"solidus", '/'},
+    {"colon", ':'},
+    {"semicolon", ';'},
+    {"less-than-sign", '<'},
+    {"equals-sign", '='},
+    {"greater-than-sign", '>'},
+    {"question-mark", '?'},
+    {"commercial-at", '@'},
+    {"left-square-bracket", '['},
+    {"backslash", '\\'},
+    {"reverse-solidus", '\\'},
+    {"right-square-bracket", ']'},
+    {"circumflex", '^'},
+    {"circumflex-accent", '^'},
+    {"underscore", '_'},
+    {"low-line", '_'},
+    {"grave-accent", '`'},
+    {"left-brace", '{'},
+    {"left-curly-bracket", '{'},
+    {"vertical-line", '|'},
+    {"right-brace", '}'},
+    {"right-curly-bracket", '}'},
+    {"tilde", '~'}};
+
+/// Returns the character that [.name.] denotes. `name` is a single character or the POSIX name of an ASCII character.
+/// Returns `nullopt` for an unknown name.
+std::optional<char32_t> collating_element(std::u32string_view name) {
+    if (name.size() == 1) return name[0];
+    auto is = [&](std::string_view other) {
+        return std::equal(name.begin(), name.end(), other.begin(), other.end(),
+                          [](char32_t a, char b) { return a == static_cast<char32_t>(b); });
+    };
+    for (char32_t code = 0; code < std::size(kControlNames); ++code)
+        if (is(kControlNames[code])) return code;
+    for (char32_t digit = 0; digit < std::size(kDigitNames); ++digit)
+        if (is(kDigitNames[digit])) return '0' + digit;
+    for (const auto& [known, character] : kOtherCharacterNames)
+        if (is(known)) return character;
+    return std::nullopt;
+}
 
 class BracketReader {
   public:

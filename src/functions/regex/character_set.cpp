@@ -2,6 +2,7 @@
 
 #include <unicode/uchar.h>
 #include <unicode/uset.h>
+#include <map>
 
 #include <algorithm>
 #include <memory>
@@ -10,11 +11,6 @@
 
 namespace aerolith {
 namespace {
-
-struct NamedClass {
-    std::string_view name;
-    CharacterSet characters;
-};
 
 CharacterSet described(std::u16string_view description) {
     UErrorCode status = U_ZERO_ERROR;
@@ -38,7 +34,7 @@ CharacterSet described(std::u16string_view description) {
 #define BLANKS u"[:Zl:][:Zp:][[:Zs:]-[\\u00A0\\u2007\\u202F]]"
 #define NOTHING_TO_SEE u"[:Cn:][:Cc:][:Cs:]"
 
-std::vector<NamedClass> all_classes() {
+std::map<std::string_view, CharacterSet> all_classes() {
     return {
         {"word", described(u"[_[:Alphabetic:][:Nd:]]")},
         {"digit", CharacterSet({{'0', '9'}})},
@@ -105,10 +101,9 @@ bool CharacterSet::meets(const CharacterSet& other) const {
 }
 
 const CharacterSet* character_class(std::string_view name) {
-    static const std::vector<NamedClass> classes = all_classes();
-    for (const NamedClass& each : classes)
-        if (each.name == name) return &each.characters;
-    return nullptr;
+    static const auto classes = all_classes();
+    const auto found = classes.find(name);
+    return found == classes.end() ? nullptr : &found->second;
 }
 
 CharacterSet in_ascii_ctype(const CharacterSet& characters) {

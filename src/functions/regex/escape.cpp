@@ -58,31 +58,16 @@ Result<RegexEscape> read_escape(PatternReader& reader, int groups) {
         return reference_or_octal(reader, groups);
     }
     if (!is_ascii_letter(c) && c != '0') return character(c);
+    constexpr std::u32string_view kLetters = U"abBefnrtv", kMeanings = U"\a\b\\\x1B\f\n\r\t\v";
+    if (const std::size_t at = kLetters.find(c); at != kLetters.npos)
+        return character(kMeanings[at]);
     switch (c) {
         case '0':
             reader.give_back(1);
             return octal(reader);
-        case 'a':
-            return character('\a');
-        case 'b':
-            return character('\b');
-        case 'B':
-            return character('\\');
         case 'c':
             if (reader.done()) return bad_escape();
             return character(reader.take() & 0x1F);
-        case 'e':
-            return character('\x1B');
-        case 'f':
-            return character('\f');
-        case 'n':
-            return character('\n');
-        case 'r':
-            return character('\r');
-        case 't':
-            return character('\t');
-        case 'v':
-            return character('\v');
         case 'u':
             return by_number(reader.digits(16, 4, 4));
         case 'U':

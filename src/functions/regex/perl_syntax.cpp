@@ -31,7 +31,10 @@ class PerlWriter {
             case RegexNode::Kind::kRepeat:
                 return write_repeat(node);
             case RegexNode::Kind::kGroup:
-                return write_within(node.number ? "(" : "(?:", *node.parts[0]);
+                out_ += node.number ? "(" : "(?:";
+                write(*node.parts[0]);
+                out_ += ')';
+                return;
             case RegexNode::Kind::kLook:
                 return write_look(node.ahead, node.negated, [&] { write(*node.parts[0]); });
             case RegexNode::Kind::kEdge:
@@ -52,12 +55,6 @@ class PerlWriter {
   private:
     const CharacterSet& set(int number) const {
         return syntax_.sets[static_cast<std::size_t>(number)];
-    }
-
-    void write_within(std::string_view opening, const RegexNode& node) {
-        out_ += opening;
-        write(node);
-        out_ += ')';
     }
 
     void write_character(char32_t c) {

@@ -6,7 +6,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::uint64_t kStepsBetweenInterruptChecks = 64 * 1024;  // a fraction of a millisecond
-constexpr auto kIgnore = [](std::size_t) {};
 
 }  // namespace
 
@@ -95,26 +94,20 @@ void RegexScanner::scan(RegexAutomaton& automaton, std::size_t begin, std::size_
 
 std::size_t RegexScanner::longest(RegexAutomaton& automaton, std::size_t begin, std::size_t limit) {
     std::size_t found = kNowhere;
-    scan(
-        automaton, begin, limit,
-        [&](std::size_t at) {
-            found = at;
-            return false;
-        },
-        kIgnore);
+    scan(automaton, begin, limit, [&](std::size_t at) {
+        found = at;
+        return false;
+    });
     return stopped() ? kNowhere : found;
 }
 
 std::size_t RegexScanner::shortest(RegexAutomaton& automaton, std::size_t begin, std::size_t from,
                                    std::size_t limit) {
     std::size_t found = kNowhere;
-    scan(
-        automaton, begin, limit,
-        [&](std::size_t at) {
-            if (at >= from) found = at;
-            return at >= from;
-        },
-        kIgnore);
+    scan(automaton, begin, limit, [&](std::size_t at) {
+        if (at >= from) found = at;
+        return at >= from;
+    });
     return found;
 }
 
@@ -125,13 +118,10 @@ bool RegexScanner::fits(RegexAutomaton& automaton, std::size_t begin, std::size_
 std::vector<std::size_t> RegexScanner::ends(RegexAutomaton& automaton, std::size_t begin,
                                             std::size_t limit) {
     std::vector<std::size_t> found;
-    scan(
-        automaton, begin, limit,
-        [&](std::size_t at) {
-            found.push_back(at);
-            return false;
-        },
-        kIgnore);
+    scan(automaton, begin, limit, [&](std::size_t at) {
+        found.push_back(at);
+        return false;
+    });
     return found;
 }
 

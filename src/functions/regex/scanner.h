@@ -56,9 +56,10 @@ class RegexScanner final : public LookaroundEvaluator {
         std::uint64_t generation = 0;
     };
 
-    template <class OnEnd, class OnFresh>
+    static constexpr auto kIgnore = [](std::size_t) {};
+    template <class OnEnd, class OnFresh = decltype(kIgnore)>
     void scan(RegexAutomaton& automaton, std::size_t begin, std::size_t limit, OnEnd&& on_end,
-              OnFresh&& on_fresh);
+              OnFresh&& on_fresh = {});
     RegexAutomaton::Move move(RegexAutomaton& automaton, RegexAutomaton::State state,
                               std::size_t at, std::size_t& next);
     RegexAlphabet::Letter letter_before(std::size_t at);

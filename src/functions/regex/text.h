@@ -1,6 +1,7 @@
 #pragma once
 
 #include <concepts>
+#include <optional>
 #include <string_view>
 
 #include "types/text/utf8.h"
@@ -16,16 +17,15 @@ class RegexText {
 
     std::string_view get() const { return text_; }
     bool has_only_ascii() const {
-        if (ascii_ == Known::kNot) ascii_ = is_ascii(text_) ? Known::kYes : Known::kNo;
-        return ascii_ == Known::kYes;
+        if (!ascii_) ascii_ = is_ascii(text_);
+        return *ascii_;
     }
     /// Counts a search and returns true on every 16th, when the caller should check for query cancellation.
     bool should_check_interrupts() const { return ++searches_ % 16 == 0; }
 
   private:
-    enum class Known : std::uint8_t { kNot, kYes, kNo };
     std::string_view text_;
-    mutable Known ascii_ = Known::kNot;
+    mutable std::optional<bool> ascii_;
     mutable std::size_t searches_ = 0;
 };
 
