@@ -1,6 +1,7 @@
 #include <strings.h>
 
 #include "extensions/hstore/hstore.h"
+#include "types/type_parts.h"
 
 namespace aerolith::hstore {
 namespace {
@@ -111,28 +112,21 @@ void send_hstore(Datum value, std::string& out) {
 }
 
 Result<Datum> receive_hstore(std::string_view wire, std::int32_t, std::string& bytes) {
-    auto take = [&](std::size_t count) -> Result<std::string_view> {
-        if (wire.size() < count)
-            return Error(SqlState::kProtocolViolation, "insufficient data left in message");
-        return std::exchange(wire, wire.substr(count)).substr(0, count);
-    };
     auto take_text = [&]() -> Result<std::optional<std::string_view>> {
-        const auto size = load_big<std::uint32_t>(TRY(take(4)).data());
+        const auto size = TRY(take_wire_number<std::uint32_t>(wire));
         if (size > INT32_MAX) return std::optional<std::string_view>();
-        const std::string_view text = TRY(take(size));
+        const std::string_view text = TRY(take_wire_bytes(wire, size));
         std::string checked;
         TRY(type_info(type_oid::kText).receive(text, -1, checked));
         return std::optional(text);
     };
     Pairs pairs;
-    for (auto left = load_big<std::uint32_t>(TRY(take(4)).data()); left > 0; --left) {
+    for (auto left = TRY(take_wire_number<std::uint32_t>(wire)); left > 0; --left) {
         const std::optional<std::string_view> key = TRY(take_text());
         if (!key) return null_key();
         pairs.add(*key, TRY(take_text()));
     }
-    if (!wire.empty())
-        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format")
-            .because(ErrorReason::kBinaryLength);
+    if (!wire.empty()) return invalid_binary();
     return pairs.finish(bytes);
 }
 

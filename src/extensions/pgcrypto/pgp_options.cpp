@@ -70,12 +70,11 @@ void PgpOptions::report_unexpected(const PgpParameters& found, EvalContext& cont
     for (const OptionRule& rule : kOptionRules) {
         const auto wanted = expected.find(rule.name);
         if (wanted == expected.end() || wanted->second == found.*rule.field) continue;
-        Diagnostic notice;
-        notice.severity = Severity::kNotice;
-        notice.state = SqlState::kSuccessfulCompletion;
-        notice.message = fmt::format("pgp_decrypt: unexpected {}: expected {} got {}",
-                                     rule.in_notices, wanted->second, found.*rule.field);
-        context.notice(std::move(notice));
+        context.notice(
+            {.severity = Severity::kNotice,
+             .state = SqlState::kSuccessfulCompletion,
+             .message = fmt::format("pgp_decrypt: unexpected {}: expected {} got {}",
+                                    rule.in_notices, wanted->second, found.*rule.field)});
     }
 }
 

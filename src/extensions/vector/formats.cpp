@@ -134,26 +134,20 @@ void send_binary(Datum value, std::string& out) {
     }
 }
 
-template <class T>
-Result<T> take(std::string_view& wire) {
-    const T number = TRY(receive_integer<T>(wire.substr(0, sizeof(T))));
-    wire.remove_prefix(sizeof(T));
-    return number;
-}
-
 Result<Embedding> receive_binary(Kind kind, std::string_view wire) {
     const bool is_sparse = kind == Kind::kSparse;
-    const auto first = TRY(take<std::int32_t>(wire));
+    const auto first = TRY(take_wire_number<std::int32_t>(wire));
     const std::int32_t dimensions = is_sparse ? first : first >> 16;
     TRY(check_dimensions(kind, dimensions));
     Embedding result(kind, static_cast<std::size_t>(dimensions));
     std::size_t count = result.dimensions;
     std::int32_t unused = first & 0xFFFF;
     if (is_sparse) {
-        count = TRY(take<std::uint32_t>(wire));
+        count = TRY(take_wire_number<std::uint32_t>(wire));
         TRY(check_element_count(kind, count));
-        unused = TRY(take<std::int32_t>(wire));
-        while (result.indexes.size() < count) TRY(add_index(TRY(take<std::int32_t>(wire)), result));
+        unused = TRY(take_wire_number<std::int32_t>(wire));
+        while (result.indexes.size() < count)
+            TRY(add_index(TRY(take_wire_number<std::int32_t>(wire)), result));
     }
     if (unused != 0)
         return error(SqlState::kDataException, "expected unused to be 0, not {}", unused);
