@@ -144,6 +144,10 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
     for (const ast::Option& option : statement.options) {
         const std::string text = option_text(option);
         bool is_valid = true;
+        const auto truth = [&] {
+            is_valid = parse_boolean_word(text).has_value();
+            return parse_boolean_word(text).value_or(false);
+        };
         if (option.name == "passphrase_file" || option.name == "key_file") {
             (option.name == "key_file" ? options.keys.key_file : options.keys.passphrase_file) =
                 text;
@@ -154,15 +158,11 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
             options.backup = text;
             is_valid = !text.empty();
         } else if ((option.name == "full" || option.name == "compare") && takes) {
-            (option.name == "full" ? options.is_full : options.compares) =
-                parse_boolean_word(text).value_or(false);
-            is_valid = parse_boolean_word(text).has_value();
+            (option.name == "full" ? options.is_full : options.compares) = truth();
         } else if (option.name == "take_over" && takes) {
-            options.takes_over = parse_boolean_word(text).value_or(false);
-            is_valid = parse_boolean_word(text).has_value();
+            options.takes_over = truth();
         } else if (option.name == "accept_incomplete" && statement.verb == BackupVerb::kRestore) {
-            options.accepts_incomplete = parse_boolean_word(text).value_or(false);
-            is_valid = parse_boolean_word(text).has_value();
+            options.accepts_incomplete = truth();
         } else if (option.name == "new_db_name" && statement.verb == BackupVerb::kRestore) {
             if (statement.databases.size() != 1)
                 return Error(SqlState::kSyntaxError,
