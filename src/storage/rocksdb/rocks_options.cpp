@@ -121,7 +121,8 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     if (family == Family::kHistory) result.level0_file_num_compaction_trigger = 10;
     // A large commit adds a few dozen files to level 0 at once. That must not stall other writers.
     result.level0_slowdown_writes_trigger = 120;
-    result.level0_stop_writes_trigger = 200;
+    // A stopped write would block the call that pauses the compactions of a full disk.
+    result.level0_stop_writes_trigger = std::numeric_limits<int>::max();
     if (family == Family::kState) {
         // The chunks of large commits are written once and read once. Compactions do not rewrite blobs.
         result.enable_blob_files = true;

@@ -69,7 +69,13 @@ void DiskSpaceGuard::measure() {
     const std::int64_t headroom = space_ ? headroom_bytes(*space_) : 0;
     const bool was_low = is_low_;
     // A failed write frees the space that it used, but a retry would fail again with only that space.
-    compaction_failed_ |= store_.take_compaction_failure();
+    if (store_.take_compaction_failure()) {
+        compaction_failed_ = true;
+        refreshes_until_retry_ = kRefreshesUntilRetry;
+        if (report_)
+            report_(Severity::kWarning,
+                    fmt::format("a compaction has run out of disk space. {}", kDiskFullHint));
+    }
     const bool needs_more = was_low || compaction_failed_ || store_lacks_space();
     is_low_ = space_ && spare_bytes() < (needs_more ? headroom + headroom / 2 : headroom);
     compaction_failed_ &= is_low_;
@@ -134,9 +140,13 @@ void DiskSpaceGuard::pause_compactions(bool pauses) {
 void DiskSpaceGuard::refresh() {
     const std::lock_guard lock(mutex_);
     measure();
-    if (!space_ || store_lacks_space()) return;
-    const std::uint64_t whole = ballast_bytes(*space_);
-    pause_compactions(is_low_ && (compaction_failed_ || reserved_ < whole));
+    if (store_lacks_space()) return;
+    const std::uint64_t whole = space_ ? ballast_bytes(*space_) : 0;
+    // A compaction can need more than the headroom, so one that has failed waits even if the disk is not full.
+    if (refreshes_until_retry_ > 0) --refreshes_until_retry_;
+    pause_compactions(refreshes_until_retry_ > 0 ||
+                      (is_low_ && (compaction_failed_ || reserved_ < whole)));
+    if (!space_) return;
     // On a full disk, restore only the restart ballast, and only if enough space remains for a VACUUM.
     const std::uint64_t wanted = !is_low_                             ? whole
                                  : space_->available >= whole / 4 * 3 ? kRestartBallastBytes

@@ -35,6 +35,9 @@ class DiskSpaceGuard {
     using Probe = std::function<std::optional<DiskSpace>()>;
     using Report = std::function<void(Severity, const std::string&)>;
 
+    /// The least number of calls of refresh() for which a failed compaction pauses the others.
+    static constexpr int kRefreshesUntilRetry = 60;
+
     /// Deletes the ballast file if the store may need its space to open. `report` logs changes of
     /// the state and may be empty. REQUIRES: this process has locked `directory`.
     DiskSpaceGuard(Disk& disk, const std::string& directory, Probe probe, Report report);
@@ -84,6 +87,7 @@ class DiskSpaceGuard {
     std::optional<DiskSpace> space_;       // under mutex_
     bool is_low_ = false;                  // under mutex_
     bool compaction_failed_ = false;       // since the disk last had enough space; under mutex_
+    int refreshes_until_retry_ = 0;        // of a failed compaction; under mutex_
     bool are_compactions_paused_ = false;  // under mutex_
 };
 

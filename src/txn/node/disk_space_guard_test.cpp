@@ -119,9 +119,14 @@ TEST_CASE("disk space guard: compactions leave the space of a full disk to its r
     has_failed = true;
     CHECK(!compacts_at(110));
     CHECK(guard.is_full());
-    CHECK(!compacts_at(110));
+    for (int i = 0; i < DiskSpaceGuard::kRefreshesUntilRetry; ++i) CHECK(!compacts_at(110));
     CHECK(compacts_at(90));
     CHECK(!guard.is_full());
+
+    // This one needs more than the headroom.
+    has_failed = true;
+    for (int i = 1; i < DiskSpaceGuard::kRefreshesUntilRetry; ++i) CHECK(!compacts_at(0));
+    CHECK(compacts_at(0));
 }
 
 }  // namespace
