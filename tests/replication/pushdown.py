@@ -80,6 +80,7 @@ def test_the_gateway_applies_the_conditions_that_need_the_session(cluster, membe
     plan = str(in_transaction(cursor, f"EXPLAIN ANALYZE {query}")[-1])
     rows = [int(each) for each in re.findall(r"Node \d: parts=[1-9]\d* rows=(\d+)", plan)]
     assert rows and sum(rows) < 50, plan
+    assert "Gather" not in str(in_transaction(cursor, "EXPLAIN SELECT id FROM sale WHERE total(id) = 1 LIMIT 500")[-1])
     # A function must not see the rows that the policy hides.
     spy = """CREATE FUNCTION spy(shop int) RETURNS bool STABLE COST 0.001 LANGUAGE plpgsql
              AS 'BEGIN ASSERT shop NOT IN (2, 5); RETURN true; END'"""

@@ -111,15 +111,18 @@ void push_down_leading_conditions(PhysicalPtr& node, const ParallelSettings& set
     });
     // A scan loads large values only for the rows that pass all of its conditions.
     if (first == scan.filter.end() || !settings.may_run_ahead || scan.search || scan.index ||
-        scan.expected_rows > 0 || !scan.parts.empty() || !scan.unread.empty() ||
-        remote_row_fraction(scan, settings.eval) == 0 ||
+        scan.expected_rows > 0 || settings.is_below_limit || !scan.parts.empty() ||
+        !scan.unread.empty() || remote_row_fraction(scan, settings.eval) == 0 ||
         returns_other_large_values(scan, {first, scan.filter.end()}))
         return;
     auto filter = std::make_unique<PhysicalFilter>();
     std::move(first, scan.filter.end(), std::back_inserter(filter->conditions));
     scan.filter.erase(first, scan.filter.end());
     filter->rows = std::exchange(scan.rows, scan.scanned_rows);
-    add_gather(node, settings);
+    // A statement that calls a routine gets no worker threads.
+    ParallelSettings only_pushdown = settings;
+    only_pushdown.may_run_ahead = false;
+    add_gather(node, only_pushdown);
     if (node->kind == PlanKind::kGather) {
         node = finish(std::move(filter), std::move(node));
         return;
@@ -182,9 +185,13 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     const auto* merged = node->kind == PlanKind::kSetOperation
                              ? &static_cast<PhysicalSetOperation&>(*node).first_rows
                              : nullptr;
+    ParallelSettings below = settings;
+    if (node->kind == PlanKind::kSort || node->kind == PlanKind::kAggregate)
+        below.is_below_limit = false;
+    if (node->kind == PlanKind::kLimit) below.is_below_limit = true;
     for (std::size_t i = 0; i < node->children.size(); ++i) {
         if (merged && !merged->empty() && (*merged)[i] != UINT64_MAX) continue;
-        if (i != 1 || !correlated) add_parallelism(node->children[i], settings);
+        if (i != 1 || !correlated) add_parallelism(node->children[i], below);
     }
 }
 

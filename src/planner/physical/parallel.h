@@ -17,7 +17,8 @@ struct ParallelSettings {
     /// False if the input of a join has effects. A parallel plan that falls back to a serial one builds its hash tables
     /// twice.
     bool may_repeat_builds = true;
-    bool may_push_down = true;  ///< false if the first rows are needed early
+    bool may_push_down = true;    ///< false if the first rows are needed early
+    bool is_below_limit = false;  ///< whether a LIMIT can stop the node before its last row
 };
 ParallelSettings parallel_settings(EvalContext& eval);
 
