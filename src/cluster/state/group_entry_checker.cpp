@@ -3,6 +3,7 @@
 #include "cluster/commands/change_ownership.h"
 #include "cluster/commands/command.h"
 #include "cluster/commands/group_commit.h"
+#include "cluster/commands/set_evidence.h"
 #include "cluster/state/applied_state.h"
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
@@ -49,7 +50,8 @@ class GroupEntryChecker {
         if (!kind.ok()) return Kind::kRejected;
         shares_ = TRY(read_checked_shares(store_, entry_.group));
         if (*kind == ChangeOwnership::kId) return check_ownership(reader);
-        if (*kind != GroupCommit::kId) return accept_if(*kind == CommandKind::kSetEvidence);
+        if (*kind == SetEvidence::kId) return accept_if(decode_body<SetEvidence>(reader).ok());
+        if (*kind != GroupCommit::kId) return Kind::kRejected;
         Result<GroupCommit> command = decode_body<GroupCommit>(reader);
         if (!command.ok()) return Kind::kRejected;
         command_ = std::move(*command);
