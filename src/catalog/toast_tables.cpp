@@ -1,7 +1,8 @@
 #include "catalog/toast_tables.h"
 
+#include <charconv>
+
 #include "catalog/option_prefixes.h"
-#include "common/number_spelling.h"
 
 namespace aerolith {
 namespace {

@@ -18,13 +18,16 @@ Result<OpensslCertificate> read_certificate(const std::string& pem) {
     OpensslCertificate certificate(
         PEM_read_bio_X509(memory_of(pem).get(), nullptr, nullptr, nullptr));
     if (!certificate)
-        return Error(SqlState::kConfigFileError, "could not parse certificate: not a valid PEM certificate");
+        return Error(SqlState::kConfigFileError,
+                     "could not parse certificate: not a valid PEM certificate");
     return certificate;
 }
 
 Result<OpensslKey> read_key(const std::string& pem) {
     OpensslKey key(PEM_read_bio_PrivateKey(memory_of(pem).get(), nullptr, nullptr, nullptr));
-    if (!key) return Error(SqlState::kConfigFileError, "could not parse private key: not a valid PEM private key");
+    if (!key)
+        return Error(SqlState::kConfigFileError,
+                     "could not parse private key: not a valid PEM private key");
     return key;
 }
 
@@ -41,7 +44,8 @@ Status check_request(X509_REQ* request, const std::string& cluster, std::uint64_
     X509_NAME* name = X509_REQ_get_subject_name(request);
     if (entry_of(name, NID_commonName) != node_common_name(node) ||
         entry_of(name, NID_organizationName) != cluster)
-        return error(SqlState::kInvalidParameterValue, "the certificate request is not for node {} of cluster \"{}\"", node, cluster);
+        return error(SqlState::kInvalidParameterValue,
+                     "the certificate request is not for node {} of cluster \"{}\"", node, cluster);
     return {};
 }
 
@@ -78,7 +82,8 @@ Status check_cluster_name(std::string_view cluster) {
                     return each < 128 && (std::isalnum(each) || each == '-' || each == '_');
                 });
     if (fits) return {};
-    return error(SqlState::kInvalidParameterValue, "invalid cluster name \"{}\"", cluster).hint("Use 1 to 63 letters, digits, hyphens and underscores.");
+    return error(SqlState::kInvalidParameterValue, "invalid cluster name \"{}\"", cluster)
+        .hint("Use 1 to 63 letters, digits, hyphens and underscores.");
 }
 
 std::string node_common_name(std::uint64_t node) {
@@ -115,11 +120,13 @@ Result<std::string> sign_node_request(const CertificatePair& authority,
     OpensslCertificate issuer = TRY(read_certificate(authority.certificate_pem));
     OpensslKey issuer_key = TRY(read_key(authority.key_pem));
     if (X509_check_private_key(issuer.get(), issuer_key.get()) != 1)
-        return Error(SqlState::kConfigFileError, "the cluster CA's private key does not match its certificate");
+        return Error(SqlState::kConfigFileError,
+                     "the cluster CA's private key does not match its certificate");
     OpensslRequest request(
         PEM_read_bio_X509_REQ(memory_of(request_pem).get(), nullptr, nullptr, nullptr));
     if (!request)
-        return Error(SqlState::kInvalidParameterValue, "could not parse certificate request: not a valid PEM certificate request");
+        return Error(SqlState::kInvalidParameterValue,
+                     "could not parse certificate request: not a valid PEM certificate request");
     std::string cluster = entry_of(X509_get_subject_name(issuer.get()), NID_organizationName);
     TRY(check_request(request.get(), cluster, node));
     OpensslCertificate certificate(X509_new());
@@ -146,7 +153,8 @@ Result<NodeCertificate> read_node_certificate(const std::string& certificate_pem
     OpensslCertificate authority = TRY(read_certificate(authority_pem));
     if (X509_check_issued(authority.get(), certificate.get()) != X509_V_OK ||
         X509_verify(certificate.get(), X509_get0_pubkey(authority.get())) != 1)
-        return Error(SqlState::kInvalidParameterValue, "node certificate was not issued by this cluster's CA");
+        return Error(SqlState::kInvalidParameterValue,
+                     "node certificate was not issued by this cluster's CA");
     X509_NAME* name = X509_get_subject_name(certificate.get());
     NodeCertificate result;
     result.cluster = entry_of(name, NID_organizationName);
@@ -160,7 +168,9 @@ Result<NodeCertificate> read_node_certificate(const std::string& certificate_pem
         EVP_PKEY_get_raw_public_key(X509_get0_pubkey(certificate.get()), result.key.data(),
                                     &size) != 1 ||
         size != result.key.size())
-        return Error(SqlState::kInvalidParameterValue, "invalid node certificate: expected a common name of the form \"node-N\" and an Ed25519 key");
+        return Error(SqlState::kInvalidParameterValue,
+                     "invalid node certificate: expected a common name of the form \"node-N\" and "
+                     "an Ed25519 key");
     return result;
 }
 

@@ -21,7 +21,8 @@ Result<SigningKey> SigningKey::from_pem(const std::string& pem) {
     std::size_t size = seed.size();
     if (!key || !EVP_PKEY_is_a(key.get(), "ED25519") ||
         EVP_PKEY_get_raw_private_key(key.get(), seed.data(), &size) != 1 || size != seed.size())
-        return Error(SqlState::kConfigFileError, "could not parse key: not an Ed25519 key in PEM format");
+        return Error(SqlState::kConfigFileError,
+                     "could not parse key: not an Ed25519 key in PEM format");
     SigningKey result = from_seed(seed);
     sodium_memzero(seed.data(), seed.size());
     return result;

@@ -20,7 +20,8 @@ Result<SecretBox> SecretBox::derive(std::string_view passphrase, std::string_vie
     if (sodium_init() < 0 || salt.size() != kSaltBytes ||
         crypto_pwhash(octets(key), key.size(), passphrase.data(), passphrase.size(), octets(salt),
                       kPasses, kMemoryBytes, crypto_pwhash_ALG_ARGON2ID13) != 0)
-        return Error(SqlState::kSystemError, "could not derive an encryption key from the passphrase");
+        return Error(SqlState::kSystemError,
+                     "could not derive an encryption key from the passphrase");
     return SecretBox(std::move(key));
 }
 

@@ -1,6 +1,6 @@
 // Each fast path counts its hits, stops when it is disabled on a running server, and changes no result.
-#include "operations.h"
 #include "harness/timing.h"
+#include "operations.h"
 
 namespace aerolith::testing {
 namespace {
@@ -36,14 +36,19 @@ constexpr Workload kWorkloads[] = {
     {"index_ceiling", "SELECT count_found(4991, 6000)", "10"},
     {"row_cache", "SELECT count_found(1, 10)", "10"},
     {"scalar_code", "DO $$ DECLARE n int := 1; BEGIN n := n + 1; ASSERT n = 2; END $$", ""},
-    {"short_scan_cache", "SELECT sum((SELECT count(*) FROM tiny WHERE id BETWEEN g / 100 AND 2)) FROM generate_series(1, 99) g", "198"},
+    {"short_scan_cache",
+     "SELECT sum((SELECT count(*) FROM tiny WHERE id BETWEEN g / 100 AND 2)) FROM "
+     "generate_series(1, 99) g",
+     "198"},
     {"unchanged_index", "UPDATE items SET n = n WHERE id = 2 RETURNING n", "2"},
 };
 
 /// Runs the workload on a snapshot that is older than another session's commit. Returns whether it had hits.
 bool has_hits(const Workload& workload, Client& client, Client& other) {
     const std::string hits = fmt::format(
-        "SELECT value FROM aerolith.node_metrics WHERE name = 'fast_path_hits' AND label = 'path {}'", workload.path);
+        "SELECT value FROM aerolith.node_metrics WHERE name = 'fast_path_hits' AND label = 'path "
+        "{}'",
+        workload.path);
     const std::string before = client.ask(hits);
     client.ask("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM tiny");
     other.ask("INSERT INTO others VALUES (1)");
@@ -67,18 +72,26 @@ void fast_paths(const std::string& binary, const std::string&) {
     client.ask("DELETE FROM queue WHERE id < 5000");
     for (const Workload& workload : kWorkloads) {
         disable(client, "");
-        wait_until([&] { return has_hits(workload, client, other); }, fmt::format("{} has no hits", workload.path));
+        wait_until([&] { return has_hits(workload, client, other); },
+                   fmt::format("{} has no hits", workload.path));
         disable(client, workload.path);
-        wait_until([&] { return !has_hits(workload, client, other); }, fmt::format("{} has hits while disabled", workload.path));
+        wait_until([&] { return !has_hits(workload, client, other); },
+                   fmt::format("{} has hits while disabled", workload.path));
     }
 
     // Writes invalidate the caches while they are disabled.
     disable(client, "all");
-    client.ask("UPDATE items SET n = -1 WHERE id = 3; INSERT INTO items VALUES (5500, 0); INSERT INTO queue VALUES (7); DELETE FROM tiny WHERE id = 2");
+    client.ask(
+        "UPDATE items SET n = -1 WHERE id = 3; INSERT INTO items VALUES (5500, 0); INSERT INTO "
+        "queue VALUES (7); DELETE FROM tiny WHERE id = 2");
     disable(client, "");
-    client.expect_rows("SELECT (SELECT n FROM items WHERE id = 3), count_found(5001, 6000), (SELECT min(id) FROM queue), (SELECT count(*) FROM tiny WHERE id BETWEEN 0 AND 2)", "-1|1|7|1");
+    client.expect_rows(
+        "SELECT (SELECT n FROM items WHERE id = 3), count_found(5001, 6000), (SELECT min(id) FROM "
+        "queue), (SELECT count(*) FROM tiny WHERE id BETWEEN 0 AND 2)",
+        "-1|1|7|1");
 
-    client.expect_error("ALTER SYSTEM SET aerolith.disabled_fast_paths = 'row_cache, unknown'", "22023");
+    client.expect_error("ALTER SYSTEM SET aerolith.disabled_fast_paths = 'row_cache, unknown'",
+                        "22023");
     client.expect_error("SET aerolith.disabled_fast_paths = 'all'", "55P02");
 }
 

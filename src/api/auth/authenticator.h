@@ -13,7 +13,7 @@ namespace aerolith {
 class Catalog;
 class Instance;
 struct WireShared;
-}
+}  // namespace aerolith
 
 namespace aerolith::api {
 

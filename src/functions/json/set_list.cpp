@@ -81,16 +81,18 @@ constexpr SetFunctionSpec members_of(Oid oid, std::string_view signature,
 
 constexpr SetFunctionSpec kJsonSetFunctions[] = {
     members_of(3219, "jsonb_array_elements(jsonb) -> setof jsonb",
-               JsonbMembers<Part::kElements>::open, "Expands a JSON array into one row per element.", kElementColumns),
+               JsonbMembers<Part::kElements>::open,
+               "Expands a JSON array into one row per element.", kElementColumns),
     members_of(3465, "jsonb_array_elements_text(jsonb) -> setof text",
-               JsonbMembers<Part::kElementTexts>::open, "Expands a JSON array into one row per element, as text.",
-               kElementTextColumns),
+               JsonbMembers<Part::kElementTexts>::open,
+               "Expands a JSON array into one row per element, as text.", kElementTextColumns),
     members_of(3931, "jsonb_object_keys(jsonb) -> setof text", JsonbMembers<Part::kKeys>::open,
                "Returns one row for each key of a JSON object."),
     members_of(3208, "jsonb_each(jsonb) -> setof record", JsonbMembers<Part::kEach>::open,
                "Expands a JSON object into key/value rows.", kEachColumns),
     members_of(3932, "jsonb_each_text(jsonb) -> setof record", JsonbMembers<Part::kEachText>::open,
-               "Expands a JSON object into key/value rows, with the values as text.", kEachTextColumns),
+               "Expands a JSON object into key/value rows, with the values as text.",
+               kEachTextColumns),
 };
 
 }  // namespace

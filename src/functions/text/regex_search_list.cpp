@@ -144,11 +144,12 @@ Status regexp_split_to_array(EvalContext& context, std::string_view text, std::s
     return split_to_array(context, text, pattern, "", out);
 }
 
-constexpr std::string_view kCount = "Number of matches of a regular expression.",
-                           kInstr = "Position of a match of a regular expression, or 0 if there is none.",
-                           kSubstr = "Extracts the substring that matches a regular expression.",
-                           kMatch = "Captured substrings of the first match of a regular expression.",
-                           kSplit = "Splits a string into an array at the matches of a regular expression.";
+constexpr std::string_view
+    kCount = "Number of matches of a regular expression.",
+    kInstr = "Position of a match of a regular expression, or 0 if there is none.",
+    kSubstr = "Extracts the substring that matches a regular expression.",
+    kMatch = "Captured substrings of the first match of a regular expression.",
+    kSplit = "Splits a string into an array at the matches of a regular expression.";
 
 constexpr FunctionSpec kRegexSearchFunctions[] = {
     function(6254, "regexp_count(text, text) -> integer", vectorise<RegexOverload<>::count>, kCount,

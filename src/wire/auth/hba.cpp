@@ -10,7 +10,8 @@ bool names_database(const std::vector<HbaRule::Word>& words, const HbaRequest& r
     for (const HbaRule::Word& word : words) {
         if (word.is("all")) return true;
         if (word.is("replication")) continue;
-        if (request.database == (word.is("sameuser") ? request.user : std::string_view(word.text))) return true;
+        if (request.database == (word.is("sameuser") ? request.user : std::string_view(word.text)))
+            return true;
     }
     return false;
 }
