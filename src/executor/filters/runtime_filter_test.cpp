@@ -23,7 +23,7 @@ TEST_CASE("a runtime filter of a narrow range passes its keys and nothing else")
             CHECK(count_passing(filter, others) == 0);
         }
     const std::int64_t any[] = {INT64_MIN, 0, INT64_MAX};
-    CHECK(count_passing(RuntimeFilter({}), any) == 0);
+    CHECK(count_passing(RuntimeFilter(std::span<const std::int64_t>()), any) == 0);
 }
 
 TEST_CASE("a runtime filter of a wide range passes its keys and few others") {

@@ -1,8 +1,8 @@
+#include "catalog/key_equality.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/information_schema/visibility_filter.h"
-#include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -41,7 +41,7 @@ std::int64_t position_in_key(const Catalog& catalog, const ConstraintDescriptor&
                              std::int64_t position) {
     const RelationPtr referenced = catalog.relation(constraint.referenced_table);
     const IndexDescriptor* index =
-        referenced ? referenced->find_index(referenced_index(*referenced, constraint)) : nullptr;
+        referenced ? referenced->find_index(supporting_index(constraint, *referenced)) : nullptr;
     if (!index) return position;
     const std::int16_t column =
         constraint.referenced_columns[static_cast<std::size_t>(position) - 1];

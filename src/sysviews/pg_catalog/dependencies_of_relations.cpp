@@ -1,8 +1,8 @@
 #include "catalog/foreign_key_triggers.h"
+#include "catalog/key_equality.h"
 #include "catalog/view_rule.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
-#include "sysviews/referenced_index.h"
 
 namespace aerolith {
 namespace {
@@ -124,7 +124,7 @@ class RelationDependencies {
             TRY(rows_.add(self, {kClassOfRelations, referenced->oid, number}));
         for (const auto& [table, trigger] : foreign_key_triggers(table_, key, rows_.catalog))
             TRY(rows_.add({kClassOfTriggers, trigger.oid}, self, 'i'));
-        const Oid index = referenced_index(*referenced, key);
+        const Oid index = supporting_index(key, *referenced);
         return index == kInvalidOid ? Status() : rows_.add(self, {kClassOfRelations, index});
     }
 

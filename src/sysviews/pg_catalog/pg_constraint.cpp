@@ -5,7 +5,6 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/system_view_context.h"
-#include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -71,19 +70,6 @@ void set_key_operators(RowBuilder& row, const ConstraintDescriptor& key,
 
 }  // namespace
 
-Oid referenced_index(const RelationDescriptor& referenced, const ConstraintDescriptor& constraint) {
-    const std::set<std::int16_t> wanted(constraint.referenced_columns.begin(),
-                                        constraint.referenced_columns.end());
-    for (const IndexDescriptor& index : referenced.indexes) {
-        std::set<std::int16_t> has;
-        for (const IndexColumn& column : index.columns) has.insert(column.number);
-        const ConstraintDescriptor* key = referenced.constraint_of(index);
-        const bool is_key = constraint.has_period ? key && key->has_period : index.unique;
-        if (is_key && !index.predicate && has == wanted) return index.oid;
-    }
-    return kInvalidOid;
-}
-
 Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& filter,
                              RowBuilder& row) {
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
@@ -116,7 +102,7 @@ Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& fil
                 const RelationPtr referenced =
                     context.session.catalog().relation(constraint.referenced_table);
                 row.set("conindid",
-                        referenced ? referenced_index(*referenced, constraint) : kInvalidOid);
+                        referenced ? supporting_index(constraint, *referenced) : kInvalidOid);
                 if (referenced)
                     set_key_operators(row, constraint, *relation, *referenced, context.session);
                 if (!constraint.set_columns.empty())

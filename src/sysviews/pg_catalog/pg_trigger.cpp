@@ -1,7 +1,7 @@
 #include "catalog/foreign_key_triggers.h"
+#include "catalog/key_equality.h"
 #include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
-#include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -61,7 +61,7 @@ Status produce_pg_trigger(SystemViewContext& context, RowBuilder& row) {
             for (const auto& [table, trigger] : foreign_key_triggers(relation, key, catalog)) {
                 row.set("tgisinternal", true)
                     .set("tgconstrindid",
-                         referenced_index(*catalog.relation(key.referenced_table), key));
+                         supporting_index(key, *catalog.relation(key.referenced_table)));
                 TRY(emit_trigger(row, table->oid, trigger));
             }
         }
