@@ -5,11 +5,66 @@
 #include <signal.h>
 
 #include <boost/asio/post.hpp>
+#include <condition_variable>
+#include <mutex>
+#include <vector>
 
-#include "runtime/event_loop_watchdog.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
+namespace {
+
+/// A process-wide watchdog thread. It periodically calls IoExecutor::look(), which hands an event loop to a new thread
+/// if a CPU-bound fiber is blocking it.
+class EventLoopWatchdog {
+  public:
+    static EventLoopWatchdog& instance() {
+        static auto& watch = *new EventLoopWatchdog();  // it and its thread outlive every loop
+        return watch;
+    }
+
+    void add(IoExecutor& loop) {
+        std::lock_guard lock(mutex_);
+        loops_.push_back(&loop);
+        added_.notify_all();
+    }
+
+    /// Unregisters `loop`. The watchdog does not access it after this returns.
+    void remove(IoExecutor& loop) {
+        std::lock_guard lock(mutex_);
+        std::erase(loops_, &loop);
+    }
+
+  private:
+    EventLoopWatchdog() {
+        std::thread thread([this] { run(); });
+        pthread_setname_np(thread.native_handle(), "loop watch");
+        thread.detach();
+    }
+
+    void run() {
+        // Each wakeup costs other threads about 10 us, so check less often when the loops are idle.
+        constexpr std::chrono::milliseconds kOften{10}, kSeldom{50};
+        constexpr int kQuiet = 20;
+        int quiet = 0;
+        std::unique_lock lock(mutex_);
+        for (;;) {
+            added_.wait(lock, [&] { return !loops_.empty(); });
+            lock.unlock();
+            std::this_thread::sleep_for(quiet < kQuiet ? kOften : kSeldom);
+            lock.lock();
+            bool moves = false;
+            for (IoExecutor* loop : loops_) moves |= loop->look();
+            quiet = moves ? 0 : quiet + 1;
+        }
+    }
+
+    std::mutex mutex_;
+    std::condition_variable added_;
+    std::vector<IoExecutor*> loops_;
+};
+
+}  // namespace
 
 IoExecutor::IoExecutor(std::string name, std::chrono::microseconds poll)
     : keep_running_(io_.get_executor()),
@@ -24,12 +79,12 @@ IoExecutor::~IoExecutor() {
 
 void IoExecutor::start() {
     add_runner();
-    EventLoopWatchdog::add(*this);
+    EventLoopWatchdog::instance().add(*this);
 }
 
 void IoExecutor::stop() {
     if (runners_.empty()) return;
-    EventLoopWatchdog::remove(*this);
+    EventLoopWatchdog::instance().remove(*this);
     io_.stop();
     for (Runner& runner : runners_) runner.thread.join();
     runners_.clear();
