@@ -18,8 +18,7 @@ bool AccessChecker::is_superuser(Oid role) const {
 }
 
 bool AccessChecker::bypasses_row_security(Oid role) const {
-    const RoleDescriptor* found = catalog_.role(role);
-    return found && (found->superuser || found->bypass_row_security);
+    return has_attribute(role, &RoleDescriptor::bypass_row_security);
 }
 
 bool AccessChecker::has_attribute(Oid role, bool RoleDescriptor::*attribute) const {

@@ -69,17 +69,13 @@ const ColumnDescriptor& RelationDescriptor::column(std::int16_t number) const {
 }
 
 const IndexDescriptor* RelationDescriptor::find_index(Oid index) const {
-    for (const IndexDescriptor& candidate : indexes) {
-        if (candidate.oid == index) return &candidate;
-    }
-    return nullptr;
+    const auto found = std::ranges::find(indexes, index, &IndexDescriptor::oid);
+    return found == indexes.end() ? nullptr : &*found;
 }
 
 const IndexDescriptor* RelationDescriptor::primary_key() const {
-    for (const IndexDescriptor& candidate : indexes) {
-        if (candidate.primary) return &candidate;
-    }
-    return nullptr;
+    const auto found = std::ranges::find_if(indexes, &IndexDescriptor::primary);
+    return found == indexes.end() ? nullptr : &*found;
 }
 
 const ConstraintDescriptor* RelationDescriptor::constraint_of(const IndexDescriptor& index) const {
@@ -94,10 +90,8 @@ bool RelationDescriptor::excludes(const IndexDescriptor& index) const {
 }
 
 const ConstraintDescriptor* RelationDescriptor::find_constraint(std::string_view name) const {
-    for (const ConstraintDescriptor& constraint : constraints) {
-        if (constraint.name == name) return &constraint;
-    }
-    return nullptr;
+    const auto found = std::ranges::find(constraints, name, &ConstraintDescriptor::name);
+    return found == constraints.end() ? nullptr : &*found;
 }
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <memory_resource>
 
 #include "catalog/tree_fields.h"
+#include "common/varint.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
@@ -37,14 +38,8 @@ class TreeEncoder {
     }
 
   private:
-    void put_number(std::uint64_t number) {
-        for (; number >= 0x80; number >>= 7) bytes_ += static_cast<char>(number | 0x80);
-        bytes_ += static_cast<char>(number);
-    }
-    void put(std::string_view text) {
-        put_number(text.size());
-        bytes_ += text;
-    }
+    void put_number(std::uint64_t number) { append_varint(bytes_, number); }
+    void put(std::string_view text) { append_sized(bytes_, text); }
     template <class T>
     void put(ast::List<T> list) {
         put_number(list.size());
@@ -110,16 +105,11 @@ class TreeDecoder {
     }
     std::uint64_t get_number() {
         std::uint64_t number = 0;
-        for (int shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-            const auto byte = static_cast<std::uint8_t>(rest_.front());
-            rest_.remove_prefix(1);
-            number |= static_cast<std::uint64_t>(byte & 0x7F) << shift;
-            if (byte < 0x80) return number;
-        }
+        if (take_varint(rest_, number)) return number;
         fail();
         return 0;
     }
-    /// Every character and list item takes at least one byte.
+    /// Every list item takes at least one byte.
     std::size_t get_length() {
         const std::uint64_t length = get_number();
         if (length <= rest_.size()) return length;
@@ -127,9 +117,7 @@ class TreeDecoder {
         return 0;
     }
     void get(std::string_view& text) {
-        const std::size_t length = get_length();
-        text = rest_.substr(0, length);
-        rest_.remove_prefix(length);
+        if (!take_sized(rest_, text)) fail();
     }
     template <class T>
     void get(ast::List<T>& list) {
