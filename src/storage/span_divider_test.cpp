@@ -3,12 +3,10 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "common/bytes.h"
 #include "runtime/random.h"
-#include "storage/memory_store.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
@@ -76,15 +74,11 @@ TEST_CASE("Spans are cut into about even parts however their keys are spread") {
         REQUIRE(fill(memory, keys).ok());
         check_parts(memory, keys, kKeys / kParts + kKeys / 1000);
 
-        auto directory = std::filesystem::temp_directory_path() / "aerolith_span_divider";
-        std::filesystem::remove_all(directory);
-        auto rocks = open_rocks_store(directory.string(), {}).value();
-        REQUIRE(fill(*rocks, keys).ok());
-        check_parts(*rocks, keys, 3 * kKeys / kParts);
-        REQUIRE(rocks->flush().ok());
-        check_parts(*rocks, keys, 2 * kKeys / kParts);
-        rocks.reset();
-        std::filesystem::remove_all(directory);
+        const ScratchStore rocks;
+        REQUIRE(fill(*rocks.store, keys).ok());
+        check_parts(*rocks.store, keys, 3 * kKeys / kParts);
+        REQUIRE(rocks.store->flush().ok());
+        check_parts(*rocks.store, keys, 2 * kKeys / kParts);
     }
 }
 

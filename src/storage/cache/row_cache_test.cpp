@@ -5,15 +5,13 @@
 #include <thread>
 
 #include "runtime/random.h"
-#include "storage/memory_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
 
 void write(OrderedStore& store, const std::string& key, std::uint64_t number) {
-    const auto batch = store.new_batch();
-    batch->put(Family::kRows, key, std::to_string(number));
-    store.write(*batch).value();
+    put_row(store, key, std::to_string(number));
 }
 
 TEST_CASE("the row cache answers without the engine until it is told of a change") {

@@ -4,17 +4,12 @@
 
 #include <thread>
 
-#include "storage/memory_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
 
 struct Regions {
-    void write(std::string_view key, std::string_view value) {
-        const auto batch = store.new_batch();
-        batch->put(Family::kRows, key, value);
-        store.write(*batch).value();
-    }
     /// There and back.
     std::string read(const KeySpan& span) {
         std::string values;
@@ -30,15 +25,16 @@ struct Regions {
 
 TEST_CASE_FIXTURE(Regions,
                   "the region cache answers without the engine until it is told of a change") {
-    for (const char* key : {"0000a1", "0000b2", "0000b3", "0000b4", "0000c5"}) write(key, key + 5);
+    for (const char* key : {"0000a1", "0000b2", "0000b3", "0000b4", "0000c5"})
+        put_row(store, key, key + 5);
     for (int i = 0; i < 20; ++i) CHECK(read({"0000b", "0000c"}) == "234432");
-    write("0000b3", "x");
+    put_row(store, "0000b3", "x");
     CHECK(read({"0000b3", "0000b4"}) == "33");
     CHECK(read({"0000b4", "0000b3"}) == "");
     CHECK(read({"0000b3", "0000c6"}) == "x4554x");
     cache.written("0000b3");
     for (int i = 0; i < 20; ++i) CHECK(read({"0000b3", "0000b4"}) == "xx");
-    write("0000b3", "y");
+    put_row(store, "0000b3", "y");
     cache.invalidate_rows();
     CHECK(read({"0000b3", "0000b4"}) == "yy");
 }
@@ -50,14 +46,15 @@ TEST_CASE_FIXTURE(Regions,
         while (!stop.stop_requested()) read(span);
     });
     for (int number = 0; number < 3000; ++number) {
-        write("0000b1", std::to_string(number) + " ");
+        put_row(store, "0000b1", std::to_string(number) + " ");
         cache.written("0000b1");
         for (int i = 0; i <= number % 16; ++i) REQUIRE(std::stoi(read(span)) == number);
     }
 }
 
 TEST_CASE_FIXTURE(Regions, "the region cache knows where seeks have ended") {
-    for (int number = 100; number < 900; number += 10) write(fmt::format("0000b{}", number), "");
+    for (int number = 100; number < 900; number += 10)
+        put_row(store, fmt::format("0000b{}", number), "");
     const auto first_from = [&](int number) {
         return cache.first_key({fmt::format("0000b{}", number), "0000c"}).value_or("none");
     };
@@ -70,7 +67,7 @@ TEST_CASE_FIXTURE(Regions, "the region cache knows where seeks have ended") {
     CHECK(first_from(195) == "0000b200");
     CHECK(first_from(895) == "none");
     CHECK_FALSE(cache.first_key({"0000b205", "0000b210"}));
-    write("0000b208", "");
+    put_row(store, "0000b208", "");
     CHECK(first_from(206) == "0000b210");
     cache.written("0000b208");
     be_quiet();

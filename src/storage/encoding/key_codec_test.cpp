@@ -5,15 +5,10 @@
 #include <cmath>
 
 #include "runtime/random.h"
+#include "security/digest.h"
 
 namespace aerolith {
 namespace {
-
-std::string hex(std::string_view bytes) {
-    std::string text;
-    for (char c : bytes) text += fmt::format("{:02x}", static_cast<std::uint8_t>(c));
-    return text;
-}
 
 template <class Write>
 std::string key_of(KeyColumnFormat format, Write&& write) {
@@ -28,30 +23,31 @@ std::string key_of(KeyColumnFormat format, Write&& write) {
 
 TEST_CASE("key bytes are what they were") {
     const KeyColumnFormat plain{};
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.int16(-2); })) == "7ffe");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.int32(1); })) == "80000001");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.int64(-1); })) == "7fffffffffffffff");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.float32(1.0f); })) == "bf800000");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.float64(-1.0); })) == "400fffffffffffff");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.float64(-0.0); })) == "8000000000000000");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.float64(NAN); })) == "ffffffffffffffff");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.text("ab"); })) == "616200");
-    CHECK(hex(key_of({KeyNulls::kNotNull, true}, [](KeyWriter& w) { w.text("ab"); })) == "9e9dff");
-    CHECK(hex(key_of(plain, [](KeyWriter& w) { w.bytea({"a\0b", 3}); })) == "6100ff620001");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.int16(-2); })) == "7ffe");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.int32(1); })) == "80000001");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.int64(-1); })) == "7fffffffffffffff");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.float32(1.0f); })) == "bf800000");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.float64(-1.0); })) == "400fffffffffffff");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.float64(-0.0); })) == "8000000000000000");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.float64(NAN); })) == "ffffffffffffffff");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.text("ab"); })) == "616200");
+    CHECK(to_hex(key_of({KeyNulls::kNotNull, true}, [](KeyWriter& w) { w.text("ab"); })) ==
+          "9e9dff");
+    CHECK(to_hex(key_of(plain, [](KeyWriter& w) { w.bytea({"a\0b", 3}); })) == "6100ff620001");
     const std::uint8_t digits[] = {12, 34};
-    CHECK(hex(key_of(plain, [&](KeyWriter& w) {
+    CHECK(to_hex(key_of(plain, [&](KeyWriter& w) {
               w.numeric(NumericKeyClass::kPositive, 1, digits);
           })) == "c080010d2300");
-    CHECK(hex(key_of(plain, [&](KeyWriter& w) {
+    CHECK(to_hex(key_of(plain, [&](KeyWriter& w) {
               w.numeric(NumericKeyClass::kNegative, 1, digits);
           })) == "407ffef2dcff");
-    CHECK(hex(key_of({KeyNulls::kLast, true}, [](KeyWriter& w) { w.boolean(true); })) == "10fe");
+    CHECK(to_hex(key_of({KeyNulls::kLast, true}, [](KeyWriter& w) { w.boolean(true); })) == "10fe");
     std::string key;
     KeyWriter writer(key);
     writer.index_id(0x01020304);
     CHECK_FALSE(writer.begin(true, {KeyNulls::kFirst, true}));
     CHECK_FALSE(writer.begin(true, {KeyNulls::kLast, false}));
-    CHECK(hex(key) == "0102030405f0");
+    CHECK(to_hex(key) == "0102030405f0");
 }
 
 struct Row {

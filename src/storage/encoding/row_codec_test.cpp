@@ -3,24 +3,19 @@
 #include <doctest/doctest.h>
 
 #include "runtime/random.h"
+#include "security/digest.h"
 
 namespace aerolith {
 namespace {
 
 using K = PhysicalKind;
 
-std::string row_hex(std::string_view bytes) {
-    std::string text;
-    for (char c : bytes) text += fmt::format("{:02x}", static_cast<std::uint8_t>(c));
-    return text;
-}
-
 TEST_CASE("row bytes are what they were") {
     RowLayout layout(3, {K::kFixed4, K::kVariable, K::kFixed1, K::kVariable});
     std::string row;
     const RowValue values[] = {{false, {"\x2a\0\0\0", 4}}, {false, "hi"}, {true, {}}, {false, "x"}};
     layout.encode(values, row);
-    CHECK(row_hex(row) ==
+    CHECK(to_hex(row) ==
           "0300"
           "01"
           "04"

@@ -5,6 +5,7 @@
 
 #include "storage/encryption/key_manager.h"
 #include "storage/log/log_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
@@ -49,7 +50,6 @@ struct DiskFaultFixture {
         add_key();
         REQUIRE(disk.replace_file(path, "rows").ok());
     }
-    ~DiskFaultFixture() { std::filesystem::remove_all(root); }
 
     void add_key() { REQUIRE(manager.set_master_key(source).ok()); }
     Status reencrypt() {
@@ -59,11 +59,12 @@ struct DiskFaultFixture {
         return disk.open_shared(name, OpenMode::kRead).value()->image()->key_id();
     }
 
-    std::string root = std::filesystem::temp_directory_path() / "aerolith-faults-XXXXXX";
+    const ScratchDirectory directory;
+    const std::string root = directory.path;
     HookedDisk raw;
     Runtime runtime{system_runtime().clock, system_runtime().random, raw,
                     system_runtime().scheduler};
-    KeyManager manager{runtime, mkdtemp(root.data())};
+    KeyManager manager{runtime, root};
     EncryptedDisk& disk = manager.disk();
     const std::string path = root + "/store/m", source = "command:echo " + std::string(64, 'a');
 };

@@ -6,20 +6,21 @@
 
 #include "common/bytes.h"
 #include "security/base64.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
 
 struct EncryptedDiskFixture {
     EncryptedDiskFixture() { REQUIRE(disk.create_directories(root + "/store").ok()); }
-    ~EncryptedDiskFixture() { std::filesystem::remove_all(root); }
 
     std::unique_ptr<File> open() { return disk.open(path, OpenMode::kCreate).value(); }
     /// Returns the bytes on disk after the header.
     std::string stored() const { return system_disk().read_file(path).value().substr(4096); }
 
-    std::string root = std::filesystem::temp_directory_path() / "aerolith-encrypted-XXXXXX";
-    EncryptedDisk disk{system_disk(), mkdtemp(root.data())};
+    const ScratchDirectory directory;
+    const std::string root = directory.path;
+    EncryptedDisk disk{system_disk(), root};
     const std::string path = root + "/store/m", key = std::string(32, 'k');
 };
 

@@ -1,24 +1,22 @@
 #include <doctest/doctest.h>
-#include <unistd.h>
 
-#include <filesystem>
 #include <map>
 #include <thread>
 
 #include "runtime/disk.h"
 #include "runtime/random.h"
+#include "security/digest.h"
 #include "storage/encoding/crc32c.h"
 #include "storage/log/log_segment.h"
 #include "storage/log/log_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
 
 struct LogDirectory {
-    std::string path =
-        (std::filesystem::temp_directory_path() / fmt::format("log_test_{}", getpid())).string();
-    LogDirectory() { std::filesystem::remove_all(path); }
-    ~LogDirectory() { std::filesystem::remove_all(path); }
+    const ScratchDirectory parent;
+    const std::string path = parent.path + "/log";
 
     std::unique_ptr<LogStore> open() {
         return open_segment_log(path, {.segment_bytes = 16 << 10, .on_fatal = {}}, system_runtime())
@@ -209,8 +207,7 @@ TEST_CASE("batch bytes are what they were") {
     LogRecord record{LogRecordKind::kEntry, 1, 2, 3, "abc"};
     std::string batch;
     segment->encode_batch({&record, 1}, 5, 4, batch);
-    std::string text;
-    for (char c : batch) text += fmt::format("{:02x}", static_cast<std::uint8_t>(c));
+    const std::string text = to_hex(batch);
     CHECK(text.substr(8, 56) ==
           "d5c1b7a3"
           "0500000000000000"

@@ -1,24 +1,20 @@
 #include "storage/mvcc/gc_horizon.h"
 
 #include <doctest/doctest.h>
-#include <unistd.h>
 
 #include <filesystem>
+
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
 
 struct HorizonOnDisk {
-    HorizonOnDisk() {
-        std::filesystem::create_directories(folder);
-        REQUIRE(restart().ok());
-    }
-    ~HorizonOnDisk() { std::filesystem::remove_all(folder); }
+    HorizonOnDisk() { REQUIRE(restart().ok()); }
     Status restart() { return horizon.emplace().open(system_disk(), path); }
 
-    const std::string folder =
-        std::filesystem::temp_directory_path() / fmt::format("gc_horizon_test_{}", getpid());
-    const std::string path = folder + "/horizon";
+    const ScratchDirectory folder;
+    const std::string path = folder.path + "/horizon";
     std::optional<GcHorizon> horizon;
 };
 
@@ -47,10 +43,10 @@ TEST_CASE_FIXTURE(HorizonOnDisk, "a restart keeps the GC horizons that removals 
 }
 
 TEST_CASE_FIXTURE(HorizonOnDisk, "no version is removed while the GC horizon cannot be recorded") {
-    std::filesystem::remove_all(folder);
+    std::filesystem::remove_all(folder.path);
     horizon->raise_target({50});
     CHECK(!horizon->allow_removal(8, {40}));
-    std::filesystem::create_directories(folder);
+    std::filesystem::create_directories(folder.path);
     horizon->raise_target({50});
     CHECK(horizon->allow_removal(8, {40}));
 }

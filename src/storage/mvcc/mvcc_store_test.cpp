@@ -1,16 +1,13 @@
 #include "storage/mvcc/mvcc_store.h"
 
 #include <doctest/doctest.h>
-#include <unistd.h>
 
-#include <filesystem>
 #include <map>
 
 #include "runtime/random.h"
-#include "storage/memory_store.h"
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/staged_commit.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
@@ -191,19 +188,15 @@ void run_range_model(std::unique_ptr<OrderedStore> engine, std::uint64_t seed) {
 }
 
 TEST_CASE("scans that skip deleted ranges, and commits through files, agree with a naive model") {
-    for (std::uint64_t seed = 1; seed <= 6; ++seed)
-        run_range_model(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()), seed);
-    const auto path = std::filesystem::temp_directory_path() / fmt::format("ranges_{}", getpid());
-    std::filesystem::remove_all(path);
-    run_range_model(open_rocks_store(path, {}).value(), 7);
-    std::filesystem::remove_all(path);
+    for (std::uint64_t seed = 1; seed <= 6; ++seed) run_range_model(new_memory_store(), seed);
+    const ScratchDirectory directory;
+    run_range_model(open_rocks_store(directory.path, {}).value(), 7);
 }
 
 TEST_CASE("a queue reads a bounded number of tombstones for each job, in whatever order jobs end") {
-    const auto path = std::filesystem::temp_directory_path() / fmt::format("queue_{}", getpid());
     for (const Direction direction : {Direction::kForward, Direction::kReverse}) {
-        std::filesystem::remove_all(path);
-        MvccStore store(open_rocks_store(path, {}).value());
+        const ScratchDirectory directory;
+        MvccStore store(open_rocks_store(directory.path, {}).value());
         constexpr std::uint64_t kJobs = 6000, kWorkers = 40;
         SeededRandom random(1);
         std::uint64_t now = 0;
@@ -227,11 +220,10 @@ TEST_CASE("a queue reads a bounded number of tombstones for each job, in whateve
         CHECK(store.deleted_ranges().tombstones_read() < 120 * kJobs);
         CHECK(store.deleted_ranges().size() < 60);
     }
-    std::filesystem::remove_all(path);
 }
 
 TEST_CASE("a drop between two transactions of a batch loses no version of another index") {
-    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
+    MvccStore store(new_memory_store());
     ApplyBatch batch(store, true);
     batch.write(WriteEffect::kInsertNew, "aaaa1", "first", {1}).value();
     batch.write(WriteEffect::kInsertNew, "bbbb1", "dropped", {1}).value();
@@ -248,19 +240,16 @@ TEST_CASE("a drop between two transactions of a batch loses no version of anothe
 
 TEST_CASE("MVCC over a map agrees with a naive model") {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-        run_model(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()), seed);
+        run_model(new_memory_store(), seed);
     }
 }
 
 TEST_CASE("MVCC over RocksDB agrees with a naive model") {
-    std::string directory =
-        (std::filesystem::temp_directory_path() / fmt::format("mvcc_test_{}", getpid())).string();
-    std::filesystem::remove_all(directory);
+    const ScratchDirectory directory;
     RocksStoreOptions options;
     options.memtable_bytes = 64 << 10;
     options.block_cache_bytes = 1 << 20;
-    run_model(open_rocks_store(directory, options).value(), 9);
-    std::filesystem::remove_all(directory);
+    run_model(open_rocks_store(directory.path, options).value(), 9);
 }
 
 }  // namespace

@@ -1,27 +1,19 @@
 #include "storage/mvcc/staged_commit.h"
 
 #include <doctest/doctest.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <random>
 
 #include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/garbage_collector.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
 
-struct StoreOnDisk {
-    StoreOnDisk() {
-        std::filesystem::remove_all(path);
-        reopen();
-    }
-    ~StoreOnDisk() {
-        store.reset();
-        std::filesystem::remove_all(path);
-    }
+struct StoreOnDisk : ScratchDirectory {
+    StoreOnDisk() { reopen(); }
     void reopen() {
         store.reset();
         store.emplace(
@@ -60,8 +52,6 @@ struct StoreOnDisk {
     std::uint64_t file_bytes() { return store->engine().statistics().table_file_bytes; }
     std::size_t collect() { return store->garbage().collect({}, SIZE_MAX, nullptr).value(); }
 
-    const std::string path =
-        std::filesystem::temp_directory_path() / fmt::format("staged_{}", getpid());
     std::atomic<int> log_syncs = 0;
     std::mt19937_64 random;
     std::optional<MvccStore> store;

@@ -2,15 +2,11 @@
 
 #include <doctest/doctest.h>
 
-#include "storage/memory_store.h"
 #include "storage/mvcc/change_tracker.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
-
-std::unique_ptr<OrderedStore> memory_store() {
-    return std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>());
-}
 
 void write(MvccStore& store, WriteEffect effect, std::string_view row, std::uint64_t commit) {
     ApplyBatch batch(store, false);
@@ -19,7 +15,7 @@ void write(MvccStore& store, WriteEffect effect, std::string_view row, std::uint
 }
 
 TEST_CASE("version scan: changes go on in a store that has applied less") {
-    MvccStore ahead(memory_store()), behind(memory_store());
+    MvccStore ahead(new_memory_store()), behind(new_memory_store());
     for (MvccStore* store : {&ahead, &behind}) {
         store->watch().turn(true);
         for (std::uint64_t commit = 1; commit <= (store == &ahead ? 7 : 5); ++commit)

@@ -2,16 +2,11 @@
 #include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 
-#include <filesystem>
-
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 
-TEST_CASE("who looks for a small row does not read the long one behind it") {
-    char name[] = "/tmp/aerolith-blocks-XXXXXX";
-    const std::string directory = mkdtemp(name);
-    auto store = open_rocks_store(directory, {}).value();
+TEST_CASE_FIXTURE(ScratchStore, "who looks for a small row does not read the long one behind it") {
     auto batch = store->new_batch();
     batch->put(Family::kRows, "a", "small");
     batch->put(Family::kRows, "b", std::string(8'000'000, 'b'));
@@ -27,8 +22,6 @@ TEST_CASE("who looks for a small row does not read the long one behind it") {
     CHECK(store->get(Family::kRows, "b", value).value());
     CHECK(value.size() == 8'000'000);
     rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
-    store.reset();
-    std::filesystem::remove_all(directory);
 }
 
 }  // namespace aerolith

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
@@ -21,10 +21,9 @@ std::size_t count_files(const std::filesystem::path& directory, std::string_view
 
 }  // namespace
 
-TEST_CASE("What is loaded into a store is there at once, over what was there, and for good") {
-    char name[] = "/tmp/aerolith-load-XXXXXX";
-    const std::string directory = mkdtemp(name);
-    auto store = open_rocks_store(directory, {}).value();
+TEST_CASE_FIXTURE(
+    ScratchStore,
+    "What is loaded into a store is there at once, over what was there, and for good") {
     auto batch = store->new_batch();
     batch->put(Family::kRows, "a", "old");
     batch->put(Family::kRows, "z", "kept");
@@ -44,17 +43,15 @@ TEST_CASE("What is loaded into a store is there at once, over what was there, an
             CHECK(value_of(*store, "b").size() == 100'000);
             CHECK(value_of(*store, "z") == "kept");
             store.reset();
-            store = open_rocks_store(directory, {}).value();
+            store = open_rocks_store(directory.path, {}).value();
         }
     }
     SUBCASE("given up") {
-        const std::size_t files = count_files(directory, ".sst");
+        const std::size_t files = count_files(directory.path, ".sst");
         REQUIRE(store->new_load()->put(Family::kRows, "a", "new").ok());
         CHECK(value_of(*store, "a") == "old");
-        CHECK(count_files(directory, ".sst") == files);
+        CHECK(count_files(directory.path, ".sst") == files);
     }
-    store.reset();
-    std::filesystem::remove_all(directory);
 }
 
 }  // namespace aerolith

@@ -1,29 +1,13 @@
 #include <doctest/doctest.h>
 
-#include <filesystem>
 #include <map>
 #include <thread>
 
 #include "runtime/random.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
-
-struct ScratchStore {
-    ~ScratchStore() {
-        store.reset();
-        std::filesystem::remove_all(directory);
-    }
-    void put(std::string_view key, std::string_view value) {
-        const auto batch = store->new_batch();
-        batch->put(Family::kRows, key, value);
-        store->write(*batch).value();
-    }
-
-    std::string directory = "/tmp/aerolith-memtable-XXXXXX";
-    std::unique_ptr<OrderedStore> store = open_rocks_store(mkdtemp(directory.data()), {}).value();
-};
 
 /// They differ within their heads, behind them, or only in the zeros at their ends.
 std::string similar_key(Random& random) {
@@ -53,7 +37,7 @@ TEST_CASE_FIXTURE(ScratchStore, "a memtable is a map, and an iterator sees it as
                 REQUIRE(value == model.at(key));
             else
                 REQUIRE((step % 16 != 0 || !model.contains(key)));
-            put(key, model[key] = std::to_string(random.next()));
+            put_row(*store, key, model[key] = std::to_string(random.next()));
             REQUIRE(rows->valid() == (at != before.end()));
             if (!rows->valid()) continue;
             REQUIRE((rows->key() == at->first && rows->value() == at->second));
@@ -84,7 +68,7 @@ TEST_CASE_FIXTURE(ScratchStore, "a memtable shows all readers what was written b
     };
     {
         const std::jthread one(look_up), two(look_up), three(count);
-        for (; written < kRows; ++written) put(key_of(written + 1), "x");
+        for (; written < kRows; ++written) put_row(*store, key_of(written + 1), "x");
     }
     CHECK(missed == 0);
 }

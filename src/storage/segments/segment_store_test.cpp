@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "runtime/random.h"
-#include "storage/memory_store.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "storage/stores_for_test.h"
 
 namespace aerolith {
 namespace {
@@ -128,7 +128,7 @@ struct SegmentedTable {
         }
     }
 
-    MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
+    MvccStore store{new_memory_store()};
     SegmentRequest request{
         KeySpan::of_prefix("t"),
         std::make_shared<const RowShape>(std::vector<RowShape::Column>{
