@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <mutex>
@@ -23,11 +24,28 @@ class MemtableSample {
         return before / kBytesPerKey != (before + bytes) / kBytesPerKey;
     }
     /// Adds sampled keys, which were written with sequence numbers up to `sequence`.
-    void add(std::vector<std::string> keys, std::uint64_t sequence);
+    void add(std::vector<std::string> keys, std::uint64_t sequence) {
+        if (keys.empty()) return;
+        std::lock_guard lock(mutex_);
+        for (std::string& key : keys) {
+            auto at = std::ranges::upper_bound(entries_, key, {}, &Entry::key);
+            entries_.insert(at, {std::move(key), sequence});
+        }
+    }
+
     /// Removes the samples with sequence numbers up to `flushed`, whose data is now in table files.
-    void drop(std::uint64_t flushed);
+    void drop(std::uint64_t flushed) {
+        std::lock_guard lock(mutex_);
+        std::erase_if(entries_, [&](const Entry& entry) { return entry.sequence <= flushed; });
+    }
+
     /// Returns the estimated unflushed bytes in [lower, upper).
-    std::uint64_t bytes(std::string_view lower, std::string_view upper);
+    std::uint64_t bytes(std::string_view lower, std::string_view upper) {
+        std::lock_guard lock(mutex_);
+        auto from = std::ranges::lower_bound(entries_, lower, {}, &Entry::key);
+        auto to = std::ranges::lower_bound(entries_, upper, {}, &Entry::key);
+        return from < to ? static_cast<std::uint64_t>(to - from) * kBytesPerKey : 0;
+    }
 
   private:
     struct Entry {
