@@ -3,16 +3,18 @@
 #include "cluster/commands/list.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/origin_registry.h"
+#include "security/digest.h"
 #include "storage/memory_store.h"
 
 namespace aerolith {
 namespace {
 
-std::string command_hex(std::string_view bytes) {
-    std::string text;
-    for (char c : bytes) text += fmt::format("{:02x}", static_cast<std::uint8_t>(c));
-    return text;
-}
+/// A batch of group 1 over an empty store.
+struct EmptyBatch {
+    MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
+    ApplyBatch batch{store, false};
+    ApplyContext context{1, batch};
+};
 
 TEST_CASE("entry bytes are what they were") {
     WriteTransactionBuilder builder({7});
@@ -21,7 +23,7 @@ TEST_CASE("entry bytes are what they were") {
     builder.add(WriteEffect::kReplaceKeepingKeys, "k", "r");
     std::string entry = builder.take();
     WriteTransactionBuilder::set_timestamp(entry, {0x0102});
-    CHECK(command_hex(entry) ==
+    CHECK(to_hex(entry) ==
           "0100"
           "0201000000000000"
           "01000000"
@@ -39,40 +41,31 @@ TEST_CASE("entry bytes are what they were") {
           "6b"
           "01000000"
           "72");
-    CHECK(command_hex(encode_entry(TimestampAdvance{{5}})) ==
+    CHECK(to_hex(encode_entry(TimestampAdvance{{5}})) ==
           "0200"
           "0500000000000000");
-    SequenceAdvance advance;
-    advance.oid = 9;
-    advance.generation = 1;
-    advance.last_value = -2;
-    advance.is_called = true;
-    CHECK(command_hex(encode_entry(advance)) ==
+    const SequenceAdvance advance{.oid = 9, .generation = 1, .last_value = -2, .is_called = true};
+    CHECK(to_hex(encode_entry(advance)) ==
           "0300"
           "09000000"
           "0100000000000000"
           "feffffffffffffff"
           "01");
-    DropIndex drop;
-    drop.dropped_at = {3};
-    drop.index_id = 4;
-    CHECK(command_hex(encode_entry(drop)) ==
+    const DropIndex drop{.dropped_at = {3}, .index_id = 4};
+    CHECK(to_hex(encode_entry(drop)) ==
           "0500"
           "0300000000000000"
           "04000000");
-    CHECK(
-        command_hex(encode_entry(OriginatedCommand{{2, 3}, encode_entry(TimestampAdvance{{5}})})) ==
-        "0700"
-        "0200000000000000"
-        "0300000000000000"
-        "0200"
-        "0500000000000000");
+    CHECK(to_hex(encode_entry(OriginatedCommand{{2, 3}, encode_entry(TimestampAdvance{{5}})})) ==
+          "0700"
+          "0200000000000000"
+          "0300000000000000"
+          "0200"
+          "0500000000000000");
 }
 
-TEST_CASE("an entry with an origin has the effects of the inner one and tells who asked") {
-    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    ApplyBatch batch(store, false);
-    ApplyContext context(1, batch);
+TEST_CASE_FIXTURE(EmptyBatch,
+                  "an entry with an origin has the effects of the inner one and tells who asked") {
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, "key", "row");
     std::string entry = builder.take();
@@ -92,10 +85,7 @@ TEST_CASE("an entry with an origin has the effects of the inner one and tells wh
     CHECK_FALSE(other->applied.is_set());
 }
 
-TEST_CASE("a record in a journal gets the commit timestamp as its key") {
-    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    ApplyBatch batch(store, false);
-    ApplyContext context(1, batch);
+TEST_CASE_FIXTURE(EmptyBatch, "a record in a journal gets the commit timestamp as its key") {
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, unstamped_journal_key(1, JournalKind::kNotifications),
                 "hi");
@@ -124,10 +114,7 @@ TEST_CASE("the keys of a transaction's entry are found whatever it does to them"
     CHECK_FALSE(for_each_key(encode_entry(TimestampAdvance{{5}}), [](std::string_view) {}).ok());
 }
 
-TEST_CASE("damaged and unknown entries are refused") {
-    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    ApplyBatch batch(store, false);
-    ApplyContext context(1, batch);
+TEST_CASE_FIXTURE(EmptyBatch, "damaged and unknown entries are refused") {
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, "key", "row");
     std::string entry = builder.take();

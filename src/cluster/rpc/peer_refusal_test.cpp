@@ -101,10 +101,6 @@ class MutePeer {
     std::thread thread_;
 };
 
-proto::Envelope hello_of(const PeerNetworkOptions& options) {
-    return make_hello(options);
-}
-
 }  // namespace
 
 TEST_SUITE("peer network refuses") {
@@ -170,7 +166,7 @@ TEST_SUITE("peer network refuses") {
         PeerForTest one(reports.watch(cluster.options(1)), {});
         for (bool version : {false, true}) {
             RawPeer raw(cluster.options(2), one.network.port());
-            proto::Envelope hello = hello_of(cluster.options(2));
+            proto::Envelope hello = make_hello(cluster.options(2));
             if (version) {
                 hello.mutable_hello()->set_version_min(newest_cluster_version() + 1);
                 hello.mutable_hello()->set_version_max(newest_cluster_version() + 1);
@@ -190,7 +186,7 @@ TEST_SUITE("peer network refuses") {
         RefusalReports reports;
         PeerForTest one(reports.watch(cluster.options(1)), {});
         RawPeer raw(cluster.options(2), one.network.port());
-        proto::Envelope hello = hello_of(cluster.options(2));
+        proto::Envelope hello = make_hello(cluster.options(2));
         hello.mutable_hello()->set_version_min(1);
         hello.mutable_hello()->set_version_max(kOldestClusterVersion - 1);
         raw.send(encode_frame(hello));
@@ -215,7 +211,7 @@ TEST_SUITE("peer network refuses") {
         PeerClusterForTest cluster(2);
         PeerForTest one(cluster.options(1), {});
         RawPeer raw(cluster.options(2), one.network.port());
-        proto::Envelope hello = hello_of(cluster.options(2));
+        proto::Envelope hello = make_hello(cluster.options(2));
         hello.mutable_hello()->set_version_max(newest_cluster_version() + 5);
         // Within the Hello, a field of a later version: number 15, a varint.
         const std::string hello_body = hello.hello().SerializeAsString() + "\x78\x07";
@@ -267,7 +263,7 @@ TEST_SUITE("peer network refuses") {
         PeerClusterForTest cluster(3);
         PeerForTest one(cluster, 1);
         PeerNetworkOptions self = cluster.options(2);
-        std::string hello = encode_frame(hello_of(self));
+        std::string hello = encode_frame(make_hello(self));
         proto::Envelope answer;
         answer.mutable_response()->set_id(4);
         proto::Envelope cancel;
@@ -312,7 +308,7 @@ TEST_SUITE("peer network refuses") {
         // After a stall the timeout can expire during the handshake or before the call: retry.
         REQUIRE(eventually([&] {
             RawPeer raw(cluster.options(2), one.network.port());
-            raw.send(encode_frame(hello_of(cluster.options(2))));
+            raw.send(encode_frame(make_hello(cluster.options(2))));
             return !raw.read_all().empty();
         }));
         CHECK(eventually([&] { return one.handler.messages().size() == 1; }));

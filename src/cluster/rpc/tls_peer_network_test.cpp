@@ -6,6 +6,16 @@
 
 namespace aerolith {
 
+/// Two nodes, of which the first can call the second.
+struct ConnectedPeers {
+    ConnectedPeers() {
+        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    }
+
+    PeerClusterForTest cluster{2};
+    PeerForTest one{cluster, 1}, two{cluster, 2};
+};
+
 TEST_SUITE("peer network") {
     TEST_CASE("two nodes call each other") {
         PeerClusterForTest cluster(2);
@@ -41,10 +51,8 @@ TEST_SUITE("peer network") {
         CHECK(responses[3].value() == "1>b");
     }
 
-    TEST_CASE("a service nobody serves is refused, a node nobody knows is not there") {
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    TEST_CASE_FIXTURE(ConnectedPeers,
+                      "a service nobody serves is refused, a node nobody knows is not there") {
         auto answer = one.network.call(2, PeerService::kMembers, "a", Deadline::never());
         CHECK(answer.error().state() == SqlState::kFeatureNotSupported);
         CHECK(one.call(7, "a").error().state() == SqlState::kConnectionFailure);
@@ -79,10 +87,8 @@ TEST_SUITE("peer network") {
             REQUIRE(message.substr(2) == std::to_string(next[message[0]]++));
     }
 
-    TEST_CASE("messages, and requests after them, begin in the order of sending") {
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    TEST_CASE_FIXTURE(ConnectedPeers,
+                      "messages, and requests after them, begin in the order of sending") {
         for (int i = 0; i < 100; ++i) {
             one.network.send(2, PeerService::kLeader, "m");
             REQUIRE(one.call(2, "a").ok());
@@ -90,10 +96,7 @@ TEST_SUITE("peer network") {
         }
     }
 
-    TEST_CASE("many fibers call at the same time") {
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    TEST_CASE_FIXTURE(ConnectedPeers, "many fibers call at the same time") {
         std::atomic<int> right{0}, done{0};
         WorkerPool pool("test", 2);
         for (int i = 0; i < 500; ++i) {
@@ -107,10 +110,7 @@ TEST_SUITE("peer network") {
         CHECK(right.load() == 500);
     }
 
-    TEST_CASE("a cancelled call is awaited, one past its deadline is not") {
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    TEST_CASE_FIXTURE(ConnectedPeers, "a cancelled call is awaited, one past its deadline is not") {
         CancelToken cancel;
         std::thread canceller([&] {
             CHECK(eventually([&] { return two.handler.waiting.load() == 1; }));
@@ -124,10 +124,7 @@ TEST_SUITE("peer network") {
         CHECK(one.call(2, "a").value() == "1>a");
     }
 
-    TEST_CASE("calls that are given up end at once") {
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    TEST_CASE_FIXTURE(ConnectedPeers, "calls that are given up end at once") {
         std::thread giver([&] {
             CHECK(eventually([&] { return two.handler.waiting.load() == 1; }));
             one.network.give_up(2, PeerService::kMembers);  // other calls go on
@@ -140,10 +137,7 @@ TEST_SUITE("peer network") {
         CHECK(one.call(2, "a").value() == "1>a");
     }
 
-    TEST_CASE("long requests, answers and messages") {
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
+    TEST_CASE_FIXTURE(ConnectedPeers, "long requests, answers and messages") {
         std::string text = "long";
         for (int i = 0; text.size() < 20'000'000; ++i) text += std::to_string(i);
         auto echo = one.call(2, text);
@@ -217,11 +211,8 @@ TEST_SUITE("peer network") {
         CHECK(eventually([&] { return one.call(2, "a").ok(); }));
     }
 
-    TEST_CASE("round trip of a small call") {
+    TEST_CASE_FIXTURE(ConnectedPeers, "round trip of a small call") {
         constexpr int kCalls = 2000;
-        PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1), two(cluster, 2);
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
         for (int i = 0; i < 100; ++i) REQUIRE(one.call(2, "warm").ok());
         const testing::Stopwatch calls;
         for (int i = 0; i < kCalls; ++i) REQUIRE(one.call(2, "a small request").ok());

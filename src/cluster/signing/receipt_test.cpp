@@ -40,12 +40,7 @@ struct Signed {
     }
 
     void acknowledge(RaftNode node, RaftIndex index, RaftTerm term = 2) {
-        Attestation ack;
-        ack.kind = AttestationKind::kAck;
-        ack.signer = node;
-        ack.term = term;
-        ack.index = index;
-        ack.head = *chain.head_at(index);
+        Attestation ack{AttestationKind::kAck, node, term, index, *chain.head_at(index)};
         ack.configuration = digest_of(encode_configuration(receipt.members));
         const CertificatePair& pair = nodes.at(node);
         const NodeSignatures signatures(SigningKey::from_pem(pair.key_pem).value());

@@ -42,12 +42,7 @@ const Digest kContext = signing_context("test", 1, "crash");
 
 SignedAttestation say(RaftNode signer, AttestationKind kind, RaftTerm term, RaftIndex index,
                       const Digest& head, RaftNode candidate = 0) {
-    Attestation statement;
-    statement.kind = kind;
-    statement.signer = signer;
-    statement.term = term;
-    statement.index = index;
-    statement.head = head;
+    Attestation statement{kind, signer, term, index, head};
     statement.candidate = candidate;
     return sign_attestations(kContext, signatures_of(signer), {statement}).front();
 }
@@ -233,12 +228,7 @@ TEST_SUITE("signing") {
     TEST_CASE("an acknowledgement of another head than its segment's convicts who made it") {
         const SignedAttestation segment =
             say(1, AttestationKind::kSegment, 1, 5, digest_of("sent"));
-        Attestation ack;
-        ack.kind = AttestationKind::kAck;
-        ack.signer = 2;
-        ack.term = 1;
-        ack.index = 5;
-        ack.head = digest_of("other");
+        Attestation ack{AttestationKind::kAck, 2, 1, 5, digest_of("other")};
         ack.about = attestation_hash(kContext, segment.statement);
         const NodeSignatures signer = signatures_of(2);
         CHECK(convicts(kContext, signatures_of(4),
