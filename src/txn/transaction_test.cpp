@@ -46,17 +46,17 @@ struct Node {
     TransactionManager& manager() { return storage->transactions(); }
 };
 
+struct NodeWithSession {
+    Node node;
+    std::unique_ptr<SessionSlot> slot = node.manager().attach_session(1);
+};
+
 std::string row_key(std::uint32_t number) {
-    std::string key;
-    append_big(key, std::uint32_t{20000});
-    append_big(key, number);
-    return key;
+    return with_big_endian({}, std::uint32_t{20000}, number);
 }
 
 KeySpan table_span() {
-    std::string prefix;
-    append_big(prefix, std::uint32_t{20000});
-    return KeySpan::of_prefix(prefix);
+    return KeySpan::of_prefix(with_big_endian({}, std::uint32_t{20000}));
 }
 
 std::string read(Transaction& transaction, std::uint32_t number) {
@@ -111,9 +111,7 @@ TEST_CASE("commits are visible after commit, by isolation level, and after a res
     CHECK(read(*node.manager().begin(*slot), 1) == "b");
 }
 
-TEST_CASE("a statement does not see its own writes, savepoints undo") {
-    Node node;
-    auto slot = node.manager().attach_session(1);
+TEST_CASE_FIXTURE(NodeWithSession, "a statement does not see its own writes, savepoints undo") {
     auto transaction = node.manager().begin(*slot);
     Snapshot first = transaction->begin_statement().value();
     REQUIRE(transaction->put(row_key(1), "one", PutKind::kInsertNew).ok());
@@ -144,9 +142,7 @@ TEST_CASE("a statement does not see its own writes, savepoints undo") {
     CHECK(read(*other, 2) == "-");
 }
 
-TEST_CASE("scans merge own writes with committed rows as a model does") {
-    Node node;
-    auto slot = node.manager().attach_session(1);
+TEST_CASE_FIXTURE(NodeWithSession, "scans merge own writes with committed rows as a model does") {
     SeededRandom random(5);
     std::map<std::string, std::string> committed;
     for (int round = 0; round < 60; ++round) {
@@ -214,9 +210,7 @@ TEST_CASE("a serializable transaction whose reads changed does not commit") {
     }
 }
 
-TEST_CASE("the past is readable until it is collected") {
-    Node node;
-    auto slot = node.manager().attach_session(1);
+TEST_CASE_FIXTURE(NodeWithSession, "the past is readable until it is collected") {
     write(*node.storage, *slot, 1, "old");
     Timestamp past = node.manager().visible();
     write(*node.storage, *slot, 1, "new");
@@ -317,9 +311,8 @@ TEST_CASE("transfers between fibers keep their sum") {
     CHECK(committed > kClients * kTransfers / 2);
 }
 
-TEST_CASE("snapshots of other nodes hold back the GC horizon, except at a restart") {
-    Node node;
-    auto slot = node.manager().attach_session(1);
+TEST_CASE_FIXTURE(NodeWithSession,
+                  "snapshots of other nodes hold back the GC horizon, except at a restart") {
     write(*node.storage, *slot, 1, "old");
     const Timestamp remote = node.manager().visible();
     write(*node.storage, *slot, 1, "new");
@@ -336,9 +329,8 @@ TEST_CASE("snapshots of other nodes hold back the GC horizon, except at a restar
     CHECK(restarted.advance_horizon(false) == collected);
 }
 
-TEST_CASE("a scan of changes fails if a table was dropped and purged since its start") {
-    Node node;
-    auto slot = node.manager().attach_session(1);
+TEST_CASE_FIXTURE(NodeWithSession,
+                  "a scan of changes fails if a table was dropped and purged since its start") {
     const Timestamp before = node.manager().visible();
     write(*node.storage, *slot, 1, "row");
     const auto dropping = node.manager().begin(*slot);
@@ -355,9 +347,8 @@ TEST_CASE("a scan of changes fails if a table was dropped and purged since its s
     CHECK(scan_from(dropped).ok());
 }
 
-TEST_CASE("a restart with a longer retention does not make removed history readable") {
-    Node node;
-    auto slot = node.manager().attach_session(1);
+TEST_CASE_FIXTURE(NodeWithSession,
+                  "a restart with a longer retention does not make removed history readable") {
     write(*node.storage, *slot, 1, "old");
     const Timestamp past = node.manager().visible();
     SUBCASE("compaction") {

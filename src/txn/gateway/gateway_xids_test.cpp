@@ -3,14 +3,13 @@
 
 #include "txn/node/test_cluster.h"
 
-namespace aerolith {
+namespace aerolith::test_cluster {
 namespace {
 
-using test_cluster::World;
 using XidState = XidSource::State;
 
 /// A client that uses transaction IDs as a session does.
-struct XidClient : test_cluster::Client {
+struct XidClient : Client {
     using Client::Client;
 
     XidSource& xids() { return *node.cluster->xids(); }
@@ -39,7 +38,7 @@ struct XidClient : test_cluster::Client {
 };
 
 TEST_CASE("cluster xids: an ID survives a savepoint and a failover, even without locks") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[2]), old(world[1]);
     old.begin(IsolationLevel::kRepeatableRead);
     a.begin();
@@ -61,7 +60,7 @@ TEST_CASE("cluster xids: an ID survives a savepoint and a failover, even without
 }
 
 TEST_CASE("cluster xids: an ID that one leader reports as ended cannot commit under the next") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[2]);
     const Xid id = a.begin_with_id();
     world.elect(2, false);
@@ -71,7 +70,7 @@ TEST_CASE("cluster xids: an ID that one leader reports as ended cannot commit un
 }
 
 TEST_CASE("cluster xids: the transaction of a lost gateway is aborted") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[1]);
     const Xid id = a.begin_with_id();
     world.cut(3);
@@ -81,7 +80,7 @@ TEST_CASE("cluster xids: the transaction of a lost gateway is aborted") {
 }
 
 TEST_CASE("cluster xids: lost messages leave no ID running") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     world.clock.pause();
     XidClient a(world[3]), b(world[1]);
     world.lose_next_answer = LeaderRequest::kAllocateXid;
@@ -95,7 +94,7 @@ TEST_CASE("cluster xids: lost messages leave no ID running") {
 }
 
 TEST_CASE("cluster xids: a delayed request neither ends nor starts a transaction") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[1]);
     const auto deliver_again = [&] {
         CancelToken never;
@@ -107,8 +106,7 @@ TEST_CASE("cluster xids: a delayed request neither ends nor starts a transaction
     deliver_again();
     CHECK(b.state(id) == XidState::kRunning);
     b.begin();
-    CHECK(b.lock(1, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     b.transaction->rollback();
     REQUIRE(a.finish(a.commit()).ok());
     deliver_again();
@@ -118,7 +116,7 @@ TEST_CASE("cluster xids: a delayed request neither ends nor starts a transaction
 }
 
 TEST_CASE("cluster xids: the ID of a lost gateway stays aborted after a failover") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[1]);
     const Xid id = a.begin_with_id();
     world.cut(3);
@@ -129,12 +127,12 @@ TEST_CASE("cluster xids: the ID of a lost gateway stays aborted after a failover
 }
 
 TEST_CASE("cluster xids: an ID is running while its commit is retried") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[1]);
     const Xid id = a.begin_with_id();
     CHECK(b.current_xmin() == id);
     world.log.swallow();
-    test_cluster::Background commit([&] { return a.write_and_commit(1); });
+    Background commit([&] { return a.write_and_commit(1); });
     testing::wait_until([&] { return world.log.swallowed > 1; }, "the commit is not retried");
     CHECK(b.state(id) == XidState::kRunning);
     world.log.stop_swallowing();
@@ -143,13 +141,13 @@ TEST_CASE("cluster xids: an ID is running while its commit is retried") {
 }
 
 TEST_CASE("cluster xids: the log decides the state after 40003") {
-    World world(1, test_cluster::hasty());
+    World world(1, hasty());
     XidClient a(world[1]), b(world[1]);
     const Xid id = a.begin_with_id();
     CHECK(b.current_xmin() == id);
     world[1].replica.hold(true);
     const RaftIndex before = world.log.last();
-    test_cluster::Background commit([&] { return a.write_and_commit(1); });
+    Background commit([&] { return a.write_and_commit(1); });
     testing::wait_until([&] { return world.log.last() > before; }, "the commit is not proposed");
     a.slot->cancel().cancel(CancelReason::kUserRequest);
     CHECK(commit.result().error().state() == SqlState::kStatementCompletionUnknown);
@@ -159,7 +157,7 @@ TEST_CASE("cluster xids: the log decides the state after 40003") {
 }
 
 TEST_CASE("cluster xids: a prepared transaction is running under a new leader") {
-    World world(3, test_cluster::hasty());
+    World world(3, hasty());
     XidClient a(world[3]), b(world[2]);
     const Xid id = a.begin_with_id();
     PreparedTransaction prepared;
@@ -177,4 +175,4 @@ TEST_CASE("cluster xids: a prepared transaction is running under a new leader") 
 }
 
 }  // namespace
-}  // namespace aerolith
+}  // namespace aerolith::test_cluster

@@ -5,18 +5,21 @@
 #include "txn/node/test_cluster.h"
 #include "txn/protocol/leader_errors.h"
 
-namespace aerolith {
+namespace aerolith::test_cluster {
 namespace {
 
 using std::chrono::milliseconds;
-using test_cluster::await_waiters;
-using test_cluster::Background;
-using test_cluster::Client;
-using test_cluster::cluster_key;
-using test_cluster::hasty;
-using test_cluster::World;
 
-constexpr auto kNoWait = WaitPolicy::kNoWait;
+/// Node 1 leads. Client `a` of node 3 has written row 1 and not committed; client `b` of node 2 is idle.
+struct UncommittedWrite {
+    UncommittedWrite() {
+        a.begin();
+        REQUIRE(a.put(1, "a").ok());
+    }
+
+    World world{3, hasty()};
+    Client a{world[3]}, b{world[2]};
+};
 
 TEST_CASE("failover: a transaction keeps its locks under a new leader") {
     World world(3);
@@ -33,14 +36,14 @@ TEST_CASE("failover: a transaction keeps its locks under a new leader") {
     REQUIRE(b.put(3, "b").ok());
     REQUIRE(c.put(4, "c").ok());
     world.elect(2);
-    CHECK(b.lock(1, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
-    CHECK(b.lock(2, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
-    CHECK(b.lock(12, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
-    CHECK(b.lock(4, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
-    CHECK(a.lock(3, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kShare) == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(2, RowLockMode::kShare) == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(12, RowLockMode::kShare) == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(4, RowLockMode::kShare) == LockOutcome::kNotAvailable);
+    CHECK(a.try_lock(3, RowLockMode::kShare) == LockOutcome::kNotAvailable);
     a.transaction->rollback_to(savepoint);
     CHECK(b.lock(2).ok());
-    CHECK(b.lock(1, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kShare) == LockOutcome::kNotAvailable);
     CHECK(a.commit().ok());
     CHECK(c.commit().ok());
     CHECK(b.lock(1).ok());
@@ -74,11 +77,7 @@ TEST_CASE("failover: who waits for a lock goes on waiting for it under the new l
     CHECK(b.latest(1) == "a");
 }
 
-TEST_CASE("failover: who registers too late has lost its locks") {
-    World world(3, hasty());
-    Client a(world[3]), b(world[2]);
-    a.begin();
-    REQUIRE(a.put(1, "a").ok());
+TEST_CASE_FIXTURE(UncommittedWrite, "failover: who registers too late has lost its locks") {
     world.elect(2, false);  // the others do not hear of it yet
     b.begin();
     CHECK(b.lock(1).value() == LockOutcome::kAcquired);  // after the time for registration
@@ -104,7 +103,7 @@ TEST_CASE("failover: who registers too late has lost its locks") {
 struct AdvisoryClient : Client {
     static constexpr auto kMode = static_cast<std::uint8_t>(RelationLockMode::kExclusive);
 
-    explicit AdvisoryClient(test_cluster::Node& at) : Client(at) {
+    explicit AdvisoryClient(Node& at) : Client(at) {
         slot->locks().session_token = &slot->cancel();
     }
     bool acquire(std::uint64_t key, WaitPolicy policy = WaitPolicy::kNoWait) {
@@ -154,11 +153,9 @@ TEST_CASE("failover: advisory locks survive lost replies") {
     CHECK_FALSE(holder.slot->cancel().is_cancelled());
 }
 
-TEST_CASE("failover: locks that others had meanwhile are not brought to a later leader") {
-    World world(3, hasty());
-    Client a(world[3]), b(world[2]), c(world[3]);
-    a.begin();
-    REQUIRE(a.put(1, "a").ok());
+TEST_CASE_FIXTURE(UncommittedWrite,
+                  "failover: locks that others had meanwhile are not brought to a later leader") {
+    Client c(world[3]);
     c.begin();
     REQUIRE(c.put(2, "c").ok());
     SUBCASE("under a leader in between") {
@@ -181,11 +178,8 @@ TEST_CASE("failover: locks that others had meanwhile are not brought to a later 
     CHECK(b.read(1) == "later");
 }
 
-TEST_CASE("failover: a leader under whom nothing was committed costs nobody his locks") {
-    World world(3, hasty());
-    Client a(world[3]), b(world[2]);
-    a.begin();
-    REQUIRE(a.put(1, "a").ok());
+TEST_CASE_FIXTURE(UncommittedWrite,
+                  "failover: a leader under whom nothing was committed costs nobody his locks") {
     world.clock.pause();
     world.cut(3);
     world.elect(2);
@@ -210,12 +204,9 @@ TEST_CASE(
     CHECK(b.read(1) == "a");
 }
 
-TEST_CASE("failover: a commit whose answer was lost is found in the log") {
-    World world(3, hasty());
-    Client a(world[3]), b(world[2]);
+TEST_CASE_FIXTURE(UncommittedWrite,
+                  "failover: a commit whose answer was lost is found in the log") {
     world.lose_commit_answers = 1;
-    a.begin();
-    REQUIRE(a.put(1, "a").ok());
     const RaftIndex before = world.log.last();
     Background committing([&] { return a.commit(); });
     while (world.lost_answers == 0) std::this_thread::yield();
@@ -272,11 +263,9 @@ TEST_CASE("failover: without a leader statements end after a while") {
     CHECK(b.read(1) == "a");
 }
 
-TEST_CASE("failover: a node that stays away loses its locks, one that comes back does not") {
-    World world(3, hasty());
-    Client a(world[3]), b(world[2]);
-    a.begin();
-    REQUIRE(a.put(1, "a").ok());
+TEST_CASE_FIXTURE(
+    UncommittedWrite,
+    "failover: a node that stays away loses its locks, one that comes back does not") {
     world.clock.pause();
     world.cut(3);
     SUBCASE("away") {
@@ -300,18 +289,15 @@ TEST_CASE("failover: a node that stays away loses its locks, one that comes back
         world.clock.advance(2 * world.options.times.disconnection);
         await_presence_check();
         b.begin();
-        CHECK(b.lock(1, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
+        CHECK(b.try_lock(1, RowLockMode::kShare) == LockOutcome::kNotAvailable);
         CHECK(a.commit().ok());
         CHECK(b.lock(1).ok());
         CHECK(b.latest(1) == "a");
     }
 }
 
-TEST_CASE("failover: the locks of a node go however the leader learns that it is away") {
-    World world(3, hasty());
-    Client a(world[3]), b(world[2]);
-    a.begin();
-    REQUIRE(a.put(1, "a").ok());
+TEST_CASE_FIXTURE(UncommittedWrite,
+                  "failover: the locks of a node go however the leader learns that it is away") {
     SUBCASE("its connection has ended, the leader's to it not yet") {
         world[1].cluster->handler().disconnected(3);
     }
@@ -395,4 +381,4 @@ TEST_CASE("failover: counters stay right while the lead goes around") {
 }
 
 }  // namespace
-}  // namespace aerolith
+}  // namespace aerolith::test_cluster

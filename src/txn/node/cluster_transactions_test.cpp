@@ -6,15 +6,10 @@
 #include "txn/locks/advisory_tag.h"
 #include "txn/node/test_cluster.h"
 
-namespace aerolith {
+namespace aerolith::test_cluster {
 namespace {
 
 using std::chrono::milliseconds;
-using test_cluster::await_waiters;
-using test_cluster::Background;
-using test_cluster::Client;
-using test_cluster::cluster_key;
-using test_cluster::World;
 
 TEST_CASE("cluster: what one node commits any other reads at once") {
     World world(3);
@@ -78,8 +73,7 @@ TEST_CASE("cluster: row locks of different nodes wait, skip, refuse and go back"
     b.begin();
     c.begin();
     REQUIRE(a.put(1, "a").ok());
-    CHECK(b.lock(1, RowLockMode::kShare, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kShare) == LockOutcome::kNotAvailable);
     CHECK(c.lock(1, RowLockMode::kShare, WaitPolicy::kSkipLocked).value() ==
           LockOutcome::kNotAvailable);
     b.slot->set_lock_timeout(milliseconds(20));
@@ -98,14 +92,11 @@ TEST_CASE("cluster: row locks of different nodes wait, skip, refuse and go back"
 
     SavepointId savepoint = b.transaction->savepoint();
     CHECK(b.lock(2).value() == LockOutcome::kAcquired);
-    CHECK(c.lock(2, RowLockMode::kShare, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
+    CHECK(c.try_lock(2, RowLockMode::kShare) == LockOutcome::kNotAvailable);
     b.transaction->rollback_to(savepoint);
     CHECK(c.lock(2).value() == LockOutcome::kAcquired);
-    CHECK(b.lock(2, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
-    CHECK(c.lock(1, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(2, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
+    CHECK(c.try_lock(1, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     b.transaction->rollback();
     CHECK(c.lock(1).ok());
 }
@@ -152,11 +143,9 @@ TEST_CASE("cluster: releases that got lost are repeated") {
     REQUIRE(a.lock(3).ok());
     a.transaction->rollback_to(savepoint);
     REQUIRE(a.lock(4).ok());  // carries the release
-    CHECK(b.lock(3, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() == LockOutcome::kAcquired);
-    CHECK(b.lock(2, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
-    CHECK(b.lock(4, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(3, RowLockMode::kUpdate) == LockOutcome::kAcquired);
+    CHECK(b.try_lock(2, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(4, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     a.transaction->rollback();
     CHECK(b.lock(4).ok());
 }
@@ -172,11 +161,9 @@ TEST_CASE("cluster: rows are free for every node when their transaction has ende
         REQUIRE(a.lock(2).ok());
         a.transaction->rollback_to(savepoint);
         b.begin();
-        CHECK(b.lock(2, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-              LockOutcome::kAcquired);
+        CHECK(b.try_lock(2, RowLockMode::kUpdate) == LockOutcome::kAcquired);
         REQUIRE(a.commit().ok());
-        CHECK(b.lock(1, RowLockMode::kUpdate, WaitPolicy::kNoWait).value() ==
-              LockOutcome::kAcquired);
+        CHECK(b.try_lock(1, RowLockMode::kUpdate) == LockOutcome::kAcquired);
         b.transaction->rollback();
     }
 }
@@ -231,19 +218,18 @@ TEST_CASE("cluster: rows are locked together as they are one by one") {
     CHECK(a.lock(1, RowLockMode::kNoKeyUpdate).value() == LockOutcome::kAcquired);
     CHECK(a.lock(3, RowLockMode::kShare).value() == LockOutcome::kAcquired);
     CHECK(world.call_count == calls);  // it has them
-    constexpr auto kNoWait = WaitPolicy::kNoWait;
-    CHECK(b.lock(3, RowLockMode::kKeyShare, kNoWait).value() == LockOutcome::kAcquired);
-    CHECK(b.lock(3, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
-    CHECK(b.lock(5, RowLockMode::kUpdate, kNoWait).value() == LockOutcome::kAcquired);
+    CHECK(b.try_lock(3, RowLockMode::kKeyShare) == LockOutcome::kAcquired);
+    CHECK(b.try_lock(3, RowLockMode::kShare) == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(5, RowLockMode::kUpdate) == LockOutcome::kAcquired);
     const SavepointId savepoint = a.transaction->savepoint();
     CHECK(lock_ahead({1, 6, 7}) == 3);
-    CHECK(b.lock(7, RowLockMode::kUpdate, kNoWait).value() == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(7, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     world.elect(3);
-    CHECK(b.lock(1, RowLockMode::kUpdate, kNoWait).value() == LockOutcome::kNotAvailable);
-    CHECK(b.lock(7, RowLockMode::kUpdate, kNoWait).value() == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(7, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     a.transaction->rollback_to(savepoint);
     CHECK(b.lock(7).ok());
-    CHECK(b.lock(1, RowLockMode::kUpdate, kNoWait).value() == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     CHECK(a.commit().ok());
     CHECK(b.lock(1).ok());
     CHECK(b.commit().ok());
@@ -259,8 +245,7 @@ TEST_CASE("cluster: claimed rows, relations and advisory locks") {
     REQUIRE(b.lock(3).ok());
     CHECK_FALSE(a.transaction->lock_absent(views));
     CHECK(a.transaction->lock_absent(std::span(views).first(2)));
-    CHECK(b.lock(1, RowLockMode::kKeyShare, WaitPolicy::kNoWait).value() ==
-          LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(1, RowLockMode::kKeyShare) == LockOutcome::kNotAvailable);
     const std::uint64_t calls = world.call_count;
     CHECK(a.lock(2).value() == LockOutcome::kAcquired);
     CHECK(a.transaction->lock_row(cluster_key(1), RowLockMode::kShare).ok());
@@ -363,4 +348,4 @@ TEST_CASE("cluster: process and transaction ids differ between nodes") {
 }
 
 }  // namespace
-}  // namespace aerolith
+}  // namespace aerolith::test_cluster

@@ -4,14 +4,8 @@
 #include "cluster/state/state_names.h"
 #include "txn/node/test_cluster.h"
 
-namespace aerolith {
+namespace aerolith::test_cluster {
 namespace {
-
-using test_cluster::Background;
-using test_cluster::Client;
-using test_cluster::hasty;
-using test_cluster::Node;
-using test_cluster::World;
 
 constexpr std::size_t kPartBytes = 100;
 constexpr std::uint32_t kRows = 40;
@@ -151,4 +145,4 @@ TEST_CASE("large transactions: who read what it writes is told") {
 }
 
 }  // namespace
-}  // namespace aerolith
+}  // namespace aerolith::test_cluster

@@ -467,10 +467,7 @@ inline ClusterTransactionsOptions hasty() {
 }
 
 inline std::string cluster_key(std::uint32_t number) {
-    std::string key;
-    append_big(key, std::uint32_t{20000});
-    append_big(key, number);
-    return key;
+    return with_big_endian({}, std::uint32_t{20000}, number);
 }
 
 /// A session with at most one transaction.
@@ -484,6 +481,10 @@ struct Client {
     Result<LockOutcome> lock(std::uint32_t number, RowLockMode mode = RowLockMode::kUpdate,
                              WaitPolicy policy = WaitPolicy::kBlock) {
         return transaction->lock_row(cluster_key(number), mode, policy);
+    }
+    /// Locks the row without waiting.
+    LockOutcome try_lock(std::uint32_t number, RowLockMode mode) {
+        return lock(number, mode, WaitPolicy::kNoWait).value();
     }
     Status put(std::uint32_t number, std::string_view row) {
         TRY(lock(number));

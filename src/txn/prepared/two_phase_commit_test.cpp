@@ -4,17 +4,10 @@
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/protocol/leader_errors.h"
 
-namespace aerolith {
+namespace aerolith::test_cluster {
 namespace {
 
 using std::chrono::milliseconds;
-using test_cluster::await_waiters;
-using test_cluster::Background;
-using test_cluster::Client;
-using test_cluster::hasty;
-using test_cluster::World;
-
-constexpr auto kNoWait = WaitPolicy::kNoWait;
 
 Status prepare(Client& client, std::string_view id) {
     PreparedTransaction prepared;
@@ -31,7 +24,7 @@ Status end(Client& client, std::string_view id, bool commits) {
 }
 
 bool is_locked(Client& client, std::uint32_t number) {
-    return client.lock(number, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable;
+    return client.try_lock(number, RowLockMode::kShare) == LockOutcome::kNotAvailable;
 }
 
 TEST_CASE("two phases: a prepared transaction outlives its node and its leader") {
@@ -55,7 +48,7 @@ TEST_CASE("two phases: a prepared transaction outlives its node and its leader")
         world.elect(2);
     }
     CHECK(is_locked(b, 1));
-    CHECK(b.lock(2, RowLockMode::kUpdate, kNoWait).value() == LockOutcome::kNotAvailable);
+    CHECK(b.try_lock(2, RowLockMode::kUpdate) == LockOutcome::kNotAvailable);
     CHECK(b.latest(1) == "-");
     REQUIRE(b.commit().ok());
     bool commits = true;
@@ -185,4 +178,4 @@ TEST_CASE("two phases: the hash of a key is the same in every program") {
 }
 
 }  // namespace
-}  // namespace aerolith
+}  // namespace aerolith::test_cluster
