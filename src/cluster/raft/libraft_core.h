@@ -48,10 +48,8 @@ class LibraftCore final : public RaftCore {
              std::span<const RaftEntry> payload = {});
     /// Like step(), for an event that must not fail. A fatal error stops the group.
     void step_or_stop(raft_event& event);
-    /// Like step(), for a request. The result becomes the update's outcome.
-    void step_request(raft_event& event);
+    /// Makes the result of step() for a request the update's outcome.
     void take_outcome(int code);
-    void take_hard_state();
     void take_snapshot(raft_update& update);
     void take_entries(const raft_update& update, const LibraftEntries* packed,
                       std::span<const RaftEntry> payload);

@@ -26,7 +26,8 @@ int LibraftCore::step(raft_event& event, LibraftEntries* packed,
     if (packed && received && (code != 0 || !(update.flags & kEntriesToAppend)))
         packed->give_up_content();
     if (code != 0) return code;
-    if (update.flags & kHardStateChanged) take_hard_state();
+    if (update.flags & kHardStateChanged)
+        update_.hard_state = RaftHardState{raft_current_term(&raft_), raft_voted_for(&raft_)};
     if (update.flags & kSnapshotToInstall) take_snapshot(update);
     if (update.flags & kEntriesToAppend) take_entries(update, packed, payload);
     if (update.flags & kMessagesToSend) {
@@ -37,10 +38,6 @@ int LibraftCore::step(raft_event& event, LibraftEntries* packed,
     if ((update.flags & kStateChanged) && !leads()) promoting_ = 0;
     settle();
     return 0;
-}
-
-void LibraftCore::take_hard_state() {
-    update_.hard_state = RaftHardState{raft_current_term(&raft_), raft_voted_for(&raft_)};
 }
 
 void LibraftCore::take_snapshot(raft_update& update) {
