@@ -1,5 +1,7 @@
 #include "cluster/raft/raft_configuration.h"
 
+#include <algorithm>
+
 namespace aerolith {
 
 namespace {
@@ -39,10 +41,8 @@ Result<RaftConfiguration> decode_configuration(std::string_view bytes) {
 }
 
 const RaftMember* find_member(const RaftConfiguration& configuration, RaftNode id) {
-    for (const RaftMember& member : configuration) {
-        if (member.id == id) return &member;
-    }
-    return nullptr;
+    const auto found = std::ranges::find(configuration, id, &RaftMember::id);
+    return found == configuration.end() ? nullptr : &*found;
 }
 
 bool is_voter(const RaftConfiguration& configuration, RaftNode id) {
@@ -51,9 +51,7 @@ bool is_voter(const RaftConfiguration& configuration, RaftNode id) {
 }
 
 std::size_t count_voters(const RaftConfiguration& configuration) {
-    std::size_t voters = 0;
-    for (const RaftMember& member : configuration) voters += member.role == RaftRole::kVoter;
-    return voters;
+    return std::ranges::count(configuration, RaftRole::kVoter, &RaftMember::role);
 }
 
 std::set<RaftNode> voters_of(const RaftConfiguration& configuration) {

@@ -35,11 +35,7 @@ void RaftReplica::complain() {
 
 SignedAttestation RaftReplica::attest_commit(RaftTerm term, RaftIndex index,
                                              const Origin& origin) const {
-    Attestation statement;
-    statement.kind = AttestationKind::kCommitted;
-    statement.signer = self();
-    statement.term = term;
-    statement.index = index;
+    Attestation statement{AttestationKind::kCommitted, self(), term, index};
     statement.about = name_of_commit(origin);
     return sign_attestations(gate_.context(), *options_.signing.signatures, {statement}).front();
 }

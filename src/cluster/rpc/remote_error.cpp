@@ -6,18 +6,6 @@ namespace {
 
 constexpr std::size_t kMaxTextBytes = 1024 * 1024;
 
-constexpr SqlState kAllStates[] = {
-#define SQLSTATE(name, code, condition) SqlState::name,
-#include "common/tables/sqlstate.def"
-#undef SQLSTATE
-};
-
-SqlState state_of(std::string_view code) {
-    for (SqlState state : kAllStates)
-        if (sqlstate_code(state) == code) return state;
-    return SqlState::kInternalError;
-}
-
 std::string fitting(const std::string& text) {
     return text.substr(0, kMaxTextBytes);
 }
@@ -44,7 +32,8 @@ proto::Failure encode_remote_error(const Error& error) {
 }
 
 Error decode_remote_error(const proto::Failure& failure) {
-    Error error(state_of(failure.sqlstate()), fitting(failure.message()));
+    Error error(sqlstate_of_code(failure.sqlstate()).value_or(SqlState::kInternalError),
+                fitting(failure.message()));
     Diagnostic& to = error.diagnostic();
     to.detail = fitting(failure.detail());
     to.hint = fitting(failure.hint());

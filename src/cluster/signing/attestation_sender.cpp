@@ -161,13 +161,7 @@ bool AttestationSender::may_send(const RaftMessage& message) const {
 }
 
 Attestation AttestationSender::statement_at(AttestationKind kind, RaftIndex index) const {
-    Attestation statement;
-    statement.kind = kind;
-    statement.signer = member_.self;
-    statement.term = member_.term;
-    statement.index = index;
-    statement.head = *log_.chain().head_at(index);
-    return statement;
+    return {kind, member_.self, member_.term, index, *log_.chain().head_at(index)};
 }
 
 Attestation AttestationSender::acknowledgement(RaftIndex index, RaftNode leader) const {

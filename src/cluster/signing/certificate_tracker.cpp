@@ -102,10 +102,7 @@ CertificateStatus CertificateTracker::status() const {
 
 /// Returns the index that this replica has acknowledged in the current term.
 RaftIndex CertificateTracker::own_index() const {
-    if (member_.leads) return log_.durable_index();
-    return attestations_.own_ack() && attestations_.own_ack()->statement.term == member_.term
-               ? attestations_.own_ack()->statement.index
-               : 0;
+    return member_.leads ? log_.durable_index() : attestations_.reach_of(attestations_.own_ack());
 }
 
 void CertificateTracker::certify_in_two_phases() {

@@ -1,6 +1,9 @@
 // The JSON form of a receipt. Binary values are hexadecimal strings, and X.509 certificates are PEM.
 #include <simdjson.h>
 
+#include <boost/algorithm/hex.hpp>
+#include <ranges>
+
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/signing/receipt.h"
 
@@ -14,21 +17,10 @@ Error malformed_receipt() {
     return Error(SqlState::kInvalidParameterValue, "the input is not a valid receipt");
 }
 
-int digit_of(char letter) {
-    if (letter >= '0' && letter <= '9') return letter - '0';
-    if (letter >= 'a' && letter <= 'f') return letter - 'a' + 10;
-    return -1;
-}
-
 Result<std::string> from_hex(std::string_view text) {
-    if (text.size() % 2 != 0) return malformed_receipt();
-    std::string bytes;
-    for (std::size_t i = 0; i < text.size(); i += 2) {
-        const int high = digit_of(text[i]), low = digit_of(text[i + 1]);
-        if (high < 0 || low < 0) return malformed_receipt();
-        bytes.push_back(static_cast<char>(high << 4 | low));
-    }
-    return bytes;
+    if (text.size() % 2 != 0 || text.find_first_not_of("0123456789abcdef") != text.npos)
+        return malformed_receipt();
+    return boost::algorithm::unhex(std::string(text));
 }
 
 Result<Digest> digest_from_hex(std::string_view text) {
@@ -67,12 +59,7 @@ std::string link_to_json(const ChainLink& link) {
 
 template <class Range, class Write>
 std::string joined(const Range& range, Write write) {
-    std::string text;
-    for (const auto& each : range) {
-        if (!text.empty()) text += ",";
-        text += write(each);
-    }
-    return text;
+    return fmt::to_string(fmt::join(range | std::views::transform(write), ","));
 }
 
 using Object = simdjson::dom::object;
