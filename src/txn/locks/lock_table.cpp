@@ -260,11 +260,7 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
         Deadline::after(waiter.deadlocked ? std::chrono::milliseconds(0) : owner.deadlock_timeout);
     for (;;) {
         WaitResult result = wait(waiter.event, earlier(give_up, check), &cancel);
-        if (result == WaitResult::kReady) {
-            if (waiter.refused) return closed_error();
-            timed.set_acquired();
-            return LockOutcome::kWaited;
-        }
+        if (result == WaitResult::kReady) break;
         std::optional<Error> failure;
         if (result == WaitResult::kCancelled) {
             failure = cancel.error();
@@ -283,15 +279,14 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
             }
         }
         if (!failure) continue;
-        if (!abandon(
-                waiter)) {  // granted meanwhile; the next check of the token ends the statement
-            wait_uninterrupted(waiter.event);
-            if (waiter.refused) return closed_error();
-            timed.set_acquired();
-            return LockOutcome::kWaited;
-        }
-        return std::move(*failure);
+        if (abandon(waiter)) return std::move(*failure);
+        // Granted meanwhile; the next check of the token ends the statement.
+        wait_uninterrupted(waiter.event);
+        break;
     }
+    if (waiter.refused) return closed_error();
+    timed.set_acquired();
+    return LockOutcome::kWaited;
 }
 
 /// Withdraws a request. Returns false if it was already granted or rejected.

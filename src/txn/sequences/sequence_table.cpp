@@ -51,11 +51,7 @@ Status SequenceTable::load(Live& live, SequenceId id, const SequenceOptions& opt
 }
 
 Status SequenceTable::log(SequenceId id, std::int64_t last_value, bool is_called) {
-    SequenceAdvance command;
-    command.oid = id.oid;
-    command.generation = id.generation;
-    command.last_value = last_value;
-    command.is_called = is_called;
+    const SequenceAdvance command{id.oid, id.generation, last_value, is_called};
     return replica_.propose_and_wait(encode_entry(command));
 }
 
@@ -128,10 +124,7 @@ Status SequenceTable::discard(SequenceId id) {
         std::lock_guard lock(mutex_);
         live_.erase(id);
     }
-    SequenceDrop command;
-    command.oid = id.oid;
-    command.generation = id.generation;
-    return replica_.propose_and_wait(encode_entry(command));
+    return replica_.propose_and_wait(encode_entry(SequenceDrop{id.oid, id.generation}));
 }
 
 }  // namespace aerolith
