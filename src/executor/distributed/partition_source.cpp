@@ -9,18 +9,6 @@ namespace {
 
 constexpr std::size_t kBlockBytes = 64 << 10;
 
-class RunTarget final : public RowSink {
-  public:
-    explicit RunTarget(RowWriter& to) : writer_(to) {}
-    Result<bool> push(Chunk& chunk) override {
-        TRY(writer_.add(chunk));
-        return true;
-    }
-
-  private:
-    RowWriter& writer_;
-};
-
 template <class Answer, class Request>
 Result<Answer> call(RaftNode node, const Request& request, ExecContext& context) {
     const std::string bytes = TRY(context.node.cluster->network().call(
@@ -45,7 +33,7 @@ Result<std::vector<RowRun>> take_share(RaftNode owner, std::uint64_t fragment,
         return TRY(context.node.fragments->exchange_rows(owner, fragment))
             ->take(partition, share.parts);
     RowWriter writer(TRY(context.temp.create()), kBlockBytes);
-    RunTarget target(writer);
+    CallbackSink target([&](Chunk& chunk) { return writer.add(chunk); });
     FetchPartition request{owner, fragment, static_cast<std::uint32_t>(partition), share.parts};
     do {
         TRY(context.eval.check_interrupts());

@@ -115,11 +115,8 @@ void RemoteFragment::close(std::uint64_t fragment) {
 template <class Request>
 Result<PartRows> RemoteFragment::ask(const Request& request) {
     std::string answer = TRY(call(encode_fragment_request(request), Deadline::never()));
-    FieldReader reader(answer);
-    PartRows rows;
-    reader(rows);
-    if (!reader.finish().ok()) lost_.store(true, std::memory_order_relaxed);
-    TRY(reader.finish());
+    Result<PartRows> rows = decode_fields<PartRows>(answer);
+    if (!rows.ok()) lost_.store(true, std::memory_order_relaxed);
     return rows;
 }
 

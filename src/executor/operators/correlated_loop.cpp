@@ -40,15 +40,6 @@ class DryRunEval final : public RestrictedEval {
     std::size_t steps_ = 0;
 };
 
-class DryRunTarget final : public PushTarget {
-  public:
-    explicit DryRunTarget(bool stops_early) : stops_early_(stops_early) {}
-    Result<bool> push(Chunk& chunk) override { return chunk.size == 0 || !stops_early_; }
-
-  private:
-    const bool stops_early_;
-};
-
 }  // namespace
 
 Error not_in_dry_run() {
@@ -90,7 +81,7 @@ Status DryRunLoop::dry_run_later_iterations(ExecContext& dry) {
         dry.worker.correlations.resize(correlation_count_);
     // Operators keep results between runs. A tree that has seen incomplete data is therefore used for one pass only.
     OperatorPtr tree;
-    DryRunTarget target(stops_early_);
+    CallbackTarget target([this](const Chunk& chunk) { return chunk.size == 0 || !stops_early_; });
     for (std::size_t row = next_; row < iterations_ && !batcher_.is_full(); ++row) {
         const PhysicalNode* plan = is_predicted[row] ? nullptr : plan_of(row);
         if (!plan) continue;

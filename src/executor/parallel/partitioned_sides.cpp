@@ -3,17 +3,6 @@
 #include "executor/distributed/fragment_service.h"
 
 namespace aerolith {
-namespace {
-
-RaftNode self_of(const ExecContext& context) {
-    return context.node.cluster ? context.node.cluster->configuration().node : 0;
-}
-
-const PhysicalExchange& exchange_of(const PhysicalHashJoin& join, std::size_t side) {
-    return static_cast<const PhysicalExchange&>(join.child(side));
-}
-
-}  // namespace
 
 PartitionedSide::PartitionedSide(const PhysicalExchange& node, const Parallelism& division,
                                  KeyFiltering filtering, ExecContext& context)
@@ -21,7 +10,7 @@ PartitionedSide::PartitionedSide(const PhysicalExchange& node, const Parallelism
       context_(context),
       filtering_(std::move(filtering)),
       number_(new_fragment_number()),
-      self_(self_of(context)),
+      self_(context.node.cluster ? context.node.cluster->configuration().node : 0),
       rows_(std::make_shared<ExchangeRows>(filtering_.filter_bytes)),
       pipeline_({node.child(), division, node, UINT64_MAX, number_, filtering_}, context) {
     if (self_ != 0) context_.node.fragments->publish(self_, number_, rows_);
@@ -139,8 +128,9 @@ Status PartitionedSides::run() {
     KeyFiltering filtering;
     if (needs_partners) filtering.filter_bytes = KeyFilter::bytes_for(join_.child(1).rows);
     for (const std::size_t side : {1, 0}) {
-        sides_[side] = std::make_unique<PartitionedSide>(exchange_of(join_, side), division_,
-                                                         std::move(filtering), context_);
+        const auto& exchange = static_cast<const PhysicalExchange&>(join_.child(side));
+        sides_[side] =
+            std::make_unique<PartitionedSide>(exchange, division_, std::move(filtering), context_);
         TRY(sides_[side]->run());
         filtering = {sides_[side]->keys()};
     }

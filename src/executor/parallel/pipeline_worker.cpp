@@ -4,25 +4,6 @@
 namespace aerolith {
 namespace {
 
-std::int64_t nanoseconds_of_clock() {
-    return system_clock().monotonic_nanos();
-}
-
-/// Counts the rows that pass through.
-class CountingTarget final : public PushTarget {
-  public:
-    CountingTarget(PushTarget& to, std::uint64_t& rows) : to_(to), rows_(rows) {}
-    Result<bool> push(Chunk& chunk) override {
-        rows_ += chunk.size;
-        return to_.push(chunk);
-    }
-    std::uint64_t wanted() const override { return to_.wanted(); }
-
-  private:
-    PushTarget& to_;
-    std::uint64_t& rows_;
-};
-
 /// Visits the nodes in the order of a remote node's copy of the plan. An input that is sent as rows counts as nullptr.
 void each_below(const PhysicalNode& node, const std::function<void(const PhysicalNode*)>& visit) {
     visit(&node);
@@ -72,10 +53,13 @@ Status ParallelPipeline::Worker::run(std::size_t part, PushTarget& target) {
 
 Status ParallelPipeline::Worker::run_here(PushTarget& target) {
     if (!context.worker.statistics) return tree->run(target);
-    const std::int64_t start = nanoseconds_of_clock();
-    CountingTarget counting(target, counted.rows);
+    const std::int64_t start = system_clock().monotonic_nanos();
+    TransformTarget counting(target, [&](Chunk& chunk) {
+        counted.rows += chunk.size;
+        return target.push(chunk);
+    });
     TRY(tree->run(counting));
-    counted.nanoseconds += nanoseconds_of_clock() - start;
+    counted.nanoseconds += system_clock().monotonic_nanos() - start;
     return {};
 }
 
