@@ -1,13 +1,75 @@
 // Finds row keys in one or more indexes, and reads those rows in key order.
 #include "executor/bitmap/impact_order.h"
 #include "executor/bitmap/index_search_result.h"
-#include "executor/bitmap/key_list_cursor.h"
+#include "executor/context.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {
 namespace {
+
+/// A point lookup costs as much as skipping this many rows in a scan.
+constexpr std::size_t kRowsPerLookup = 12;
+/// Batch size of a trial scan, and the minimum number of keys for trying one.
+constexpr std::size_t kRowsOfTrial = 128;
+
+/// A cursor over the rows with the given keys that are visible in the statement's snapshot. Uses a range scan where the
+/// keys are dense, and point lookups otherwise.
+class KeyListCursor final : public ScanCursor {
+  public:
+    /// REQUIRES: `keys` is ascending and outlives the cursor.
+    KeyListCursor(std::span<const std::string_view> keys, ExecContext& context)
+        : keys_(keys), context_(context), may_be_close_(keys.size() >= kRowsOfTrial) {
+        scanned_.take_loans();
+    }
+
+    Status next(KeyValueBatch& batch, std::size_t max_rows) override {
+        batch.clear();
+        while (batch.pending() == 0 && at_ < keys_.size()) {
+            TRY(context_.eval.check_interrupts());
+            if (may_be_close_) TRY(pick_from_scan(batch, max_rows));
+            if (!may_be_close_) TRY(look_up(batch, max_rows));
+        }
+        batch.finish();
+        return {};
+    }
+
+  private:
+    Status pick_from_scan(KeyValueBatch& batch, std::size_t max_rows) {
+        auto rows =
+            TRY(context_.scan({std::string(keys_[at_]), KeySpan::of_key(keys_.back()).end}));
+        while (may_be_close_ && at_ < keys_.size() && !batch.full(max_rows)) {
+            TRY(rows->next(scanned_, kRowsOfTrial));
+            if (scanned_.empty()) at_ = keys_.size();
+            const std::size_t first = at_;
+            for (std::size_t i = 0; i < scanned_.size() && !batch.full(max_rows); ++i) {
+                while (at_ < keys_.size() && keys_[at_] < scanned_.key(i)) ++at_;
+                if (at_ == keys_.size() || keys_[at_] != scanned_.key(i)) continue;
+                batch.add(keys_[at_++], scanned_.value(i));
+            }
+            // Wide rows arrive in smaller batches and cost more to skip, so compare with the full batch size.
+            may_be_close_ = (at_ - first) * kRowsPerLookup >= kRowsOfTrial;
+        }
+        return {};
+    }
+
+    Status look_up(KeyValueBatch& batch, std::size_t max_rows) {
+        for (; at_ < keys_.size() && !batch.full(max_rows); ++at_) {
+            if (TRY(context_.transaction.get(context_.snapshot, keys_[at_], row_, &context_.reads(),
+                                             keys_.subspan(at_ + 1))))
+                batch.add(keys_[at_], row_.view());
+        }
+        return {};
+    }
+
+    const std::span<const std::string_view> keys_;
+    ExecContext& context_;
+    std::size_t at_ = 0;  // next index into keys_
+    bool may_be_close_;
+    KeyValueBatch scanned_;
+    RowBuffer row_;
+};
 
 /// The first batch is small: most scans that stop early stop within it, and few rows are fetched individually before a
 /// segment is looked for.

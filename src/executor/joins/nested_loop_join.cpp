@@ -1,14 +1,138 @@
+#include <span>
+#include <unordered_map>
+
+#include "common/bytes.h"
 #include "common/scoped_value.h"
 #include "executor/expression/concealed_errors.h"
 #include "executor/expression/evaluator.h"
-#include "executor/joins/join_matches.h"
-#include "executor/joins/memoized_rows.h"
+#include "executor/expression/slices.h"
+#include "executor/operator.h"
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/operators.h"
+#include "executor/spill/memory_budget.h"
 #include "executor/spill/row_spool.h"
+#include "types/vector.h"
 
 namespace aerolith {
 namespace {
+
+/// Collects the right rows that a nested loop join finds for one chunk of left rows, so that the operators above it
+/// receive whole batches instead of a chunk for each left row.
+class JoinMatches {
+  public:
+    /// `capacity` is the maximum number of rows. An eighth of it is the maximum size of an added chunk, because
+    /// larger ones are not worth copying.
+    explicit JoinMatches(std::size_t capacity) : capacity_(capacity) {}
+
+    bool accepts(std::size_t rows) const { return rows <= capacity_ / 8; }
+    /// Copies `rows` values of `columns`, which match the left row `left`. REQUIRES: !is_full() and accepts(rows).
+    void add(std::size_t left, std::span<const Vector> columns, std::size_t rows) {
+        if (empty())
+            for (const Vector& column : columns)
+                right_.emplace_back(column.type(), column.physical(), capacity_);
+        bytes_ = 0;
+        for (std::size_t i = 0; i < right_.size(); ++i) {
+            copy_rows(columns[i], 0, rows, right_[i], left_rows_.size());
+            if (right_[i].physical() == Physical::kBytes) bytes_ += right_[i].bytes_reserved();
+        }
+        left_rows_.insert(left_rows_.end(), rows, static_cast<std::uint32_t>(left));
+    }
+
+    bool empty() const { return left_rows_.empty(); }
+    bool is_full() const {
+        return left_rows_.size() + capacity_ / 8 > capacity_ || bytes_ >= kVectorBytes;
+    }
+    /// Returns the joined rows in the order in which they were added, and empties the collection.
+    Chunk take(const Chunk& left) {
+        Chunk pairs = select_rows(left, std::exchange(left_rows_, {}));
+        std::ranges::move(right_, std::back_inserter(pairs.columns));
+        right_.clear();
+        bytes_ = 0;
+        return pairs;
+    }
+
+  private:
+    std::size_t capacity_;
+    Selection left_rows_;
+    std::vector<Vector> right_;
+    std::size_t bytes_ = 0;
+};
+
+/// Estimated container overhead of an entry, and of each of its vectors.
+constexpr std::size_t kEntryOverheadBytes = 200;
+
+/// Uses the stored bytes, because the inner side can tell equal values such as 1.0 and 1.00 apart.
+std::string parameter_key(const std::vector<Vector>& parameters, std::size_t row) {
+    std::string key;
+    for (const Vector& parameter : parameters) {
+        key += static_cast<char>(parameter.is_null(row));
+        if (parameter.is_null(row)) continue;
+        dispatch_physical(parameter.physical(), [&]<class T>() {
+            const T value = parameter.at(row).as<T>();
+            if constexpr (std::is_same_v<T, std::string_view>) {
+                append_little(key, value.size());
+                key += value;
+            } else {
+                append_little(key, value);
+            }
+        });
+    }
+    return key;
+}
+
+/// Caches the rows of the inner side of a nested loop by the values of its parameters, like PostgreSQL's Memoize. The
+/// cache is emptied when it exceeds `hash_mem_bytes`.
+class MemoizedRows {
+  public:
+    /// `inner` must return the same rows whenever its parameters are the same.
+    MemoizedRows(Operator& inner, const ExecContext& context)
+        : inner_(inner), budget_(context.settings.hash_mem_bytes) {}
+
+    /// Pushes the rows for the parameters in row `row` of `parameters`, which the caller has also
+    /// assigned to the correlation parameters.
+    Status run(const std::vector<Vector>& parameters, std::size_t row, PushTarget& target) {
+        std::string key = parameter_key(parameters, row);
+        if (const auto known = results_.find(key); known != results_.end()) {
+            for (Chunk chunk : known->second)
+                if (!TRY(target.push(chunk))) break;
+            return {};
+        }
+        std::vector<Chunk> chunks;
+        std::size_t bytes = kEntryOverheadBytes;
+        bool is_complete = true;
+        const auto record = [&](const Chunk& chunk) {
+            Chunk& copy = chunks.emplace_back(Chunk{{}, chunk.size});
+            for (const Vector& column : chunk.columns)
+                copy.columns.push_back(column.flatten(chunk.size));
+            bytes += memory_of(copy) + copy.columns.size() * kEntryOverheadBytes;
+            if (bytes <= budget_.limit() / 4) return;
+            is_complete = false;
+            chunks.clear();
+        };
+        CallbackTarget recorder([&](Chunk& chunk) -> Result<bool> {
+            if (is_complete) record(chunk);
+            const bool wants_more = TRY(target.push(chunk));
+            is_complete &= wants_more;
+            return wants_more;
+        });
+        TRY(inner_.run(recorder));
+        if (!is_complete) return {};
+        const std::size_t added = bytes + key.size();
+        if (budget_.exceeded(bytes_ + added)) {
+            results_.clear();
+            bytes_ = 0;
+        }
+        bytes_ += added;
+        results_.emplace(std::move(key), std::move(chunks));
+        return {};
+    }
+
+  private:
+    Operator& inner_;
+    MemoryBudget budget_;
+    std::unordered_map<std::string, std::vector<Chunk>> results_;
+    std::size_t bytes_ = 0;
+};
 
 class NestedLoopJoinOperator final : public Operator {
   public:

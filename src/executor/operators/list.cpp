@@ -1,12 +1,32 @@
 #include <chrono>
 
-#include "executor/distributed/shipped_rows.h"
+#include "executor/distributed/rows_codec.h"
+#include "executor/operator.h"
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/operators.h"
+#include "planner/nodes/shipped_rows.h"
 #include "planner/physical/row_search.h"
 
 namespace aerolith {
 namespace {
+
+/// Produces the build-side rows of a hash join that the coordinator sent along with a plan fragment.
+class ShippedRows final : public Operator {
+  public:
+    ShippedRows(const PhysicalShippedRows& node, ExecContext& context)
+        : node_(node), context_(context) {}
+
+    Status run(PushTarget& target) override {
+        if (!context_.statement.shipped || node_.number >= context_.statement.shipped->size())
+            return Error(SqlState::kProtocolViolation,
+                         "plan fragment from another node is missing its input rows");
+        return push_chunks((*context_.statement.shipped)[node_.number], node_.types, target);
+    }
+
+  private:
+    const PhysicalShippedRows& node_;
+    ExecContext& context_;
+};
 
 template <class Node>
 const Node& as(const PhysicalNode& node) {

@@ -1,13 +1,57 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/conflict_resolution.h"
+#include "catalog/system_columns.h"
 #include "executor/expression/slices.h"
 #include "executor/modifying_cte.h"
 #include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
-#include "executor/rows/system_values.h"
+#include "executor/rows/table_writer.h"
+#include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+/// Returns the system columns `numbers` of stored rows. `deleter` is the value of xmax.
+std::vector<Vector> system_values(const TableFormat& format, std::span<const std::int16_t> numbers,
+                                  std::span<const WrittenRow> stored, std::int32_t deleter = 0) {
+    std::vector<Vector> columns;
+    for (const std::int16_t number : numbers) {
+        Vector& column = columns.emplace_back(Type{system_column(number).type});
+        for (std::size_t row = 0; row < stored.size(); ++row)
+            format.set_system_column(number, stored[row].key, stored[row].bytes, deleter, column,
+                                     row);
+    }
+    return columns;
+}
+
+/// Returns the system columns `numbers` of rows that `table` has not stored yet. As in PostgreSQL, their ctid is
+/// (4294967295,0). Transaction and command IDs are 0.
+std::vector<Vector> unstored_system_values(Oid table, std::span<const std::int16_t> numbers) {
+    std::vector<Vector> columns;
+    for (const std::int16_t number : numbers) {
+        const TypeInfo& type = type_info(system_column(number).type);
+        if (number == kCtidColumn) {
+            columns.push_back(Vector::constant(
+                parse_typed("(4294967295,0)", {type.oid}, FormatSettings()).value()));
+        } else {
+            const auto value = static_cast<std::int32_t>(number == kTableOidColumn ? table : 0);
+            columns.push_back(Vector::constant(Value::of({type.oid}, value)));
+        }
+    }
+    return columns;
+}
+
+/// Returns `rows` followed by all kSystemColumns of `stored`, which has their stored form.
+Chunk with_system_values(Chunk rows, const TableFormat& format,
+                         std::span<const WrittenRow> stored) {
+    ASSERT(stored.size() == rows.size);
+    for (const SystemColumn& column : kSystemColumns)
+        rows.columns.push_back(system_values(format, {&column.number, 1}, stored).front());
+    return rows;
+}
+
+}  // namespace
 
 ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrigin* origin)
     : modify_(node),

@@ -93,6 +93,26 @@ class ScanOperator final : public Operator {
     std::optional<SegmentScan> segments_;
 };
 
+/// A scan that is skipped unless its gate holds.
+class GatedScan final : public Operator {
+  public:
+    GatedScan(const PhysicalScan& node, ExecContext& context) : node_(node), context_(context) {}
+
+    Status run(PushTarget& target) override {
+        if (is_known_false(*node_.gate, context_)) {
+            if (context_.worker.statistics) context_.note(node_, {"Pruned: true"});
+            return {};
+        }
+        if (!scan_) scan_ = make_scan(node_, context_);
+        return scan_->run(target);
+    }
+
+  private:
+    const PhysicalScan& node_;
+    ExecContext& context_;
+    OperatorPtr scan_;
+};
+
 }  // namespace
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
@@ -100,6 +120,10 @@ OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
     if (node.nearest_index) return kind_of(*node.nearest_index).nearest_scan(node, context);
     if (node.distance) return make_nearest_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
+}
+
+OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context) {
+    return std::make_unique<GatedScan>(node, context);
 }
 
 }  // namespace aerolith

@@ -2,10 +2,137 @@
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/distinct_rows.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/set_op_counter.h"
+#include "executor/spill/memory_budget.h"
+#include "executor/spill/partitions.h"
 
 namespace aerolith {
 namespace {
+
+/// Hash-based INTERSECT and EXCEPT. Counts the right input's rows by key, and uses the counts to decide which left rows
+/// to emit. Keys that do not fit in memory are spilled to matching partitions on both sides.
+class SetOpCounter {
+  public:
+    enum class Mode : std::uint8_t { kExcept, kExceptAll, kIntersect, kIntersectAll };
+
+    SetOpCounter(Mode mode, int level, ExecContext& context, PushTarget& target)
+        : mode_(mode),
+          target_(target),
+          budget_(context.settings.hash_mem_bytes),
+          right_waiting_(context.temp, level, context.settings.hash_mem_bytes),
+          left_waiting_(context.temp, level, context.settings.hash_mem_bytes) {}
+
+    /// Push all right rows to right(), call end_right(), then push the left rows to left().
+    KeyedTarget& right() { return right_; }
+
+    Status end_right() {
+        right_parts_ = TRY(right_waiting_.finish());
+        return {};
+    }
+
+    KeyedTarget& left() { return left_; }
+    bool stopped() const { return stopped_; }
+
+    /// The spilled left and right rows of one partition, to be processed in a later pass.
+    struct Part {
+        RowRun left, right;
+    };
+    /// Returns the spilled partitions that have left rows. Call after the last left row.
+    Result<std::vector<Part>> finish() {
+        std::vector<RowRun> left_parts = TRY(left_waiting_.finish());
+        std::vector<Part> parts;
+        for (std::size_t part = 0; part < Partitions::kCount; ++part) {
+            if (left_parts[part].rows > 0)
+                parts.push_back({std::move(left_parts[part]), std::move(right_parts_[part])});
+        }
+        return parts;
+    }
+
+  private:
+    using Take = Result<bool> (SetOpCounter::*)(Chunk& rows, const KeyBatch& keys);
+    struct Side final : KeyedTarget {
+        Side(SetOpCounter& counts, Take take) : counts(counts), take(take) {}
+        Result<bool> push(Chunk& rows, const KeyBatch& keys) override {
+            return (counts.*take)(rows, keys);
+        }
+        SetOpCounter& counts;
+        Take take;
+    };
+
+    Result<bool> count(Chunk& rows, const KeyBatch& keys) {
+        Selection unknown;
+        for (std::uint32_t row = 0; row < rows.size; ++row) {
+            std::uint32_t id = keys_.find_or_insert(keys.key(row), keys.hash(row), frozen_);
+            if (id == KeyTable::kNone) {
+                unknown.push_back(row);
+                continue;
+            }
+            if (id == counts_.size()) counts_.push_back(0);
+            ++counts_[id];
+        }
+        TRY(right_waiting_.add(rows, keys, unknown));
+        frozen_ = frozen_ || exceeded();
+        return true;
+    }
+
+    Result<bool> decide(Chunk& rows, const KeyBatch& keys) {
+        auto kept = std::make_shared<Selection>();
+        Selection unknown;
+        for (std::uint32_t row = 0; row < rows.size; ++row) {
+            std::uint32_t id = keys_.find(keys.key(row), keys.hash(row));
+            if (id == KeyTable::kNone) {
+                bool on_right =
+                    right_parts_[Partitions::part_of(keys.hash(row), left_waiting_.level())].rows >
+                    0;
+                if (!is_except() && !on_right) continue;
+                if (frozen_) {
+                    unknown.push_back(row);
+                    continue;
+                }
+                id = keys_.insert(keys.key(row), keys.hash(row)).id;
+                counts_.push_back(0);
+            }
+            if (passes(id)) kept->push_back(row);
+        }
+        TRY(left_waiting_.add(rows, keys, unknown));
+        frozen_ = frozen_ || exceeded();
+        if (kept->empty()) return true;
+        if (kept->size() < rows.size) rows.select(kept);
+        bool more = TRY(target_.push(rows));
+        stopped_ = !more;
+        return more;
+    }
+
+    /// Decides whether to emit a left row with this key, and updates the key's count.
+    bool passes(std::uint32_t id) {
+        switch (mode_) {
+            case Mode::kExcept:
+                return counts_[id]++ == 0;
+            case Mode::kExceptAll:
+                return counts_[id]-- <= 0;
+            case Mode::kIntersect:
+                return std::exchange(counts_[id], 0) > 0;
+            case Mode::kIntersectAll:
+                return counts_[id]-- > 0;
+        }
+        UNREACHABLE();
+    }
+
+    bool exceeded() {
+        return budget_.exceeded(keys_.bytes() + counts_.capacity() * sizeof(std::int64_t));
+    }
+    bool is_except() const { return mode_ == Mode::kExcept || mode_ == Mode::kExceptAll; }
+
+    Mode mode_;
+    PushTarget& target_;
+    MemoryBudget budget_;
+    KeyTable keys_;
+    std::vector<std::int64_t> counts_;
+    bool frozen_ = false;
+    Partitions right_waiting_, left_waiting_;
+    std::vector<RowRun> right_parts_;
+    Side right_{*this, &SetOpCounter::count}, left_{*this, &SetOpCounter::decide};
+    bool stopped_ = false;
+};
 
 /// UNION ALL passes rows through, UNION removes duplicates, and INTERSECT and EXCEPT count rows by key.
 class SetOperationOperator final : public Operator {
