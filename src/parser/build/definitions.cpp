@@ -1,7 +1,8 @@
 #include "parser/build/definitions.h"
 
-/// Aggregates, operators and casts.
+/// Aggregates, operators, casts and collations.
 
+#include "parser/ast/collation.h"
 #include "parser/ast/definition.h"
 #include "parser/ast/drop.h"
 #include "parser/ast/routine.h"
@@ -184,6 +185,26 @@ ast::ObjectReference reference_by_types(BuildContext& b, Cursor c) {
 ast::List<ast::Option> definition(BuildContext& b, Cursor c) {
     c.accept(sql::LP);
     return comma_list(b, c, definition_item);
+}
+
+const ast::Statement* create_collation(BuildContext& b, Cursor c) {
+    auto* create = b.make<ast::CreateCollationStatement>(b.place(c.token()));
+    c.accept(sql::K_COLLATION);
+    create->if_not_exists = flag(c, sql::RuleIfNotExists);
+    create->name = object_name(b, c.enter());
+    if (c.accept(sql::K_FROM))
+        create->source.name = object_name(b, c.enter());
+    else
+        create->options = definition(b, c.enter());
+    return create;
+}
+
+const ast::Statement* alter_collation(BuildContext& b, Cursor c) {
+    auto* alter = b.make<ast::AlterCollationStatement>(b.place(c.token()));
+    c.accept(sql::K_COLLATION);
+    alter->object.name = object_name(b, c.enter());
+    if (c.is(sql::K_REFRESH)) return alter;
+    return alter_object(b, ast::ObjectType::kCollation, alter->object, c, alter->location);
 }
 
 }  // namespace aerolith::build

@@ -2,6 +2,7 @@
 
 #include "parser/ast/expressions.h"
 #include "parser/ast/json.h"
+#include "parser/ast/merge.h"
 #include "parser/ast/sort.h"
 #include "parser/ast/table_ref.h"
 #include "parser/build/from.h"
@@ -15,6 +16,101 @@
 namespace aerolith::build {
 
 namespace {
+
+/// Reads the table that UPDATE, DELETE or MERGE changes, with its optional alias.
+const ast::RelationRef* target_table(BuildContext& b, Cursor& c) {
+    ast::RelationRef* table = relation(b, c.enter());
+    if (c.is_rule(sql::RuleDmlAlias)) {
+        Cursor alias = c.enter().skipped(sql::K_AS);
+        table->alias.name = ident(b, alias);
+    }
+    return table;
+}
+
+ast::AssignmentTarget assignment_target(BuildContext& b, Cursor c) {
+    ast::AssignmentTarget target;
+    target.location = b.place(c.token());
+    target.column = ident(b, c);
+    target.steps = b.list(steps(b, c));
+    return target;
+}
+
+/// Reads a list of target columns, starting after its opening parenthesis.
+ast::List<ast::AssignmentTarget> target_columns(BuildContext& b, Cursor& c) {
+    const ast::List<ast::AssignmentTarget> columns = comma_list(b, c, assignment_target);
+    c.accept(sql::RP);
+    return columns;
+}
+
+// (a, b) = (1, 2) becomes two assignments, each with a MultiAssign as its value.
+void assignment(BuildContext& b, Cursor c, std::vector<ast::Assignment>& out) {
+    if (!c.accept(sql::LP)) {
+        ast::AssignmentTarget target = assignment_target(b, c.enter());
+        c.accept(sql::EQ);
+        out.push_back({target, value_item(b, c.enter())});
+        return;
+    }
+    const ast::List<ast::AssignmentTarget> targets = target_columns(b, c);
+    c.accept(sql::EQ);
+    Cursor row = c.enter();
+    int location = b.place(row.token());
+    const ast::Expr* source = nullptr;
+    if (row.is_rule(sql::RuleExpr)) {
+        source = expr_next(b, row);
+    } else {
+        auto* values = b.make<ast::RowExpr>(location);
+        values->explicit_row = row.accept(sql::K_ROW);
+        row.accept(sql::LP);
+        values->fields = comma_list(b, row, value_item);
+        bool single = values->fields.size() == 1 && !values->explicit_row;
+        source = single ? values->fields[0] : values;
+    }
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+        auto* value = b.make<ast::MultiAssign>(location);
+        value->source = source;
+        value->column = static_cast<int>(i) + 1;
+        value->count = static_cast<int>(targets.size());
+        out.push_back({targets[i], value});
+    }
+}
+
+/// Reads the comma-separated assignments after SET.
+ast::List<ast::Assignment> assignments(BuildContext& b, Cursor& c) {
+    std::vector<ast::Assignment> items;
+    do {
+        assignment(b, c.enter(), items);
+    } while (c.accept(sql::COMMA));
+    return b.list(items);
+}
+
+/// Reads an optional OVERRIDING clause.
+ast::Overriding overriding(Cursor& c) {
+    if (!c.is_rule(sql::RuleOverriding)) return ast::Overriding::kNone;
+    Cursor o = c.enter();
+    o.skip();
+    return o.is(sql::K_USER) ? ast::Overriding::kUser : ast::Overriding::kSystem;
+}
+
+/// Reads an optional RETURNING clause.
+ast::Returning returning_clause(BuildContext& b, Cursor& c) {
+    ast::Returning returning;
+    if (!c.is_rule(sql::RuleReturningClause)) return returning;
+    Cursor clause = c.enter().skipped(sql::K_RETURNING).skipped(sql::K_WITH).skipped(sql::LP);
+    while (clause.is_rule(sql::RuleReturningAlias)) {
+        Cursor option = clause.enter();
+        std::string_view& name = option.is(sql::K_OLD) ? returning.old_alias : returning.new_alias;
+        if (!name.empty())
+            refuse(error(SqlState::kSyntaxError, "{} cannot be specified multiple times",
+                         with_ascii_upper(b.raw(option.token())))
+                       .at(b.place(option.token())));
+        option.skip();
+        option.accept(sql::K_AS);
+        name = ident(b, option);
+        clause.skip();  // COMMA or RP
+    }
+    returning.targets = targets(b, clause);
+    return returning;
+}
 
 void insert_source(BuildContext& b, Cursor& c, ast::InsertStatement& insert) {
     if (c.accept(sql::K_DEFAULT)) {
@@ -74,67 +170,45 @@ const ast::Expr* where_or_current(BuildContext& b, Cursor c) {
     return current;
 }
 
-ast::AssignmentTarget assignment_target(BuildContext& b, Cursor c) {
-    ast::AssignmentTarget target;
-    target.location = b.place(c.token());
-    target.column = ident(b, c);
-    target.steps = b.list(steps(b, c));
-    return target;
+void merge_row(BuildContext& b, Cursor c, ast::MergeWhen& when) {
+    if (c.is(sql::K_DEFAULT)) return;
+    if (c.accept(sql::LP)) when.columns = target_columns(b, c);
+    when.overriding = overriding(c);
+    c.accept(sql::K_VALUES);
+    std::vector<const ast::Expr*> values;
+    when.values = values_row(b, c.enter(), values);
 }
 
-// (a, b) = (1, 2) becomes two assignments, each with a MultiAssign as its value.
-void assignment(BuildContext& b, Cursor c, std::vector<ast::Assignment>& out) {
-    if (!c.accept(sql::LP)) {
-        ast::AssignmentTarget target = assignment_target(b, c.enter());
-        c.accept(sql::EQ);
-        out.push_back({target, value_item(b, c.enter())});
-        return;
+ast::MergeWhen merge_when(BuildContext& b, Cursor c) {
+    ast::MergeWhen when;
+    c.accept(sql::K_WHEN);
+    when.matched = !c.accept(sql::K_NOT);
+    c.accept(sql::K_MATCHED);
+    if (c.accept(sql::K_BY)) {
+        when.matched = when.by_source = c.is(sql::K_SOURCE);
+        c.skip();
     }
-    const ast::List<ast::AssignmentTarget> targets = target_columns(b, c);
-    c.accept(sql::EQ);
-    Cursor row = c.enter();
-    int location = b.place(row.token());
-    const ast::Expr* source = nullptr;
-    if (row.is_rule(sql::RuleExpr)) {
-        source = expr_next(b, row);
-    } else {
-        auto* values = b.make<ast::RowExpr>(location);
-        values->explicit_row = row.accept(sql::K_ROW);
-        row.accept(sql::LP);
-        values->fields = comma_list(b, row, value_item);
-        bool single = values->fields.size() == 1 && !values->explicit_row;
-        source = single ? values->fields[0] : values;
+    if (c.is_rule(sql::RuleMergeCondition)) {
+        Cursor condition = c.enter();
+        condition.accept(sql::K_AND);
+        when.condition = expr_next(b, condition);
     }
-    for (std::size_t i = 0; i < targets.size(); ++i) {
-        auto* value = b.make<ast::MultiAssign>(location);
-        value->source = source;
-        value->column = static_cast<int>(i) + 1;
-        value->count = static_cast<int>(targets.size());
-        out.push_back({targets[i], value});
+    c.accept(sql::K_THEN);
+    if (!c.is(sql::K_DO) && c.is(sql::K_INSERT) == when.matched) b.syntax_error(c.token());
+    if (c.accept(sql::K_INSERT)) {
+        when.action = ast::MergeWhen::Action::kInsert;
+        merge_row(b, c.enter(), when);
+    } else if (c.accept(sql::K_UPDATE)) {
+        when.action = ast::MergeWhen::Action::kUpdate;
+        c.accept(sql::K_SET);
+        when.assignments = assignments(b, c);
+    } else if (c.accept(sql::K_DELETE)) {
+        when.action = ast::MergeWhen::Action::kDelete;
     }
+    return when;
 }
 
 }  // namespace
-
-ast::Returning returning_clause(BuildContext& b, Cursor& c) {
-    ast::Returning returning;
-    if (!c.is_rule(sql::RuleReturningClause)) return returning;
-    Cursor clause = c.enter().skipped(sql::K_RETURNING).skipped(sql::K_WITH).skipped(sql::LP);
-    while (clause.is_rule(sql::RuleReturningAlias)) {
-        Cursor option = clause.enter();
-        std::string_view& name = option.is(sql::K_OLD) ? returning.old_alias : returning.new_alias;
-        if (!name.empty())
-            refuse(error(SqlState::kSyntaxError, "{} cannot be specified multiple times",
-                         with_ascii_upper(b.raw(option.token())))
-                       .at(b.place(option.token())));
-        option.skip();
-        option.accept(sql::K_AS);
-        name = ident(b, option);
-        clause.skip();  // COMMA or RP
-    }
-    returning.targets = targets(b, clause);
-    return returning;
-}
 
 const ast::Statement* insert(BuildContext& b, Cursor c, const ast::WithClause* with) {
     auto* insert = b.make<ast::InsertStatement>(b.place(c.token()));
@@ -147,20 +221,6 @@ const ast::Statement* insert(BuildContext& b, Cursor c, const ast::WithClause* w
     if (c.is_rule(sql::RuleOnConflict)) insert->on_conflict = on_conflict(b, c.enter());
     insert->returning = returning_clause(b, c);
     return insert;
-}
-
-ast::Overriding overriding(Cursor& c) {
-    if (!c.is_rule(sql::RuleOverriding)) return ast::Overriding::kNone;
-    Cursor o = c.enter();
-    o.skip();
-    return o.is(sql::K_USER) ? ast::Overriding::kUser : ast::Overriding::kSystem;
-}
-
-/// Builds a list of target columns. `c` is positioned after the opening parenthesis.
-ast::List<ast::AssignmentTarget> target_columns(BuildContext& b, Cursor& c) {
-    const ast::List<ast::AssignmentTarget> columns = comma_list(b, c, assignment_target);
-    c.accept(sql::RP);
-    return columns;
 }
 
 // A column, a call, or an expression in parentheses.
@@ -226,21 +286,19 @@ const ast::Statement* remove(BuildContext& b, Cursor c, const ast::WithClause* w
     return remove;
 }
 
-const ast::RelationRef* target_table(BuildContext& b, Cursor& c) {
-    ast::RelationRef* table = relation(b, c.enter());
-    if (c.is_rule(sql::RuleDmlAlias)) {
-        Cursor alias = c.enter().skipped(sql::K_AS);
-        table->alias.name = ident(b, alias);
-    }
-    return table;
-}
-
-ast::List<ast::Assignment> assignments(BuildContext& b, Cursor& c) {
-    std::vector<ast::Assignment> items;
-    do {
-        assignment(b, c.enter(), items);
-    } while (c.accept(sql::COMMA));
-    return b.list(items);
+const ast::Statement* merge(BuildContext& b, Cursor c, const ast::WithClause* with) {
+    auto* merge = b.make<ast::MergeStatement>(b.place(c.token()));
+    merge->with = with;
+    c.accept(sql::K_MERGE);
+    c.accept(sql::K_INTO);
+    merge->relation = target_table(b, c);
+    c.accept(sql::K_USING);
+    merge->source = table_ref(b, c.enter());
+    c.accept(sql::K_ON);
+    merge->condition = expr_next(b, c);
+    merge->when = rule_list(b, c, sql::RuleMergeWhen, merge_when);
+    merge->returning = returning_clause(b, c);
+    return merge;
 }
 
 }  // namespace aerolith::build

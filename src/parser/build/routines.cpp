@@ -1,10 +1,12 @@
 #include "parser/build/routines.h"
 
 #include <set>
-/// Functions, procedures and triggers.
+/// Functions, procedures, their languages, and triggers.
 
 #include "parser/ast/alter_object.h"
 #include "parser/ast/constraint.h"
+#include "parser/ast/create_extension.h"
+#include "parser/ast/definition.h"
 #include "parser/ast/setting.h"
 #include "parser/ast/trigger.h"
 #include "parser/build/constraints.h"
@@ -384,6 +386,33 @@ const ast::Statement* alter_event_trigger(BuildContext& b, Cursor c) {
                      : c.is(sql::K_ALWAYS)  ? 'A'
                                             : 'O';
     return alter;
+}
+
+const ast::Statement* create_language(BuildContext& b, Cursor c) {
+    const int location = b.place(c.token());
+    auto* create = b.make<ast::CreateLanguageStatement>(location);
+    if (c.accept(sql::K_OR)) create->replace = c.accept(sql::K_REPLACE);
+    create->is_trusted = c.accept(sql::K_TRUSTED);
+    while (!c.accept(sql::K_LANGUAGE)) c.skip();
+    create->name = ident(b, c);
+    if (!c.accept(sql::K_HANDLER)) {
+        // Without a handler, the statement is another spelling of CREATE EXTENSION, as in PostgreSQL.
+        auto* extension = b.make<ast::CreateExtensionStatement>(location);
+        extension->name = create->name;
+        extension->if_not_exists = create->replace;
+        return extension;
+    }
+    create->handler = object_name(b, c.enter());
+    if (c.accept(sql::K_INLINE)) create->inline_handler = object_name(b, c.enter());
+    if (c.accept(sql::K_VALIDATOR)) create->validator = object_name(b, c.enter());
+    return create;
+}
+
+const ast::Statement* alter_language(BuildContext& b, Cursor c) {
+    const int location = b.place(c.token());
+    while (!c.accept(sql::K_LANGUAGE)) c.skip();
+    const ast::ObjectReference language = plain_reference(b, c);
+    return alter_object(b, ast::ObjectType::kLanguage, language, c, location);
 }
 
 }  // namespace aerolith::build

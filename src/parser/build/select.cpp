@@ -8,7 +8,6 @@
 #include "parser/build/create_table.h"
 #include "parser/build/dml.h"
 #include "parser/build/from.h"
-#include "parser/build/merge.h"
 #include "parser/build/names.h"
 #include "parser/build/operators.h"
 #include "parser/build/primary.h"
