@@ -2,8 +2,10 @@
 
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
+#include "ddl/names.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
+#include "plpgsql/capturing_client.h"
 #include "session/run/measured_plan.h"
 #include "session/run/repeated_run.h"
 #include "session/run/statement_run.h"
@@ -153,6 +155,33 @@ Result<std::string> StatementRunner::run_embedded_utility(Prepared& prepared, Em
     std::string tag = TRY(utilities_.run(*prepared.raw, prepared.text, client));
     counter.record(0);
     return tag;
+}
+
+Status StatementRunner::run_script_statements(std::string_view sql) {
+    // A procedure or DO block in the script must not end the transaction.
+    const ScopedValue frame(session_.frame(), StatementFrame{.is_multi_statement = true});
+    NoVariables none;
+    for (const RawStatement& raw : TRY(Parser().parse(sql))) {
+        TRY(session_.eval().check_interrupts());
+        if (raw.kind == ast::StatementKind::kTransaction)
+            return Error(
+                SqlState::kFeatureNotSupported,
+                "transaction control statements are not allowed within an extension script");
+        const PreparedPtr prepared = TRY(planner_.prepare_embedded(raw, sql, none));
+        CallbackTarget discard([](Chunk&) { return true; });
+        CapturingClient client;
+        if (prepared->is_query)
+            TRY(run_embedded(*prepared, {}, false, discard, nullptr));
+        else
+            TRY(run_embedded_utility(*prepared, {}, client));
+    }
+    return {};
+}
+
+Status StatementRunner::run_script(std::string_view sql) {
+    Status done = run_script_statements(sql);
+    if (!done.ok()) return without_position(done.take_error());
+    return {};
 }
 
 }  // namespace aerolith
