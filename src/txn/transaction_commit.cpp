@@ -1,12 +1,20 @@
 // How a transaction turns its writes into a commit request.
+#include <span>
+
 #include "cluster/commands/write_transaction.h"
+#include "cluster/shards/shard_map.h"
 #include "common/assert.h"
+#include "common/result.h"
+#include "runtime/wait.h"
+#include "storage/cache/index_summary.h"
 #include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "storage/spill/spill_space.h"
+#include "storage/timestamp.h"
 #include "txn/byzantine/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/index_set.h"
-#include "txn/commit/overwritten_reads.h"
 #include "txn/commit/read_spans.h"
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
@@ -14,11 +22,70 @@
 #include "txn/gateway/commit_groups.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
-#include "txn/writes/local_commit.h"
 #include "txn/writes/write_set.h"
 
 namespace aerolith {
 namespace {
+
+/// Returns true if `store` has a version of a user table's key in `reads` that was committed in (snapshot, visible]. The
+/// search is bounded and local to this node, so false proves nothing. REQUIRES: ReadSpans::settle() has been called.
+Result<bool> find_overwritten_read(MvccStore& store, const ReadSpans& reads, Timestamp snapshot,
+                                   Timestamp visible) {
+    // The search repeats after each statement, so it must cost less than the statement's round trip to the leader.
+    constexpr int kMaxSteps = 128, kStepsPerSeek = 8;
+    const auto is_new = [&](Timestamp commit) { return commit > snapshot && commit <= visible; };
+    int steps = 0;
+    RowBuffer row;
+    for (const KeySpan& span : reads.spans()) {
+        if (++steps > kMaxSteps) break;
+        if (span.start.size() < sizeof(std::uint32_t) ||
+            load_big<std::uint32_t>(span.start.data()) < kFirstUserIndexId ||
+            !store.may_have_changed(span.start, snapshot))
+            continue;
+        steps += kStepsPerSeek;
+        if (span.end == span.start + '\0') {  // one key, which the row cache is likely to have
+            if (is_new(TRY(store.latest(span.start, row)).commit)) return true;
+            continue;
+        }
+        const auto rows = store.engine().iterate_newer(span.start, span.end, snapshot.value);
+        for (rows->seek(span.start); rows->valid() && ++steps <= kMaxSteps; rows->next())
+            if (is_new({rows->stamped_value().stamp})) return true;
+        TRY(rows->status());
+    }
+    return false;
+}
+
+Status apply_local_writes(std::string_view writes, Timestamp commit, MvccStore& store) {
+    // A replica holds the mutex throughout a large commit, and other sessions need this thread.
+    while (!store.apply_mutex().try_lock()) (void)pause_for(std::chrono::microseconds(200));
+    const std::lock_guard lock(store.apply_mutex(), std::adopt_lock);
+    ApplyBatch batch(store, false);
+    TRY(for_each_write(writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {
+        return batch.write(effect, key, row, commit);
+    }));
+    return batch.commit();
+}
+
+/// Writes the rows of temporary tables (local_index_ids.h) to the store, without the log. Skips the indexes `dropped`.
+/// Cannot be cancelled, and may have written some of the rows after an error.
+/// REQUIRES: `commit` is above all snapshots that the session has had.
+Status commit_local_writes(const WriteSet& writes, std::span<const std::uint32_t> dropped,
+                           Timestamp commit, MvccStore& store) {
+    constexpr std::size_t kBatchBytes = 64u << 10;
+    const Pause pause = yielding_pause(nullptr);
+    std::string encoded;
+    TRY(writes.for_each_final(
+        WriteSet::Part::kRows,
+        [&](WriteEffect effect, std::string_view key, std::string_view row) -> Status {
+            if (key < kFirstLocalKey || std::ranges::count(dropped, index_of_key(key)) > 0)
+                return {};
+            append_write(encoded, {effect, std::nullopt, key, row, {}});
+            if (encoded.size() < kBatchBytes) return {};
+            TRY(apply_local_writes(std::exchange(encoded, {}), commit, store));
+            return pause();
+        }));
+    return encoded.empty() ? Status() : apply_local_writes(encoded, commit, store);
+}
 
 Status for_each_committed(const WriteSet& writes, WriteSet::Part part, const CommitBasis* basis,
                           const CommittedRows& rows, const WriteVisitor& visit) {
