@@ -1,5 +1,3 @@
-#include "types/uuid/uuid.h"
-
 #include <cstring>
 
 #include "common/number_spelling.h"
@@ -9,13 +7,38 @@
 namespace aerolith {
 namespace {
 
+/// Accepts 32 hexadecimal digits, with an optional hyphen after each group of four and optional enclosing braces.
 Result<Datum> parse_uuid_datum(std::string_view text, std::int32_t, const FormatSettings&,
                                std::string&) {
-    return Datum::of(TRY(parse_uuid(text)));
+    std::string_view rest = text;
+    bool braces = rest.starts_with('{');
+    if (braces) {
+        if (!rest.ends_with('}')) return invalid_text("uuid", text);
+        rest = rest.substr(1, rest.size() - 2);
+    }
+    Uuid uuid;
+    for (std::size_t byte = 0; byte < 16; ++byte) {
+        int pair = 0;
+        for (int digit = 0; digit < 2; ++digit, rest.remove_prefix(1)) {
+            const int value = rest.empty() ? -1 : hex_digit_value(rest[0]);
+            if (value < 0) return invalid_text("uuid", text);
+            pair = pair * 16 + value;
+        }
+        uuid.bytes[byte] = static_cast<std::uint8_t>(pair);
+        if (byte % 2 == 1 && byte < 15 && rest.starts_with('-')) rest.remove_prefix(1);
+    }
+    if (!rest.empty()) return invalid_text("uuid", text);
+    return Datum::of(uuid);
 }
 
 void print_uuid_datum(Datum value, const FormatSettings&, std::string& out) {
-    print_uuid(value.as<Uuid>(), out);
+    const Uuid uuid = value.as<Uuid>();
+    constexpr char kDigits[] = "0123456789abcdef";
+    for (std::size_t at = 0; at < 16; ++at) {
+        if (at == 4 || at == 6 || at == 8 || at == 10) out += '-';
+        out += kDigits[uuid.bytes[at] >> 4];
+        out += kDigits[uuid.bytes[at] & 15];
+    }
 }
 
 Result<Datum> receive_uuid_datum(std::string_view wire, std::int32_t, std::string&) {
@@ -42,38 +65,6 @@ std::uint64_t hash_uuid_datum(Datum value) {
 }
 
 }  // namespace
-
-/// Accepts 32 hexadecimal digits, with an optional hyphen after each group of four and optional enclosing braces.
-Result<Uuid> parse_uuid(std::string_view text) {
-    std::string_view rest = text;
-    bool braces = rest.starts_with('{');
-    if (braces) {
-        if (!rest.ends_with('}')) return invalid_text("uuid", text);
-        rest = rest.substr(1, rest.size() - 2);
-    }
-    Uuid uuid;
-    for (std::size_t byte = 0; byte < 16; ++byte) {
-        int pair = 0;
-        for (int digit = 0; digit < 2; ++digit, rest.remove_prefix(1)) {
-            const int value = rest.empty() ? -1 : hex_digit_value(rest[0]);
-            if (value < 0) return invalid_text("uuid", text);
-            pair = pair * 16 + value;
-        }
-        uuid.bytes[byte] = static_cast<std::uint8_t>(pair);
-        if (byte % 2 == 1 && byte < 15 && rest.starts_with('-')) rest.remove_prefix(1);
-    }
-    if (!rest.empty()) return invalid_text("uuid", text);
-    return uuid;
-}
-
-void print_uuid(const Uuid& uuid, std::string& out) {
-    constexpr char kDigits[] = "0123456789abcdef";
-    for (std::size_t at = 0; at < 16; ++at) {
-        if (at == 4 || at == 6 || at == 8 || at == 10) out += '-';
-        out += kDigits[uuid.bytes[at] >> 4];
-        out += kDigits[uuid.bytes[at] & 15];
-    }
-}
 
 void describe_uuid(TypeInfo& type) {
     type.physical = Physical::kUuid;
