@@ -21,7 +21,10 @@ extra_css:
 
 markdown_extensions:
   - pymdownx.highlight
-  - pymdownx.superfences
+  - pymdownx.superfences:
+      custom_fences:
+        # With the class "mermaid", the theme would load Mermaid from the network; see docs/tools/diagrams.js.
+        - {name: mermaid, class: diagram, format: !!python/name:pymdownx.superfences.fence_code_format ''}
   - toc:
       permalink: true
       # Produces the same anchors as GitHub, so that one link works in both places.

@@ -1,6 +1,7 @@
-"""MkDocs hooks that add the generated reference, complete the navigation, and accept GitHub's Markdown.
+"""MkDocs hooks that add the generated reference, complete the navigation, draw diagrams, and accept GitHub's Markdown.
 
 The environment variable AEROLITH_BINARY must name the server binary that the reference describes.
+AEROLITH_MERMAID names the script that fetch_mermaid.sh downloads; without it, diagrams are shown as source text.
 """
 import fnmatch
 import os
@@ -12,6 +13,7 @@ from pathlib import Path
 
 from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File
+from mkdocs.utils import get_relative_url
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(__file__))
@@ -19,14 +21,17 @@ import reference
 
 LINK = re.compile(r"(?<!!)\[([^\]]+)\]\((\.\./[^)#\s]*)[^)\s]*\)")
 LIST_ITEM = re.compile(r" *([-*]|\d+\.) +")
+MERMAID = os.environ.get("AEROLITH_MERMAID")
 generated = tempfile.TemporaryDirectory()
 
 
 def on_files(files, config):
     if "AEROLITH_BINARY" not in os.environ:
         raise PluginError("cannot generate the reference: AEROLITH_BINARY is not set; run ./dev docs")
-    for file in [file for file in files if fnmatch.fnmatch(file.src_uri, "tools/*.py")]:
+    for file in [file for file in files if re.fullmatch(r"tools/.*\.(py|sh)", file.src_uri)]:
         files.remove(file)
+    if MERMAID:
+        files.append(File("mermaid.min.js", os.path.dirname(MERMAID), config.site_dir, config.use_directory_urls))
     Path(generated.name, "reference").mkdir(exist_ok=True)
     for name, text in reference.pages(os.environ["AEROLITH_BINARY"]).items():
         Path(generated.name, "reference", name).write_text(text, encoding="utf-8")
@@ -73,6 +78,14 @@ def on_page_markdown(markdown, page, **_):
         return f"`{path}`" if link[1].strip("`") == path else f"{link[1]} (`{path}`)"
 
     return LINK.sub(unlink, reindent_lists(markdown))
+
+
+def on_post_page(html, page, **_):
+    """Adds the scripts that draw diagrams. Mermaid is large, so only the pages with a diagram load it."""
+    if not MERMAID or '<pre class="diagram">' not in html:
+        return html
+    urls = [get_relative_url(script, page.url) for script in ("mermaid.min.js", "tools/diagrams.js")]
+    return html.replace("</body>", "".join(f'<script src="{url}"></script>' for url in urls) + "</body>")
 
 
 def reindent_lists(markdown):
