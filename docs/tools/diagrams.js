@@ -3,6 +3,7 @@ mermaid.initialize({
   startOnLoad: false,
   theme: "neutral",
   fontFamily: "sans-serif",
+  flowchart: { nodeSpacing: 30, rankSpacing: 25, padding: 8 },
   sequence: { mirrorActors: false },
 });
 for (const block of document.querySelectorAll("pre.diagram")) {
