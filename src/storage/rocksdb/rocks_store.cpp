@@ -5,6 +5,7 @@
 
 #include <array>
 #include <filesystem>
+#include <thread>
 
 #include "storage/encryption/encrypted_disk.h"
 #include "storage/mvcc/journal_keys.h"
@@ -143,6 +144,10 @@ class RocksStore final : public OrderedStore {
     Status compact(Family family, std::string_view lower, std::string_view upper,
                    std::atomic<bool>* cancelled) override {
         if (!upper.empty() && upper <= lower) return {};
+        // The running compactions hold space of a full disk, and a failed one keeps its output for another second.
+        while (!allows_compactions_ && !(cancelled && *cancelled) &&
+               property(families_[0], rocksdb::DB::Properties::kNumRunningCompactions) > 0)
+            std::this_thread::sleep_for(std::chrono::milliseconds(20));
         rocksdb::Slice begin(lower.data(), lower.size()), end(upper.data(), upper.size());
         rocksdb::CompactRangeOptions options;
         options.canceled = cancelled;
@@ -160,6 +165,7 @@ class RocksStore final : public OrderedStore {
         return from_rocks(status);
     }
     Status allow_compactions(bool allows) override {
+        allows_compactions_ = allows;
         rocksdb::Status status;
         for (rocksdb::ColumnFamilyHandle* family : families_) {
             const rocksdb::Status set =
@@ -292,6 +298,7 @@ class RocksStore final : public OrderedStore {
     std::array<std::unique_ptr<GarbageFilter>, kFamilyCount> filters_;
     rocksdb::WriteOptions no_log_;
     std::atomic<std::uint64_t> loads_{0};
+    std::atomic<bool> allows_compactions_{false};
     std::unique_ptr<rocksdb::Env> env_;
     std::unique_ptr<rocksdb::DB> db_;
     rocksdb::ColumnFamilyHandle* default_family_ = nullptr;
