@@ -126,7 +126,7 @@ void transfer_one_group(Cluster& cluster) {
     refused(cluster, 1, fmt::format("ALTER SHARD {} LEADER TO NODE 9", shard), "22023",
             "node 9 is not in the cluster");
     refused(cluster, 1, "SELECT aerolith.transfer_leadership(12345, 1)", "22023",
-            "consensus group 12345 does not exist");
+            "Raft group 12345 does not exist");
     refused(cluster, 1, fmt::format("ALTER SHARD {} MOVE REPLICA FROM NODE 1 TO NODE 2", shard),
             "55000", "The shard is replicated to every node");
     std::printf("a group was moved\n");

@@ -19,7 +19,7 @@ void election_log(const std::string& binary, const std::string&) {
 
     Client(cluster.conninfo(joined)).ask("CREATE TABLE t (id int PRIMARY KEY)");
     Client(cluster.conninfo(joined)).ask("ALTER TABLE t SPLIT AT VALUES (1), (2), (3)");
-    await_line(joined, "leadership of shard groups has changed: ");
+    await_line(joined, "leadership of commit groups has changed: ");
     await(cluster, joined, "SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'", "4");
 
     cluster.signal(leader, SIGKILL);

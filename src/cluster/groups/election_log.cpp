@@ -45,7 +45,7 @@ void ElectionLog::summarize_other_groups() {
     if (changed == 0) return;
     if (changed > named.size()) named.push_back(fmt::format("and {} more", changed - named.size()));
     report_(Severity::kLog,
-            fmt::format("leadership of shard groups has changed: {}", fmt::join(named, ", ")));
+            fmt::format("leadership of commit groups has changed: {}", fmt::join(named, ", ")));
     next_summary_ = Deadline::after(std::chrono::seconds(10));
 }
 

@@ -46,7 +46,7 @@ Result<bool> ClusterAdministration::transfer_leadership(std::uint64_t group, Raf
     TRY(membership_.check_known(node));
     const auto replica = groups_.find(group);
     if (!replica)
-        return error(SqlState::kInvalidParameterValue, "consensus group {} does not exist", group);
+        return error(SqlState::kInvalidParameterValue, "Raft group {} does not exist", group);
     if (!membership_.may_lead(node))
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot transfer leadership to node {}: it is draining, quarantined or faulty",

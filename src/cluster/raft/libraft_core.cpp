@@ -105,7 +105,7 @@ RaftUpdate LibraftCore::finish() {
 void LibraftCore::stop(int code) {
     stopped_ = true;
     update_.fatal =
-        error(SqlState::kInternalError, "consensus group {} stopped after a fatal Raft error: {}",
+        error(SqlState::kInternalError, "Raft group {} stopped after a fatal Raft error: {}",
               options_.group, raft_strerror(code))
             .detail(raft_errmsg(&raft_));
 }

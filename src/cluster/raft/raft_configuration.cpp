@@ -9,7 +9,7 @@ namespace {
 constexpr std::uint8_t kConfigurationVersion = 1;
 
 Error malformed_configuration() {
-    return Error(SqlState::kDataCorrupted, "malformed configuration of a consensus group");
+    return Error(SqlState::kDataCorrupted, "malformed configuration of a Raft group");
 }
 
 }  // namespace

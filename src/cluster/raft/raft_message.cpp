@@ -9,7 +9,7 @@ constexpr std::uint8_t kMessageVersion = 1;
 constexpr RaftIndex kMaxIndex = std::uint64_t{1} << 62;
 
 Error malformed_message() {
-    return Error(SqlState::kProtocolViolation, "malformed message of a consensus group");
+    return Error(SqlState::kProtocolViolation, "malformed message of a Raft group");
 }
 
 Result<RaftIndex> read_index(ByteReader& reader) {

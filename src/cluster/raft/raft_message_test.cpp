@@ -43,7 +43,7 @@ void survives(const std::string& bytes) {
 
 }  // namespace
 
-TEST_CASE("messages of a consensus group go to bytes and back") {
+TEST_CASE("messages of a Raft group go to bytes and back") {
     for (const RaftMessage& message : one_of_each()) {
         auto decoded = decode_message(encode_message(message));
         REQUIRE(decoded.ok());

@@ -4,7 +4,7 @@ namespace aerolith {
 namespace {
 
 Error not_leading() {
-    return Error(SqlState::kCannotConnectNow, "this node is not the leader of the consensus group");
+    return Error(SqlState::kCannotConnectNow, "this node is not the leader of the Raft group");
 }
 
 }  // namespace

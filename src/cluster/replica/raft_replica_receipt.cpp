@@ -36,8 +36,7 @@ void RaftReplica::entry(RaftIndex index, std::function<void(Result<RaftBytes>)> 
     enqueue([this, index, then = std::move(then)] {
         const RaftEntry* entry = core_->entry(index);
         if (!entry || index > machine_.applied().index)
-            return then(
-                not_in_memory(fmt::format("entry {} of consensus group {}", index, group())));
+            return then(not_in_memory(fmt::format("entry {} of Raft group {}", index, group())));
         then(entry->data);
     });
 }

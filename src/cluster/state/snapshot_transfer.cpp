@@ -92,7 +92,7 @@ Status check_applied(MvccStore& store, const MinAppliedIndexes& least) {
         if (applied < index)
             return error(SqlState::kCannotConnectNow,
                          "cannot provide a snapshot: the source node is too far behind in "
-                         "consensus group {}",
+                         "Raft group {}",
                          group);
     }
     return {};

@@ -187,7 +187,7 @@ constexpr FunctionSpec kClusterCalls[] = {
         "Transfers leadership to the given node; returns false on timeout."),
     volatile_call<transfer_leadership>(
         15106, "aerolith.transfer_leadership(bigint, bigint) -> boolean",
-        "Transfers leadership of a consensus group to a node; returns false on timeout."),
+        "Transfers leadership of a Raft group to a node; returns false on timeout."),
     volatile_call<drain_node>(15107, "aerolith.drain_node(bigint) -> boolean",
                               "Moves all leadership off a node and stops it from accepting new "
                               "connections; returns false if it still leads a group."),

@@ -122,7 +122,7 @@ static void adopt_purged_keys(CommitGroups& groups, GroupId lost, const KeySpan&
     (void)groups.client().call_all(requests, cancel);  // the next survey retries
 }
 
-/// Gives the first group the keys of lost groups. They can get rows later, and so must never have two
+/// Gives the first commit group the keys of lost groups. They can get rows later, and so must never have two
 /// owners. Dropped indexes wait for their purge, or UNDROP would find them empty.
 static Status adopt_orphaned_keys(CommitGroups& groups, const GroupPlacement& placement,
                                   CancelToken& cancel) {

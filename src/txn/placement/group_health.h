@@ -37,7 +37,7 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
 Result<std::set<std::uint64_t>> find_down_groups(const CommitGroupsHost& host);
 
 /// Asks the groups for their keys, and returns the directory with the groups that are now idle, vacant or lost. Gives
-/// the unused keys of lost groups to the first group.
+/// the unused keys of lost groups to the first commit group.
 Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,
                                      const std::set<RaftNode>& nodes, CancelToken& cancel);
 
