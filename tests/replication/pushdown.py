@@ -76,7 +76,7 @@ def test_pushed_down_scans_give_the_results_of_one_node(cluster, member, outside
 def test_the_gateway_applies_the_conditions_that_need_the_session(cluster, member, outsider):
     cursor = outsider.database("sales").connect().cursor()
     query = "SELECT id FROM sale WHERE price = 999 AND shop NOT IN (SELECT id FROM shop WHERE id > 2) ORDER BY id"
-    equal(in_transaction(cursor, query)[-1], [(id,) for id in range(999, 20000, 1000) if id % 7 <= 2])
+    equal(outsider.database("sales").sql(query), [(id,) for id in range(999, 20000, 1000) if id % 7 <= 2])
     plan = str(in_transaction(cursor, f"EXPLAIN ANALYZE {query}")[-1])
     rows = [int(each) for each in re.findall(r"Node \d: parts=[1-9]\d* rows=(\d+)", plan)]
     assert rows and sum(rows) < 50, plan
