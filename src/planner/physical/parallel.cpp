@@ -92,10 +92,10 @@ void add_gather(PhysicalPtr& node, const ParallelSettings& settings, std::uint64
     node = finish(std::move(gather), std::move(node));
 }
 
-/// Returns whether the scan can return a large value that `conditions` do not read.
-bool returns_other_large_values(const PhysicalScan& scan, std::span<const ExprPtr> conditions) {
+/// Returns whether the scan can return a large value that its conditions do not read.
+bool returns_other_large_values(const PhysicalScan& scan) {
     std::vector<Type> others = scan.types;
-    for (const ExprPtr& condition : conditions)
+    for (const ExprPtr& condition : scan.filter)
         walk(*condition, [&](const Expr& expr) {
             if (expr.kind == ExprKind::kSlot) others[expr.column()] = {type_oid::kBool};
         });
@@ -113,7 +113,7 @@ void push_down_leading_conditions(PhysicalPtr& node, const ParallelSettings& set
     if (first == scan.filter.end() || !settings.may_run_ahead || scan.search || scan.index ||
         scan.expected_rows > 0 || settings.is_below_limit || !scan.parts.empty() ||
         !scan.unread.empty() || remote_row_fraction(scan, settings.eval) == 0 ||
-        returns_other_large_values(scan, {first, scan.filter.end()}))
+        returns_other_large_values(scan))
         return;
     auto filter = std::make_unique<PhysicalFilter>();
     std::move(first, scan.filter.end(), std::back_inserter(filter->conditions));
