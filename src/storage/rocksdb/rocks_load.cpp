@@ -43,6 +43,7 @@ bool compresses_well(std::string_view chunk) {
 /// equal, the index is not unique and is never probed for a missing key, so it needs no Bloom filter.
 rocksdb::Options options_for(std::string_view chunk, rocksdb::Options options) {
     constexpr std::size_t kShortValue = 16, kSampled = 64;
+    options.compression_per_level.clear();  // it would override the choice below
     if (!compresses_well(chunk)) options.compression = rocksdb::kNoCompression;
     std::string first;
     std::size_t alike = 0;

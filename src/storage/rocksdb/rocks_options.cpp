@@ -130,6 +130,9 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
         result.blob_compression_type = rocksdb::kLZ4Compression;
     }
     result.compression = rocksdb::kLZ4Compression;
+    // This turns off the trivial move of single level-0 files. RocksDB 7.8 picks such a move without checking it against
+    // the running compactions, and can then fail an assertion.
+    result.compression_per_level = {result.compression};
     return result;
 }
 
