@@ -11,8 +11,8 @@ our_options=(--digest-interval=0 -c aerolith.disabled_fast_paths=polling)
 export PGOPTIONS='-c work_mem=256MB'
 generate_tpc tpch "$scale"
 
-# Shard moves, compactions and ANALYZE would count as work of the queries.
-is_busy() { local before; before=$(all_cpu_millis); sleep 15; (($(all_cpu_millis) - before > 3000)); }
+# Shard moves, compactions and ANALYZE would count as work of the queries. An idle node uses about 3 % of a core.
+is_busy() { local before; before=$(all_cpu_millis); sleep 15; (($(all_cpu_millis) - before > 900 * size)); }
 for size in 1 "$nodes"; do
     restart_as_cluster "$size"
     echo "loading $size nodes" >&2

@@ -7,7 +7,7 @@
 namespace aerolith {
 
 /// Hashes keys for Boost's flat hash tables, which choose a bucket of 15 entries by the high bits. Keys that differ only
-/// in their last three bits share a bucket, so a run of ascending keys causes an eighth of the cache misses.
+/// in their last three bits share a bucket, so a run of ascending keys visits fewer buckets.
 struct KeyHash {
     using is_avalanching = void;
 
