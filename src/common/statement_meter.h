@@ -11,6 +11,7 @@
 namespace aerolith {
 
 struct DraftTypes;
+struct Tenant;
 
 /// The state of a running statement that the allocator and low-level code can access. Shared by all fibers and threads
 /// that work for the statement.
@@ -26,6 +27,8 @@ struct StatementUse {
     mutable std::uint8_t encoding = 6;
     /// How often the session has waited for replies of other nodes. Requests that are sent together count once.
     mutable std::atomic<std::uint64_t> round_trips{0};
+    /// The tenant that is charged for the statement, or nullptr for the node's own work, which is never limited.
+    std::atomic<Tenant*> tenant{nullptr};
 };
 
 /// Accounts a fiber's allocations to a statement, and aborts the statement at an allocation if it has been cancelled or

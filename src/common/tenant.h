@@ -1,0 +1,51 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+#include "common/oid.h"
+
+namespace aerolith {
+
+/// The limits of a resource group on each node. Zero means no limit. Any thread may read them while they change.
+struct ResourceLimits {
+    std::atomic<std::int64_t> cpu_weight{100};
+    std::atomic<std::int64_t> cpu_cap_percent{0};  ///< of all cores of the node
+    std::atomic<std::int64_t> memory_bytes{0};
+    std::atomic<std::int64_t> concurrency{0};   ///< running statements
+    std::atomic<std::int64_t> queue_length{0};  ///< statements that wait for admission
+    std::atomic<std::int64_t> io_bytes_per_second{0};
+    std::atomic<std::int64_t> temp_bytes{0};
+    std::atomic<std::int64_t> statement_time_ms{0};
+    std::atomic<std::int64_t> work_mem_bytes{0};
+};
+
+/// The work that competes for a node's resources as one unit: that of a resource group, or that of one role without a
+/// group. Lives as long as the node. Thread-safe.
+struct ResourceShare {
+    const Oid id;  ///< the OID of the resource group or of the role
+    ResourceLimits limits{};
+    std::atomic<std::int64_t> memory_bytes{0};
+    std::atomic<std::int64_t> temp_bytes{0};
+};
+
+/// Totals since the node started.
+struct TenantUsage {
+    std::atomic<std::int64_t> statements{0};
+    std::atomic<std::int64_t> cpu_nanos{0};
+    std::atomic<std::int64_t> wait_nanos{0};  ///< waiting for admission, CPU or I/O
+    std::atomic<std::int64_t> rows_read{0};
+    std::atomic<std::int64_t> rows_written{0};
+    std::atomic<std::int64_t> bytes_read{0};
+    std::atomic<std::int64_t> bytes_written{0};
+};
+
+/// One role in one database on this node, which is the unit of billing. Lives as long as the node. Thread-safe.
+struct Tenant {
+    const Oid role;
+    const Oid database;
+    ResourceShare& share;
+    TenantUsage usage{};
+};
+
+}  // namespace aerolith
