@@ -31,7 +31,7 @@ string(JOIN , long_cases "a build goes on after a restart*" "a memtable is a map
 aerolith_sanitized_suite(asan-ubsan unit lower_unit_tests "--test-case-exclude=${long_cases}")
 aerolith_sanitized_suite(tsan unit lower_unit_tests "--test-case-exclude=${long_cases}")
 
-foreach(folder harness api cluster demo drivers dump examples fuzz isolation kill limits operations psql random replication sim sql plugins storage tidy wire)
+foreach(folder harness api cluster demo drivers dump examples fuzz isolation kill limits operations psql random replication sim sql plugins storage tenants tidy wire)
   add_subdirectory(${folder})
 endforeach()
 
