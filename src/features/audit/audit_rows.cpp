@@ -1,5 +1,5 @@
 #include "features/audit/audit_record.h"
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 #include "functions/registry.h"
 #include "replication/ledger/audit_index.h"
 #include "replication/ledger/ledger_checkpoint.h"

@@ -3,7 +3,7 @@
 #include "common/clip_text.h"
 #include "ddl/command_tag.h"
 #include "features/audit/audit_access.h"
-#include "features/catalog_functions/addresses.h"
+#include "ddl/objects/addresses.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"

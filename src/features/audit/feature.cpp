@@ -7,7 +7,7 @@
 #include "features/audit/audit_utility.h"
 #include "features/audit/node_audit.h"
 #include "features/audit/session_audit.h"
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 #include "security/base64.h"
 #include "session/routines/routine_calls.h"
 #include "session/state/session_context.h"

@@ -9,7 +9,7 @@
 #include "ddl/tables/storage_clauses.h"
 #include "features/backups/repository_jobs.h"
 #include "features/backups/restore_database.h"
-#include "features/undrop/past_tables.h"
+#include "features/support/past_tables/past_tables.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/routines/routine_calls.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "ddl/statement_context.h"
-#include "features/catalog_functions/addresses.h"
+#include "ddl/objects/addresses.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "ddl/catalog/catalog_view.h"
-#include "features/catalog_functions/addresses.h"
+#include "ddl/objects/addresses.h"
 
 /// Descriptions of the objects that are compiled into the server and have no descriptor in the catalog.
 namespace aerolith {

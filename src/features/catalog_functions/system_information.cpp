@@ -7,7 +7,7 @@
 #include "ddl/objects/objects.h"
 #include "executor/rows/table_format.h"
 #include "features/catalog_functions/address_names.h"
-#include "features/catalog_functions/addresses.h"
+#include "ddl/objects/addresses.h"
 #include "features/catalog_functions/built_in_objects.h"
 #include "functions/set/value_rows.h"
 #include "functions/text/text_functions.h"

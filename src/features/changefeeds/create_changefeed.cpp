@@ -4,7 +4,7 @@
 #include "features/changefeeds/define_feed.h"
 #include "features/changefeeds/feed_job.h"
 #include "features/changefeeds/feed_run.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 #include "session/routines/routine_calls.h"
 #include "session/state/statement_support.h"
 #include "session/state/stream_access.h"

@@ -1,7 +1,7 @@
 #include "session/feature.h"
 #include "features/changefeeds/create_changefeed.h"
 #include "features/changefeeds/feed_job.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 
 namespace aerolith {
 

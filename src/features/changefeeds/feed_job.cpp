@@ -3,7 +3,7 @@
 #include "common/statement_boundary.h"
 #include "common/unmetered.h"
 #include "features/changefeeds/feed_run.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 #include "session/state/session_transaction.h"
 #include "session/state/stream_access.h"
 #include "storage/encoding/stored_fields.h"

@@ -3,7 +3,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "features/changefeeds/feed_access.h"
 #include "replication/feeds/feed_refresh.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 #include "session/state/session_context.h"
 #include "storage/encoding/stored_fields.h"
 

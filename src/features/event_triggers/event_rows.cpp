@@ -2,7 +2,7 @@
 
 #include "ddl/command_tag.h"
 #include "ddl/objects/object_kind.h"
-#include "features/catalog_functions/addresses.h"
+#include "ddl/objects/addresses.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/all.h"
 #include "session/session_function.h"

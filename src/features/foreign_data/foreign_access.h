@@ -1,7 +1,7 @@
 #pragma once
 
 #include "catalog/catalog.h"
-#include "features/foreign_data/remote_connection.h"
+#include "features/support/remote_connection.h"
 
 // The parts of dblink, postgres_fdw and file_fdw that need the session.
 namespace aerolith {

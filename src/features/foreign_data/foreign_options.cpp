@@ -6,7 +6,7 @@
 #include "ddl/access/authorize.h"
 #include "extensions/support/definitions.h"
 #include "features/foreign_data/foreign_access.h"
-#include "features/foreign_data/newer_connection_options.h"
+#include "features/support/newer_connection_options.h"
 #include "session/session_function.h"
 #include "types/boolean/boolean.h"
 #include "types/text/database_encoding.h"

@@ -8,7 +8,7 @@
 #include "session/feature.h"
 #include "session/instance.h"
 #include "session/instance_parts.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 #include "session/node_hooks.h"
 
 namespace aerolith {

@@ -16,7 +16,7 @@
 #include "replication/views/view_header.h"
 #include "replication/views/view_rows.h"
 #include "security/digest.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_context.h"

@@ -3,7 +3,7 @@
 #include "backup/object_store.h"
 #include "backup/point_catalog.h"
 #include "ddl/tables/ledger_placement.h"
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 #include "features/ledger/ledger_signing.h"
 #include "jobs/job_table.h"
 #include "replication/ledger/ledger_checkpoint.h"

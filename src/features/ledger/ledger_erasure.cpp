@@ -6,7 +6,7 @@
 #include "ddl/tables/referencing.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/table_writer.h"
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 #include "functions/text/collation_key.h"
 #include "planner/bind/stored/key_rules.h"
 #include "session/session_function.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 
 namespace aerolith {
 

@@ -1,5 +1,5 @@
 #include "ddl/access/authorize.h"
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 #include "features/ledger/ledger_erasure.h"
 #include "features/ledger/ledger_signing.h"
 #include "replication/ledger/audit_index.h"

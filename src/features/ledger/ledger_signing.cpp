@@ -1,7 +1,7 @@
 #include "features/ledger/ledger_signing.h"
 
 #include "backup/object_store.h"
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "replication/ledger/ledger_sealer.h"
 #include "runtime/blocking.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "ddl/subscriptions/subscription_records.h"
-#include "features/foreign_data/remote_connection.h"
+#include "features/support/remote_connection.h"
 
 namespace aerolith {
 

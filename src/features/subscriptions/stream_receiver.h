@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "ddl/subscriptions/subscription_records.h"
-#include "features/foreign_data/remote_connection.h"
+#include "features/support/remote_connection.h"
 #include "runtime/wait.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #include "session/feature.h"
 #include "ddl/access/authorize.h"
-#include "features/undrop/past_tables.h"
+#include "features/support/past_tables/past_tables.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_transaction.h"
 #include "session/state/statement_support.h"

@@ -7,7 +7,7 @@
 #include "session/instance.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 
 namespace aerolith {
 

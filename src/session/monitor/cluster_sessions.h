@@ -11,7 +11,7 @@
 #include "session/instance.h"
 #include "session/monitor/activity.h"
 #include "session/monitor/node_metrics.h"
-#include "session/monitor/sender_status.h"
+#include "monitoring/sender_status.h"
 #include "txn/node/session_requests.h"
 #include "txn/transaction_manager.h"
 

@@ -3,7 +3,7 @@
 #include "features/logical_decoding/output/output_options.h"
 #include "replication/stream/change_stream.h"
 #include "session/copy_both.h"
-#include "session/monitor/sender_status.h"
+#include "monitoring/sender_status.h"
 
 namespace aerolith {
 

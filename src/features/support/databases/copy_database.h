@@ -1,6 +1,6 @@
 #pragma once
 
-#include "features/database_copy/database_source.h"
+#include "features/support/databases/database_source.h"
 
 namespace aerolith {
 

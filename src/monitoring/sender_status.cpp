@@ -1,4 +1,4 @@
-#include "session/monitor/sender_status.h"
+#include "monitoring/sender_status.h"
 
 #include <mutex>
 

@@ -11,7 +11,7 @@
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/table_builder.h"
 #include "executor/rows/table_writer.h"
-#include "features/undrop/dependent_objects.h"
+#include "features/support/past_tables/dependent_objects.h"
 #include "planner/logical/comparisons.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_context.h"

@@ -3,7 +3,7 @@
 #include <unordered_map>
 
 #include "ddl/catalog/catalog_view.h"
-#include "features/undrop/past_tables.h"
+#include "features/support/past_tables/past_tables.h"
 
 namespace aerolith {
 

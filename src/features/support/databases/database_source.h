@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "features/database_copy/database_image.h"
+#include "features/support/databases/database_image.h"
 #include "txn/transaction.h"
 
 namespace aerolith {

@@ -3,7 +3,7 @@
 #include <charconv>
 
 #include "catalog/incremental_view.h"
-#include "features/database_copy/database_image.h"
+#include "features/support/databases/database_image.h"
 
 namespace aerolith {
 namespace {

@@ -1,4 +1,4 @@
-#include "features/database_copy/database_image.h"
+#include "features/support/databases/database_image.h"
 
 #include "ddl/catalog/catalog_store.h"
 

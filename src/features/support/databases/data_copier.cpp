@@ -1,4 +1,4 @@
-#include "features/database_copy/data_copier.h"
+#include "features/support/databases/data_copier.h"
 
 #include "backup/cluster_contents.h"
 #include "catalog/index_methods.h"

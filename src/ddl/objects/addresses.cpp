@@ -1,4 +1,4 @@
-#include "features/catalog_functions/addresses.h"
+#include "ddl/objects/addresses.h"
 
 #include "catalog/built_in_access.h"
 #include "catalog/languages.h"

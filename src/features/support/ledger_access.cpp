@@ -1,4 +1,4 @@
-#include "features/ledger/ledger_access.h"
+#include "features/support/ledger_access.h"
 
 #include "catalog/column_masks.h"
 #include "catalog/inheritance.h"

@@ -1,9 +1,9 @@
-#include "features/undrop/reference_map.h"
+#include "features/support/past_tables/reference_map.h"
 
 #include "catalog/tree_owners.h"
 #include "ddl/access/authorize.h"
-#include "features/database_copy/database_image.h"
-#include "features/database_copy/renumbering.h"
+#include "features/support/databases/database_image.h"
+#include "features/support/databases/renumbering.h"
 
 namespace aerolith {
 namespace {

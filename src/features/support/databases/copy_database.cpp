@@ -1,4 +1,4 @@
-#include "features/database_copy/copy_database.h"
+#include "features/support/databases/copy_database.h"
 
 #include "catalog/published_types.h"
 #include "ddl/access/authorize.h"
@@ -8,7 +8,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
-#include "features/database_copy/data_copier.h"
+#include "features/support/databases/data_copier.h"
 #include "runtime/failpoint.h"
 #include "session/backend/backend.h"
 #include "session/jobs/job_session.h"

@@ -1,4 +1,4 @@
-#include "features/undrop/past_tables.h"
+#include "features/support/past_tables/past_tables.h"
 
 #include "catalog/inheritance.h"
 #include "ddl/catalog/catalog_view.h"

@@ -1,4 +1,4 @@
-#include "session/jobs/stream_jobs.h"
+#include "features/support/stream_jobs.h"
 
 #include "session/state/stream_access.h"
 

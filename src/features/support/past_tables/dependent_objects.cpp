@@ -1,4 +1,4 @@
-#include "features/undrop/dependent_objects.h"
+#include "features/support/past_tables/dependent_objects.h"
 
 #include "catalog/column_masks.h"
 #include "catalog/inheritance.h"

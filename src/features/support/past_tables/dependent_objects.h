@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "features/undrop/reference_map.h"
+#include "features/support/past_tables/reference_map.h"
 
 namespace aerolith {
 

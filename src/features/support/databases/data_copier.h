@@ -2,8 +2,8 @@
 
 #include <unordered_map>
 
-#include "features/database_copy/database_source.h"
-#include "features/database_copy/renumbering.h"
+#include "features/support/databases/database_source.h"
+#include "features/support/databases/renumbering.h"
 #include "runtime/jobs.h"
 #include "txn/session_slot.h"
 

@@ -1,4 +1,4 @@
-#include "features/foreign_data/remote_connection.h"
+#include "features/support/remote_connection.h"
 
 #include <libpq-fe.h>
 #include <poll.h>
@@ -9,7 +9,7 @@
 #include "common/unmetered.h"
 #include "ddl/catalog/catalog_view.h"
 #include "extensions/support/definitions.h"
-#include "features/foreign_data/newer_connection_options.h"
+#include "features/support/newer_connection_options.h"
 #include "runtime/blocking.h"
 #include "runtime/wait.h"
 #include "types/text/database_encoding.h"

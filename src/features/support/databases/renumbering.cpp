@@ -1,4 +1,4 @@
-#include "features/database_copy/renumbering.h"
+#include "features/support/databases/renumbering.h"
 
 #include "common/bytes.h"
 #include "session/state/oid_allocation.h"
