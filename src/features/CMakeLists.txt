@@ -1,21 +1,20 @@
 # The files that run neither for each row nor for each query. A deleted feature needs no change here.
 set(cold "")
-foreach(prefix api_tokens/ backups/ catalog_functions/address catalog_functions/built_in_ catalog_functions/catalog_updates
+foreach(prefix api_tokens/ backups/ catalog_functions/address_names catalog_functions/built_in_ catalog_functions/catalog_updates
     catalog_functions/index_properties changefeeds/create_changefeed changefeeds/define_feed cluster_admin/ cron/
     database_copy/ event_triggers/event_rows server_files/ statistics/restored_statistics
-    subscriptions/publisher subscriptions/subscription_ undrop/ xml_mapping/xml_schema)
+    subscriptions/publisher subscriptions/subscription_ support/databases/ support/past_tables/ undrop/ xml_mapping/xml_schema)
   file(GLOB found ${prefix}*)
   if(found)
     list(APPEND cold ${prefix})
   endif()
 endforeach()
-file(GLOB hot RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} database_copy/data_copier.cpp)
 
 aerolith_library(features DEPENDS aerolith_session
   PCH session
   SPLIT_AT cl l
   COLD ${cold}
-  HOT ${hot})
+  HOT support/databases/data_copier)
 # For dblink and postgres_fdw, for the subcommands that query a running node, and for tests.
 aerolith_package(pq HEADER libpq-fe.h SUFFIXES postgresql LIBRARIES pq)
 target_link_libraries(aerolith_features PRIVATE postgresql_facts pkg_pq)

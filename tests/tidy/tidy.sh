@@ -56,13 +56,13 @@ rule "No two subfolders of a layer include each other ($here/cycles.txt)" "$(dif
 
 rule "A class has at most 50 methods ($here/large_classes.txt)" "$(differences large_classes.txt methods.awk)"
 
-rule "Every feature is in src/features/list.def, and includes only features above it" "$(awk -F '[()/"]' '
+rule "Every feature is in src/features/list.def, and includes no other feature" "$(awk -F '[()/"]' '
     FILENAME ~ /list.def$/ { if ($1 == "AEROLITH_FEATURE") place[$2] = FNR; next }
     FNR == 1 {
         own = split(FILENAME, path, "/") > 3 && path[2] == "features" ? path[3] : ""
-        if (own && !(own in place)) print FILENAME ": " own " is not in the list"
+        if (own && own != "support" && !(own in place)) print FILENAME ": " own " is not in the list"
     }
-    /^#include "features\/[a-z_]+\// && !(own && place[$3] <= place[own]) {
+    /^#include "features\/[a-z_]+\// && !(own && ($3 == own || $3 == "support")) {
         print FILENAME ":" FNR ": may not include features/" $3
     }' src/features/list.def "${sources[@]}")"
 

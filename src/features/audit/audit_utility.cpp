@@ -2,8 +2,8 @@
 
 #include "common/clip_text.h"
 #include "ddl/command_tag.h"
-#include "features/audit/audit_access.h"
 #include "ddl/objects/addresses.h"
+#include "features/audit/audit_access.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "ddl/statement_context.h"
 #include "ddl/objects/addresses.h"
+#include "ddl/statement_context.h"
 
 namespace aerolith {
 

@@ -1,115 +1,21 @@
-#include "features/catalog_functions/definitions.h"
-
+// The functions that print definitions, such as pg_get_indexdef().
 #include <fmt/ranges.h>
-#include "catalog/built_in_classes.h"
-#include "catalog/extension_points.h"
-#include "catalog/index_methods.h"
-#include "catalog/operator_classes/operator_class.h"
-#include "catalog/option_prefixes.h"
+
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
-#include "catalog/user_index_methods.h"
 #include "catalog/view_rule.h"
-#include "ddl/catalog/catalog_view.h"
-#include "ddl/extensions/extension.h"
-#include "ddl/extensions/membership.h"
-#include "ddl/indexes/exclusion_operators.h"
 #include "ddl/objects/objects.h"
-#include "ddl/objects/operator_family.h"
-#include "executor/foreign_keys/exclusion.h"
-#include "executor/triggers/row_triggers.h"
 #include "features/catalog_functions/built_in_objects.h"
+#include "features/support/definitions.h"
 #include "planner/bind/settings_update.h"
 #include "planner/bind/stored/stored_trees.h"
-#include "planner/deparse/catalog_names.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "session/state/stored_text.h"
 #include "types/array/array.h"
-#include "types/type_info.h"
-#include "types/user_defined/class_calls.h"
-#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
-
-std::string quoted(CatalogView& session, std::string_view name) {
-    return quoted_name(name, session.format().quotes_all_names);
-}
-
-std::string column_list(CatalogView& session, const RelationDescriptor& table,
-                        const std::vector<std::int16_t>& numbers) {
-    std::string text;
-    for (std::int16_t number : numbers)
-        text += (text.empty() ? "" : ", ") + quoted(session, table.column(number).name);
-    return text;
-}
-
-Result<std::string> index_column_text(CatalogView& session, const RelationDescriptor& table,
-                                      const IndexColumn& column, bool pretty) {
-    if (column.number != 0) return quoted(session, table.column(column.number).name);
-    std::string text = TRY(shown_expression(session, column.expression, &table, pretty));
-    // A function call stands alone in an index; anything else needs parentheses.
-    bool call = text.ends_with(')') && !text.starts_with('(');
-    return call ? text : "(" + text + ")";
-}
-
-std::string operator_class_text(CatalogView& session, const IndexColumn& column, bool has_options) {
-    const Catalog& catalog = session.catalog();
-    if (const auto own = operator_class_by_oid(column.user_class, catalog)) {
-        if (std::ranges::count(session.search_path(), own->schema) > 0)
-            return quoted(session, own->name);
-        return quoted(session, catalog.schema(own->schema)->name) + "." +
-               quoted(session, own->name);
-    }
-    const ExtensionDescriptor* extension = nullptr;
-    for (const OperatorClass* each : extension_operator_classes())
-        if ((!each->is_default || has_options) && each->name == column.operator_class)
-            extension = find_extension(each->extension, session);
-    const SchemaDescriptor* schema = extension ? catalog.schema(extension->schema) : nullptr;
-    if (!schema || std::ranges::count(session.search_path(), schema->oid) > 0)
-        return quoted_name(column.operator_class);
-    return quoted(session, schema->name) + "." + column.operator_class;
-}
-
-std::string index_column_options(CatalogView& session, const IndexColumn& column,
-                                 const std::vector<std::string>& class_options = {}) {
-    std::string text = column.collation.empty()
-                           ? ""
-                           : " COLLATE " + shown_names(session).collation(column.collation);
-    const auto chosen = operator_class_by_oid(column.user_class, session.catalog());
-    const bool is_implied =
-        chosen && chosen->is_default && chosen->type == base_type(column.type).oid;
-    if (chosen ? !is_implied || !class_options.empty() : !column.operator_class.empty()) {
-        text += " " + operator_class_text(session, column, !class_options.empty());
-        if (!class_options.empty()) text += " (" + option_list(class_options) + ")";
-    }
-    if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
-    return text + (column.nulls_first ? " NULLS FIRST" : "");
-}
-
-std::string index_column_options(CatalogView& session, const IndexDescriptor& index,
-                                 std::size_t position) {
-    IndexColumn column = index.columns[position];
-    const auto options = options_with_prefix(index.options, class_option_prefix(position));
-    // Options follow the name of the class, even of the default class.
-    if (const OperatorClass* added =
-            options.empty() ? nullptr : find_extension_class(column, index.method))
-        column.operator_class = added->name;
-    // Otherwise a restore would choose the user-defined default class of the type.
-    const TypeInfo& type = type_info(base_type(column.type).oid);
-    for (const auto& [oid, each] : session.catalog().objects<OperatorClassDescriptor>())
-        if ((index.method == "btree" || index.method == "hash") && column.operator_class.empty() &&
-            !column.user_class && each->is_default && each->type == type.oid &&
-            each->method == index.method)
-            column.operator_class = default_class_name(column.type);
-    return index_column_options(session, column, options);
-}
-
-std::string index_with_clause(const IndexDescriptor& index) {
-    const std::vector<std::string> options = options_with_prefix(index.options, "");
-    return options.empty() ? "" : " WITH (" + option_list(options) + ")";
-}
 
 Result<Value> get_index_definition(CatalogView& session, const std::vector<Value>& arguments) {
     Catalog::IndexLocation place = session.catalog().listed_index(oid_at(arguments, 0));
@@ -122,7 +28,7 @@ Result<Value> get_index_definition(CatalogView& session, const std::vector<Value
     if (number < 0 || at >= keys + place.index->included.size()) return Value::text("");
     if (at >= keys)
         return Value::text(
-            quoted(session, place.table->column(place.index->included[at - keys]).name));
+            shown_name(session, place.table->column(place.index->included[at - keys]).name));
     return Value::text(
         TRY(index_column_text(session, *place.table, place.index->columns[at], pretty)));
 }
@@ -226,7 +132,8 @@ Result<Value> get_serial_sequence(CatalogView& session, const std::vector<Value>
             sequence->owner_column != column->number)
             continue;
         const SchemaDescriptor* schema = session.catalog().schema(relation->schema);
-        return Value::text(quoted(session, schema->name) + "." + quoted(session, relation->name));
+        return Value::text(shown_name(session, schema->name) + "." +
+                           shown_name(session, relation->name));
     }
     return no_text();
 }
@@ -271,7 +178,7 @@ Result<Value> get_statistics_columns(CatalogView& session, const std::vector<Val
         session.catalog().objects<StatisticsDescriptor>().find(oid_at(arguments, 0));
     if (!object) return no_text();
     const RelationPtr table = session.catalog().relation(object->table);
-    std::string text = column_list(session, *table, object->columns);
+    std::string text = shown_columns(session, *table, object->columns);
     for (const StoredTree& tree : object->expressions) {
         const std::string sql = TRY(shown_expression(session, tree, table.get(), true));
         const std::string strict = TRY(shown_expression(session, tree, table.get()));
@@ -294,8 +201,8 @@ Result<Value> get_statistics_definition(CatalogView& session, const std::vector<
     const Value columns = TRY(get_statistics_columns(session, arguments));
     return Value::text(
         fmt::format("CREATE STATISTICS {}.{}{} ON {} FROM {}",
-                    quoted(session, session.catalog().schema(object->schema)->name),
-                    quoted(session, object->name),
+                    shown_name(session, session.catalog().schema(object->schema)->name),
+                    shown_name(session, object->name),
                     kinds.empty() ? "" : fmt::format(" ({})", fmt::join(kinds, ", ")),
                     columns.as<std::string_view>(), shown_names(session).relation(object->table)));
 }
@@ -332,191 +239,6 @@ constexpr FunctionSpec kDefinitionFunctions[] = {
 };
 
 }  // namespace
-
-std::string option_list(const std::vector<std::string>& options) {
-    std::string text;
-    for (const std::string& option : options) {
-        const std::size_t equals = option.find('=');
-        const std::string name = option.substr(0, equals), value = option.substr(equals + 1);
-        text += (text.empty() ? "" : ", ") + name + "=";
-        if (quoted_name(value) == value)
-            text += value;
-        else
-            quote_literal(value, text);
-    }
-    return text;
-}
-
-Result<std::string> rule_definition(CatalogView& session, const RelationDescriptor& table,
-                                    const RuleDescriptor& rule, bool pretty) {
-    const CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
-                             session.format().quotes_all_names};
-    std::string text = fmt::format("CREATE RULE {} AS\n    ON {} TO {}", quoted(session, rule.name),
-                                   operation_name(rule.event), names.relation(table.oid));
-    if (rule.condition)
-        text += "\n   WHERE " + TRY(shown_expression(session, rule.condition, &table, pretty));
-    text += rule.instead ? " DO INSTEAD " : " DO ";
-    if (rule.actions.empty()) return text + "NOTHING;";
-    if (rule.actions.size() == 1) {
-        const std::string action =
-            TRY(shown_expression(session, rule.actions.front(), &table, pretty));
-        if (action.starts_with('\n')) text.pop_back();
-        return text + action + ";";
-    }
-    text += '(';
-    for (const StoredTree& action : rule.actions)
-        text += TRY(shown_expression(session, action, &table, pretty)) + ";\n";
-    return text + ");";
-}
-
-Result<std::string> partition_key_definition(CatalogView& session,
-                                             const RelationDescriptor& table) {
-    std::string columns;
-    const char strategy = table.partition_key->strategy;
-    for (IndexColumn column : table.partition_key->columns) {
-        const Oid by_default = default_class_of(
-            column.type.oid, strategy == 'h' ? ClassMethod::kHash : ClassMethod::kBtree);
-        if (column.user_class == by_default)
-            column.user_class = kInvalidOid;
-        else if (!column.user_class && column.operator_class.empty())
-            column.operator_class = default_class_name(column.type);
-        columns += (columns.empty() ? "" : ", ") +
-                   TRY(index_column_text(session, table, column, false)) +
-                   index_column_options(session, column);
-    }
-    return fmt::format("{} ({})",
-                       strategy == 'l'   ? "LIST"
-                       : strategy == 'r' ? "RANGE"
-                                         : "HASH",
-                       columns);
-}
-
-Result<std::string> index_definition(CatalogView& session, const RelationDescriptor& table,
-                                     const IndexDescriptor& index, bool pretty) {
-    CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
-                       session.format().quotes_all_names};
-    const ConstraintDescriptor* constraint = table.constraint_of(index);
-    const bool unique = constraint ? constraint->kind != 'x' : index.unique;
-    std::string text = unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ";
-    text += quoted(session, index.name) + (table.partition_key ? " ON ONLY " : " ON ") +
-            names.relation(table.oid) + " USING " +
-            quoted_name(declared_method(index, session.catalog())) + " (";
-    for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
-                index_column_options(session, index, i);
-    }
-    text += ")";
-    if (!index.included.empty())
-        text += " INCLUDE (" + column_list(session, table, index.included) + ")";
-    if (index.nulls_not_distinct) text += " NULLS NOT DISTINCT";
-    text += index_with_clause(index);
-    if (index.predicate)
-        text += " WHERE " + TRY(shown_expression(session, index.predicate, &table, pretty));
-    return text;
-}
-
-namespace {
-
-std::string_view action_name(char action) {
-    switch (action) {
-        case 'r':
-            return "RESTRICT";
-        case 'c':
-            return "CASCADE";
-        case 'n':
-            return "SET NULL";
-        case 'd':
-            return "SET DEFAULT";
-        default:
-            return "NO ACTION";
-    }
-}
-
-std::string foreign_key_definition(CatalogView& session, const RelationDescriptor& table,
-                                   const ConstraintDescriptor& constraint) {
-    RelationPtr referenced = session.catalog().relation(constraint.referenced_table);
-    if (!referenced) return {};
-    // psql prints what the search path needs, pg_dump sets an empty one.
-    CatalogNames names = shown_names(session);
-    const auto key = [&](const RelationDescriptor& of, const std::vector<std::int16_t>& columns) {
-        if (!constraint.has_period) return column_list(session, of, columns);
-        return column_list(session, of, std::vector(columns.begin(), columns.end() - 1)) +
-               ", PERIOD " + column_list(session, of, std::vector{columns.back()});
-    };
-    std::string text = fmt::format("FOREIGN KEY ({}) REFERENCES {}({})",
-                                   key(table, constraint.columns), names.relation(referenced->oid),
-                                   key(*referenced, constraint.referenced_columns));
-    if (constraint.match_type == 'f') text += " MATCH FULL";
-    if (constraint.on_update != 'a')
-        text += fmt::format(" ON UPDATE {}", action_name(constraint.on_update));
-    if (constraint.on_delete != 'a')
-        text += fmt::format(" ON DELETE {}", action_name(constraint.on_delete));
-    if (!constraint.set_columns.empty())
-        text += " (" + column_list(session, table, constraint.set_columns) + ")";
-    return text;
-}
-
-Result<std::string> exclusion_operator_text(CatalogView& session, const std::string& name,
-                                            const IndexDescriptor& index, std::size_t position) {
-    if (name.starts_with(kClassStrategy)) {
-        const OperatorSpec& op =
-            *TRY(strategy_operator(name, index.columns[position], session.catalog()));
-        const std::string shown = shown_names(session).operator_name(op);
-        return shown == op.name ? shown : "OPERATOR(" + shown + ")";
-    }
-    const OperatorSpec* added =
-        extension_operator_of(name, index.columns[position], index.method, session);
-    const std::string shown = added ? shown_names(session).operator_name(*added) : name;
-    return shown == name ? name : "OPERATOR(" + shown + ")";
-}
-
-Result<std::string> exclusion_definition(CatalogView& session, const RelationDescriptor& table,
-                                         const IndexDescriptor& index, bool pretty) {
-    const std::vector<std::string>& operators = table.constraint_of(index)->operators;
-    std::string text =
-        "EXCLUDE USING " + quoted_name(declared_method(index, session.catalog())) + " (";
-    for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
-                index_column_options(session, index, i) + " WITH ";
-        text +=
-            TRY(exclusion_operator_text(session, operators.empty() ? "=" : operators[i], index, i));
-    }
-    text += ")";
-    if (!index.included.empty())
-        text += " INCLUDE (" + column_list(session, table, index.included) + ")";
-    text += index_with_clause(index);
-    if (index.predicate)
-        text += " WHERE (" + TRY(shown_expression(session, index.predicate, &table, pretty)) + ")";
-    return text;
-}
-
-}  // namespace
-
-Result<std::string> constraint_definition(CatalogView& session, const RelationDescriptor& table,
-                                          const ConstraintDescriptor& constraint, bool pretty) {
-    std::string text;
-    if (constraint.kind == 'f') {
-        text = foreign_key_definition(session, table, constraint);
-    } else if (constraint.kind == 'c') {
-        text = "CHECK (" + TRY(shown_expression(session, constraint.check, &table, pretty)) + ")";
-        if (constraint.no_inherit) text += " NO INHERIT";
-    } else if (constraint.kind == 'x') {
-        text =
-            TRY(exclusion_definition(session, table, *table.find_index(constraint.index), pretty));
-    } else {
-        const IndexDescriptor* index = table.find_index(constraint.index);
-        text = constraint.kind == 'p' ? "PRIMARY KEY" : "UNIQUE";
-        if (index && index->nulls_not_distinct) text += " NULLS NOT DISTINCT";
-        text += " (" + column_list(session, table, constraint.columns) +
-                (constraint.has_period ? " WITHOUT OVERLAPS)" : ")");
-        if (index && !index->included.empty())
-            text += " INCLUDE (" + column_list(session, table, index->included) + ")";
-    }
-    if (constraint.deferrable) text += " DEFERRABLE";
-    if (constraint.deferred) text += " INITIALLY DEFERRED";
-    if (constraint.not_enforced) return text + " NOT ENFORCED";
-    return constraint.validated ? text : text + " NOT VALID";
-}
 
 std::span<const FunctionSpec> definition_functions() {
     return kDefinitionFunctions;

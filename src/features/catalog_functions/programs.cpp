@@ -1,10 +1,9 @@
-#include "features/catalog_functions/programs.h"
-
 #include "catalog/foreign_key_triggers.h"
 #include "catalog/internal_aggregates.h"
 #include "catalog/languages.h"
 #include "catalog/library_symbols.h"
 #include "features/catalog_functions/built_in_objects.h"
+#include "features/support/definitions.h"
 #include "functions/text/text_functions.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
@@ -225,54 +224,6 @@ constexpr FunctionSpec kProgramFunctions[] = {
 };
 
 }  // namespace
-
-Result<std::string> trigger_definition(CatalogView& session, const RelationDescriptor& table,
-                                       const TriggerDescriptor& trigger, bool pretty) {
-    const Catalog& catalog = session.catalog();
-    std::string text = trigger.constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ";
-    text += quoted_name(trigger.name);
-    text += trigger.timing == 'b' ? " BEFORE" : trigger.timing == 'a' ? " AFTER" : " INSTEAD OF";
-    std::string_view separator = " ";
-    for (const auto& [event, word] : {std::pair(TriggerDescriptor::kInsert, "INSERT"),
-                                      std::pair(TriggerDescriptor::kDelete, "DELETE"),
-                                      std::pair(TriggerDescriptor::kUpdate, "UPDATE"),
-                                      std::pair(TriggerDescriptor::kTruncate, "TRUNCATE")}) {
-        if (!(trigger.events & event)) continue;
-        text.append(separator).append(word);
-        separator = " OR ";
-        if (event != TriggerDescriptor::kUpdate) continue;
-        for (std::size_t i = 0; i < trigger.columns.size(); ++i)
-            text += (i ? ", " : " OF ") + quoted_name(table.column(trigger.columns[i]).name);
-    }
-    const CatalogNames names{catalog, pretty ? session.search_path() : std::vector<Oid>{}};
-    text += " ON " + names.relation(table.oid);
-    if (trigger.constraint) {
-        if (trigger.referenced_table) text += " FROM " + names.relation(trigger.referenced_table);
-        text += trigger.deferrable ? " DEFERRABLE" : " NOT DEFERRABLE";
-        text += trigger.deferred ? " INITIALLY DEFERRED" : " INITIALLY IMMEDIATE";
-    }
-    if (!trigger.old_table.empty() || !trigger.new_table.empty()) {
-        text += " REFERENCING";
-        if (!trigger.old_table.empty()) text += " OLD TABLE AS " + quoted_name(trigger.old_table);
-        if (!trigger.new_table.empty()) text += " NEW TABLE AS " + quoted_name(trigger.new_table);
-    }
-    text += trigger.each_row ? " FOR EACH ROW" : " FOR EACH STATEMENT";
-    if (trigger.when)
-        text += " WHEN (" + TRY(shown_expression(session, trigger.when, &table, pretty)) + ")";
-    const RoutinePtr routine = catalog.routines().find(trigger.function);
-    text += " EXECUTE FUNCTION ";
-    if (const ScalarFunction* built_in = routine ? nullptr : catalog.function(trigger.function);
-        built_in && !built_in->signature.schema.empty())
-        text += quoted_name(built_in->signature.schema) + ".";
-    text += (routine ? shown_routine(session, routine->descriptor)
-                     : quoted_name(function_name(trigger.function))) +
-            "(";
-    for (std::size_t i = 0; i < trigger.arguments.size(); ++i) {
-        if (i) text += ", ";
-        quote_literal(trigger.arguments[i], text);
-    }
-    return text + ")";
-}
 
 std::span<const FunctionSpec> routine_definition_functions() {
     return kProgramFunctions;

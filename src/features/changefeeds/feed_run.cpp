@@ -2,8 +2,8 @@
 
 #include "ddl/alter_table/table_rewrite.h"
 #include "features/changefeeds/feed_access.h"
-#include "replication/feeds/feed_refresh.h"
 #include "features/support/stream_jobs.h"
+#include "replication/feeds/feed_refresh.h"
 #include "session/state/session_context.h"
 #include "storage/encoding/stored_fields.h"
 

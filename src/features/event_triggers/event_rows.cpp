@@ -1,8 +1,8 @@
 #include "features/event_triggers/event_rows.h"
 
 #include "ddl/command_tag.h"
-#include "ddl/objects/object_kind.h"
 #include "ddl/objects/addresses.h"
+#include "ddl/objects/object_kind.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/all.h"
 #include "session/session_function.h"

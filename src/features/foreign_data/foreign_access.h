@@ -6,7 +6,6 @@
 // The parts of dblink, postgres_fdw and file_fdw that need the session.
 namespace aerolith {
 
-class StatementContext;
 struct CopyOptions;
 struct RemoteLinks;
 
@@ -14,8 +13,6 @@ struct RemoteLinks;
 ForeignOptions split_foreign_options(const std::vector<std::string>& stored);
 /// Returns the options of a server and of its user mapping for `role` or PUBLIC. Fails with 42704 without a mapping.
 Result<ForeignOptions> mapped_server_options(Oid server, Oid role, const Catalog& catalog);
-/// Fails with 42501 if `options` name files of the server that the current role may not make libpq read.
-Status check_connection_files(const ForeignOptions& options, StatementContext& session);
 /// Converts the options of a table of file_fdw, and validates them as COPY does.
 Result<CopyOptions> file_copy_options(const ForeignOptions& options);
 

@@ -1,6 +1,4 @@
 // The options of the built-in foreign-data wrappers, and their validator functions.
-#include <filesystem>
-
 #include "common/name_list.h"
 #include "copy/copy_options.h"
 #include "ddl/access/authorize.h"
@@ -137,23 +135,6 @@ Result<Value> call_fdw_handler() {
 }
 
 }  // namespace
-
-Status check_connection_files(const ForeignOptions& options, StatementContext& session) {
-    if (authority_of(session).acts_as(session.current_role(), kReadServerFilesRole)) return {};
-    for (const auto& [name, value] : options) {
-        const bool holds_credentials =
-            name == "passfile" || name == "service" || name == "sslcert" || name == "sslkey";
-        // Any role may verify the other server, but libpq might never finish reading a device or pipe.
-        std::error_code ignored;
-        const bool is_special = (name == "sslrootcert" || name == "sslcrl") &&
-                                std::filesystem::is_other(value, ignored);
-        if (holds_credentials || is_special)
-            return error(SqlState::kInsufficientPrivilege,
-                         "permission denied to set connection option \"{}\"", name)
-                .detail("Only roles with privileges of pg_read_server_files may use this file.");
-    }
-    return {};
-}
 
 ForeignOptions split_foreign_options(const std::vector<std::string>& stored) {
     ForeignOptions options;

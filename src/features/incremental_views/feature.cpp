@@ -4,11 +4,11 @@
 #include "catalog/catalog.h"
 #include "catalog/incremental_view.h"
 #include "features/incremental_views/view_job.h"
+#include "features/support/stream_jobs.h"
 #include "jobs/durable_job.h"
 #include "session/feature.h"
 #include "session/instance.h"
 #include "session/instance_parts.h"
-#include "features/support/stream_jobs.h"
 #include "session/node_hooks.h"
 
 namespace aerolith {

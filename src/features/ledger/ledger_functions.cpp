@@ -1,7 +1,7 @@
 #include "ddl/access/authorize.h"
-#include "features/support/ledger_access.h"
 #include "features/ledger/ledger_erasure.h"
 #include "features/ledger/ledger_signing.h"
+#include "features/support/ledger_access.h"
 #include "replication/ledger/audit_index.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "runtime/failpoint.h"

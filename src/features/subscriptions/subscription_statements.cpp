@@ -3,7 +3,6 @@
 #include "ddl/command_tag.h"
 #include "ddl/subscriptions/dumped_options.h"
 #include "ddl/subscriptions/subscription_objects.h"
-#include "features/foreign_data/foreign_access.h"
 #include "features/subscriptions/publisher.h"
 #include "features/subscriptions/subscription_options.h"
 #include "features/subscriptions/worker_session.h"

@@ -4,10 +4,12 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <thread>
 
 #include "common/unmetered.h"
-#include "ddl/catalog/catalog_view.h"
+#include "ddl/access/authorize.h"
+#include "ddl/statement_context.h"
 #include "extensions/support/definitions.h"
 #include "features/support/newer_connection_options.h"
 #include "runtime/blocking.h"
@@ -380,6 +382,23 @@ const std::vector<std::string>& connection_parameters() {
         return new std::vector<std::string>(std::move(all));
     }();
     return *names;
+}
+
+Status check_connection_files(const ForeignOptions& options, StatementContext& session) {
+    if (authority_of(session).acts_as(session.current_role(), kReadServerFilesRole)) return {};
+    for (const auto& [name, value] : options) {
+        const bool holds_credentials =
+            name == "passfile" || name == "service" || name == "sslcert" || name == "sslkey";
+        // Any role may verify the other server, but libpq might never finish reading a device or pipe.
+        std::error_code ignored;
+        const bool is_special = (name == "sslrootcert" || name == "sslcrl") &&
+                                std::filesystem::is_other(value, ignored);
+        if (holds_credentials || is_special)
+            return error(SqlState::kInsufficientPrivilege,
+                         "permission denied to set connection option \"{}\"", name)
+                .detail("Only roles with privileges of pg_read_server_files may use this file.");
+    }
+    return {};
 }
 
 }  // namespace aerolith

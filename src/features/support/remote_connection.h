@@ -11,6 +11,7 @@ struct pg_conn;
 namespace aerolith {
 
 class CatalogView;
+class StatementContext;
 
 /// Options by name: libpq's connection parameters, or the options of foreign objects.
 using ForeignOptions = std::map<std::string, std::string, std::less<>>;
@@ -95,6 +96,8 @@ class RemoteConnection {
 
 /// Parses a connection string or URI. Fails with 08001.
 Result<ForeignOptions> parse_connection_string(const std::string& text);
+/// Fails with 42501 if `options` name files of the server that the current role may not make libpq read.
+Status check_connection_files(const ForeignOptions& options, StatementContext& session);
 /// Returns the names of libpq's connection parameters that users may set.
 const std::vector<std::string>& connection_parameters();
 

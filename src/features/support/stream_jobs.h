@@ -16,7 +16,7 @@ inline constexpr std::size_t kMaxStreamJobs = 100;
 
 /// Returns the definition of the slot of the job with this number.
 SlotDefinition job_slot(std::uint64_t job, Oid database);
-/// Drops a job's slot even if the session has been cancelled. After a failure, UnusedSlots drops it.
+/// Drops a job's slot even if the session has been cancelled. After a failure, the feature slot_cleanup drops it.
 /// REQUIRES: the session has released the slot.
 void drop_job_slot(std::uint64_t job, SessionContext& session);
 /// Returns a reader of the transactions after `position`, even if this node has not applied that timestamp yet.

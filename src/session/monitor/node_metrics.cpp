@@ -119,21 +119,6 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
              "Space that is reserved for DROP, TRUNCATE, VACUUM and a restart on a full disk.");
 }
 
-void add_replication_slots(ChangeStream& stream, MetricList& list) {
-    const Result<std::vector<SlotStatus>> slots = stream.local_slots();
-    if (!slots.ok()) return;
-    for (const SlotStatus& slot : *slots) {
-        const std::string label = "slot " + slot.state.definition.name;
-        list.add("slot_retained_bytes", static_cast<std::uint64_t>(slot.retained_bytes), "B",
-                 "Size of the changes that a replication slot retains on this node.", label);
-        list.add("slot_lag", static_cast<std::uint64_t>(slot.lag_micros), "us",
-                 "Age of the oldest transaction that a replication slot retains on this node.",
-                 label);
-        list.add("slot_invalidated", slot.state.invalidated, "",
-                 "1 if a replication slot has exceeded max_slot_wal_keep_size.", label);
-    }
-}
-
 void add_health(const ClusterHealth& health, RaftNode leader, MetricList& list) {
     const GroupHealth& system = health.groups.front();
     list.add("leader", leader, "",
@@ -277,7 +262,6 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_fast_paths(list);
     list.count("spans_lost", spans().lost(), "",
                "Number of trace spans that were not delivered to the collector.");
-    add_replication_slots(*parts.changes, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",
                  "1 if this node has been removed from its cluster.");

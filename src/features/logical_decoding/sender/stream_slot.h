@@ -1,9 +1,9 @@
 #pragma once
 
 #include "features/logical_decoding/output/output_options.h"
+#include "monitoring/sender_status.h"
 #include "replication/stream/change_stream.h"
 #include "session/copy_both.h"
-#include "monitoring/sender_status.h"
 
 namespace aerolith {
 

@@ -8,6 +8,14 @@ namespace aerolith {
 
 class CatalogView;
 
+/// Returns a name, quoted as the session's settings require.
+std::string shown_name(CatalogView& session, std::string_view name);
+/// Returns the names of the columns with these `numbers`, separated by commas.
+std::string shown_columns(CatalogView& session, const RelationDescriptor& table,
+                          const std::vector<std::int16_t>& numbers);
+/// Returns the name or the expression of an index column, without its options.
+Result<std::string> index_column_text(CatalogView& session, const RelationDescriptor& table,
+                                      const IndexColumn& column, bool pretty);
 /// Returns the CREATE INDEX statement for `index`. `pretty` omits redundant parentheses and schema names.
 Result<std::string> index_definition(CatalogView& session, const RelationDescriptor& table,
                                      const IndexDescriptor& index, bool pretty);
@@ -20,6 +28,9 @@ Result<std::string> partition_key_definition(CatalogView& session, const Relatio
 /// Returns the CREATE RULE statement for `rule`, with a final semicolon.
 Result<std::string> rule_definition(CatalogView& session, const RelationDescriptor& table,
                                     const RuleDescriptor& rule, bool pretty);
+/// Returns the CREATE TRIGGER statement for `trigger`. `pretty` omits schemas that are in the search path.
+Result<std::string> trigger_definition(CatalogView& session, const RelationDescriptor& table,
+                                       const TriggerDescriptor& trigger, bool pretty);
 /// Formats "name=value" options as a list for WITH (...). Quotes values that are not plain identifiers.
 std::string option_list(const std::vector<std::string>& options);
 
