@@ -59,7 +59,8 @@ TlsContext::~TlsContext() {
 }
 
 Result<std::shared_ptr<TlsContext>> TlsContext::create(const std::string& certificate_file,
-                                                       const std::string& key_file) {
+                                                       const std::string& key_file,
+                                                       const std::string& key_pem) {
     SSL_CTX* context = SSL_CTX_new(TLS_method());
     ASSERT(context != nullptr);
     std::shared_ptr<TlsContext> loaded(new TlsContext(context));
@@ -73,7 +74,11 @@ Result<std::shared_ptr<TlsContext>> TlsContext::create(const std::string& certif
         return tls_error(
             fmt::format("could not load server certificate file \"{}\"", certificate_file));
     }
-    if (SSL_CTX_use_PrivateKey_file(context, key_file.c_str(), SSL_FILETYPE_PEM) != 1) {
+    const OpensslKey given(key_pem.empty() ? nullptr
+                                           : PEM_read_bio_PrivateKey(memory_of(key_pem).get(),
+                                                                     nullptr, nullptr, nullptr));
+    if ((given ? SSL_CTX_use_PrivateKey(context, given.get())
+               : SSL_CTX_use_PrivateKey_file(context, key_file.c_str(), SSL_FILETYPE_PEM)) != 1) {
         return tls_error(fmt::format("could not load private key file \"{}\"", key_file));
     }
     if (SSL_CTX_check_private_key(context) != 1) {
@@ -95,8 +100,9 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
 
 Result<std::shared_ptr<TlsContext>> TlsContext::load_mutual(const std::string& authority_file,
                                                             const std::string& certificate_file,
-                                                            const std::string& key_file) {
-    std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file));
+                                                            const std::string& key_file,
+                                                            const std::string& key_pem) {
+    std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file, key_pem));
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_3_VERSION);
     SSL_CTX_set_num_tickets(loaded->context_, 0);
     // Node connections are few and busy, and read until has_buffered_input() is false.

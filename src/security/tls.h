@@ -32,10 +32,11 @@ class TlsContext {
                                                     const std::string& key_file,
                                                     const std::string& authority_file = {});
     /// Creates a context for either side of a mutual TLS 1.3 connection. Both peers must present a certificate signed
-    /// by the CA in `authority_file`.
+    /// by the CA in `authority_file`. A `key_pem` is used in place of the content of `key_file`, which may be encrypted.
     static Result<std::shared_ptr<TlsContext>> load_mutual(const std::string& authority_file,
                                                            const std::string& certificate_file,
-                                                           const std::string& key_file);
+                                                           const std::string& key_file,
+                                                           const std::string& key_pem = {});
     ~TlsContext();
     TlsContext(const TlsContext&) = delete;
     TlsContext& operator=(const TlsContext&) = delete;
@@ -48,7 +49,8 @@ class TlsContext {
     friend class TlsSession;
     explicit TlsContext(SSL_CTX* context) : context_(context) {}
     static Result<std::shared_ptr<TlsContext>> create(const std::string& certificate_file,
-                                                      const std::string& key_file);
+                                                      const std::string& key_file,
+                                                      const std::string& key_pem = {});
 
     SSL_CTX* context_;
     std::string channel_binding_;

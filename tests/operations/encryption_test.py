@@ -50,7 +50,8 @@ def check_encrypted(node):
     node.wait_for("SELECT state, old_keys, files - files_done, error FROM aerolith.encryption", [("encrypted", 0, 0, None)])
     header = MAGIC + struct.pack("<Q", node.value("SELECT data_key FROM aerolith.encryption"))
     for path, data in files(node.data).items():
-        if path.parts[0] in ("AEROLITH", "cluster", "keyring") or path.suffix == ".conf" or not data[:4096].strip(b"\0"):
+        is_public = path.parts[0] in ("AEROLITH", "cluster", "keyring") or path.suffix in (".conf", ".crt")
+        if (is_public and path.name != "node.key") or not data[:4096].strip(b"\0"):
             continue
         assert data.startswith(header), f"{path} lacks the newest key"
         sample = data[4096:65536].replace(b"\0", b"")
@@ -257,8 +258,13 @@ def test_cluster_with_snapshot_transfer_and_recovery():
     follower = next(node for node in cluster.nodes if node is not leader)
     follower.sql(set_master_key(secret_file("follower")))
     follower.kill()
+    for name in "node.key", "node.crt":
+        (follower.data / "cluster" / name).unlink()
+    run(BINARY, "cert", "node", "--ca", cluster.authority, "--node", cluster.nodes.index(follower) + 1,
+        "--out", follower.data / "cluster")
     (follower.data / "store.unsound").touch()  # The node discards its rows and requests a snapshot.
     follower.start()
+    assert (follower.data / "cluster/node.key").read_bytes().startswith(MAGIC)
     for node in cluster.nodes:
         node.wait_for(CONTENT, content)
         node.sql("SELECT aerolith.rotate_data_key()")
@@ -276,6 +282,19 @@ def test_cluster_with_snapshot_transfer_and_recovery():
     equal(recovered.sql("SELECT aerolith.rotate_data_key()", CONTENT), content)
     check_encrypted(recovered)
     assert files(follower.data) == before
+
+
+def test_signing_keys():
+    node = Node("--master-key", secret_file("signing"))
+    node.sql("CREATE TABLE t (v int) WITH (ledger = 'updatable')")
+    for _ in range(2):
+        node.sql("INSERT INTO t VALUES (1)", "SELECT aerolith.ledger_checkpoint()")
+        assert (node.data / "ledger/node.key").read_bytes().startswith(MAGIC)
+        node.sql("SELECT aerolith.rotate_data_key()")
+        check_encrypted(node)
+        node.kill()
+        node.start()
+    node.kill()
 
 
 def test_commit_groups_slots_and_ledgers():

@@ -28,6 +28,7 @@ struct PeerNetworkOptions {
     std::string authority_file;
     std::string certificate_file;
     std::string key_file;
+    std::string key_pem;  ///< the decrypted content of `key_file`; if empty, the file is read
     /// How long the I/O thread busy-polls before sleeping. Polling saves about 10 us per round trip on idle cores, but
     /// on busy cores a sleeping thread is scheduled sooner than one that yields.
     std::chrono::microseconds poll{0};

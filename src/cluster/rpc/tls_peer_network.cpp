@@ -43,7 +43,7 @@ void TlsPeerNetwork::set_peers(const AddressBook& peers) {
 Status TlsPeerNetwork::start() {
     const PeerNetworkOptions& options = shared_.options;
     shared_.tls = TRY(TlsContext::load_mutual(options.authority_file, options.certificate_file,
-                                              options.key_file));
+                                              options.key_file, options.key_pem));
     TRY(listen());
     std::unique_lock lock(links_mutex_);
     started_ = true;

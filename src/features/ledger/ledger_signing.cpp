@@ -9,6 +9,7 @@
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
 #include "storage/encoding/fields.h"
+#include "storage/encryption/key_manager.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_placement.h"
 #include "txn/transaction_manager.h"
@@ -108,8 +109,9 @@ Result<std::string> check_and_sign_ledger(std::string_view request, Instance::Pa
     const auto transaction = transactions.begin(*session, {.read_only = true});
     LedgerStore ledger(*transaction, {transactions.visible()}, database, never);
     TRY(check_against_entries(next, ledger, *node.storage));
-    if (!node.storage->cluster()) TRY(ensure_ledger_key(ledger_key_directory(node)));
-    return next.sign(ledger_key_directory(node));
+    Disk& disk = node.storage->encryption().disk();
+    if (!node.storage->cluster()) TRY(ensure_ledger_key(disk, ledger_key_directory(node)));
+    return next.sign(disk, ledger_key_directory(node));
 }
 
 /// Returns the verified signature line of a voter.

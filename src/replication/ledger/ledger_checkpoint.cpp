@@ -58,10 +58,10 @@ std::string LedgerCheckpoint::line() const {
                        tree.size, base64_encode(bytes_of(tree.root)), time, quorum);
 }
 
-Result<std::string> LedgerCheckpoint::sign(const std::string& directory) const {
-    const std::string key = TRY(system_disk().read_file(directory + "/node.key"));
+Result<std::string> LedgerCheckpoint::sign(Disk& disk, const std::string& directory) const {
+    const std::string key = TRY(disk.read_file(directory + "/node.key"));
     const Ed25519Signature signature = TRY(SigningKey::from_pem(key)).sign(line());
-    std::string certificate = TRY(system_disk().read_file(directory + "/node.crt"));
+    std::string certificate = TRY(disk.read_file(directory + "/node.crt"));
     const std::size_t begin = certificate.find(kPemBegin), end = certificate.find(kPemEnd, begin);
     if (end == certificate.npos) return ledger_invalid("node.crt is not a PEM certificate");
     certificate.erase(end).erase(0, begin + kPemBegin.size());
@@ -89,19 +89,16 @@ Result<std::uint64_t> LedgerCheckpoint::signer_of(std::string_view signature_lin
     return signer.node;
 }
 
-Status ensure_ledger_key(const std::string& directory) {
+Status ensure_ledger_key(Disk& disk, const std::string& directory) {
     constexpr int kDays = 3650;
     static std::mutex creation;
     const std::lock_guard lock(creation);
-    Disk& disk = system_disk();
     if (TRY(disk.exists(directory + "/ca.crt"))) return {};
     TRY(disk.create_directories(directory));
-    const std::string files[] = {directory + "/node.crt", directory + "/node.key"};
-    for (const std::string& file : files)
-        if (TRY(disk.exists(file))) TRY(disk.remove(file));  // left by a crash
     const CertificatePair authority = TRY(make_cluster_authority("standalone", kDays));
     const CertificatePair node = TRY(make_node_certificate(authority, 1, kDays));
-    TRY(write_certificate(node, files[0], files[1]));
+    TRY(disk.replace_file(directory + "/node.key", node.key_pem));
+    TRY(disk.replace_file(directory + "/node.crt", node.certificate_pem));
     TRY(disk.replace_file(directory + "/ca.crt", authority.certificate_pem));
     return disk.sync_directory(directory + "/..");
 }

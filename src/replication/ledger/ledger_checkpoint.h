@@ -6,6 +6,8 @@
 // XX001.
 namespace aerolith {
 
+class Disk;
+
 /// The statement that the nodes sign.
 struct LedgerCheckpoint {
     Digest ledger{};  ///< the first leaf hash, which identifies the ledger
@@ -18,14 +20,14 @@ struct LedgerCheckpoint {
     std::string line() const;
 
     /// Returns a signature line, made with node.key and node.crt in `directory`.
-    Result<std::string> sign(const std::string& directory) const;
+    Result<std::string> sign(Disk& disk, const std::string& directory) const;
     /// Verifies a signature line against the CA certificate `authority`, and returns the ID of the signing node.
     Result<std::uint64_t> signer_of(std::string_view signature_line,
                                     const std::string& authority) const;
 };
 
 /// Creates ca.crt, node.crt and node.key for a standalone node in `directory`, unless they exist. Thread-safe.
-Status ensure_ledger_key(const std::string& directory);
+Status ensure_ledger_key(Disk& disk, const std::string& directory);
 
 /// Splits a line at each space.
 std::vector<std::string_view> ledger_words(std::string_view line);

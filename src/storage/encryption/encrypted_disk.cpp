@@ -8,7 +8,10 @@ namespace {
 
 /// The folders of a data directory that hold user data. A new kind of file must be stored in one of them.
 constexpr std::string_view kEncryptedFolders[] = {
-    "log/", "segments/", "spill/", "store/", "store.damaged/", "store.new/", "tmp/", "vectors/"};
+    "cluster/", "ledger/",        "log/",       "segments/", "spill/",
+    "store/",   "store.damaged/", "store.new/", "tmp/",      "vectors/"};
+/// The other files in the folders of these signing keys are public, and tools read them.
+constexpr std::string_view kPrivateKeys[] = {"cluster/node.key", "ledger/node.key"};
 constexpr std::string_view kCopySuffix = ".encrypting";
 
 std::string normal_path(const std::string& path) {
@@ -72,6 +75,9 @@ bool EncryptedDisk::covers(const std::string& path) const {
     name.erase(0, root_.size());
     // By default, the server's text log shares a folder with the write-ahead log.
     if (name.starts_with("log/")) return name.starts_with("log/segment-") || name == "log/spare";
+    for (const std::string_view key : kPrivateKeys)
+        if (name.starts_with(key.substr(0, key.find('/') + 1)))
+            return name == key || name == std::string(key) + ".new";
     return std::ranges::any_of(kEncryptedFolders,
                                [&](std::string_view folder) { return name.starts_with(folder); });
 }
@@ -185,6 +191,16 @@ Status EncryptedDisk::check_keys() {
     for (const std::string& path : paths)
         if (auto raw = raw_.open(path, OpenMode::kRead); raw.ok())
             TRY(FileImage::open(std::move(*raw), keys(), path));
+    return {};
+}
+
+Status EncryptedDisk::encrypt_private_keys() {
+    for (const std::string_view name : kPrivateKeys) {
+        const std::string path = root_ + std::string(name);
+        if (!TRY(raw_.exists(path))) continue;
+        const std::string key = TRY(read_file(path));
+        if (key == TRY(raw_.read_file(path))) TRY(replace_file(path, key));
+    }
     return {};
 }
 

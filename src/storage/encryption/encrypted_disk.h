@@ -26,7 +26,7 @@ class EncryptedDisk final : public Disk {
         return raw_.try_lock(path);
     }
 
-    /// Returns whether the file `path` is one that holds user data.
+    /// Returns whether the file `path` holds user data or a signing key.
     bool covers(const std::string& path) const;
     /// Like open(). REQUIRES: covers(path).
     Result<std::shared_ptr<SharedFile>> open_shared(const std::string& path, OpenMode mode);
@@ -48,6 +48,8 @@ class EncryptedDisk final : public Disk {
     std::uint64_t newest_key() const { return newest_key_; }
     /// Fails with XX001 if the log or the store was encrypted with an unknown key. Only reads.
     Status check_keys();
+    /// Encrypts the signing keys that a tool has written in plaintext. REQUIRES: encryption is on, and no file is open.
+    Status encrypt_private_keys();
     /// Removes the copies that a crash interrupted. REQUIRES: no file is open.
     Status remove_leftovers();
 

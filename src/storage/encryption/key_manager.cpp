@@ -62,6 +62,7 @@ Status KeyManager::open(const std::string& source) {
     for (const std::string& folder : {directory_, directory_ + "/log"})
         if (TRY(disk_.exists(folder))) TRY(disk_.sync_directory(folder));
     TRY(disk_.remove_leftovers());
+    TRY(disk_.encrypt_private_keys());
     const Keyring stored = TRY(Keyring::read(disk_, directory_));
     const Keyring& used = status_.keyring;
     return stored.source == used.source && stored.startup_source == used.startup_source

@@ -218,6 +218,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     TRY(read_cluster_version(store));
     signatures_ = TRY(read_signatures(runtime.disk));
     PeerNetworkOptions peers = network_options(options_, configuration_);
+    peers.key_pem = TRY(runtime.disk.read_file(peers.key_file));
     peers.identified = [this](RaftNode node, const TlsSubject& subject) {
         if (!subject.public_key) return;
         signatures_->learn(node, *subject.public_key, subject.certificate_pem);
