@@ -7,12 +7,14 @@
 
 namespace aerolith {
 
-/// PostgreSQL's predefined roles, with its OIDs, and pg_read_history (docs/operations/security.md).
+/// PostgreSQL's predefined roles, with its OIDs, and our pg_read_history and pg_create_ledger
+/// (docs/operations/security.md).
 inline constexpr Oid kMonitorRole = 3373, kReadAllSettingsRole = 3374, kReadAllStatsRole = 3375,
                      kStatScanTablesRole = 3377, kSignalBackendRole = 4200, kCheckpointRole = 4544,
                      kReadServerFilesRole = 4569, kWriteServerFilesRole = 4570,
                      kExecuteServerProgramRole = 4571, kDatabaseOwnerRole = 6171,
-                     kReadAllDataRole = 6181, kWriteAllDataRole = 6182, kReadHistoryRole = 15000;
+                     kReadAllDataRole = 6181, kWriteAllDataRole = 6182, kReadHistoryRole = 15000,
+                     kCreateLedgerRole = 15001;
 inline constexpr Oid kCreateSubscriptionRole = 6304;  // from PostgreSQL 16
 
 inline constexpr std::pair<Oid, std::string_view> kPredefinedRoles[] = {
@@ -29,6 +31,7 @@ inline constexpr std::pair<Oid, std::string_view> kPredefinedRoles[] = {
     {kReadAllDataRole, "pg_read_all_data"},
     {kWriteAllDataRole, "pg_write_all_data"},
     {kReadHistoryRole, "pg_read_history"},
+    {kCreateLedgerRole, "pg_create_ledger"},
 };
 
 }  // namespace aerolith

@@ -1,6 +1,8 @@
 #include "ddl/tables/ledger_tables.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/predefined_roles.h"
+#include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/tables/ledger_placement.h"
 #include "ddl/tables/ledger_retention.h"
@@ -134,11 +136,28 @@ class LedgerDefinitions {
         }
         // The options of a foreign table belong to its wrapper.
         if (table.server) return {};
-        if (const std::string_view mode = table.option("ledger"); !mode.empty())
+        if (const std::string_view mode = table.option("ledger"); !mode.empty()) {
+            if (!inherits_mode && !ledger_table_id(table)) TRY(check_may_create_ledger(table));
             return enable(table.oid, mode);
+        }
         if (inherits_mode || table.option(kLedgerRetainUntil).empty()) return {};
         return error(SqlState::kInvalidParameterValue, "option \"{}\" requires option \"ledger\"",
                      kLedgerRetainUntil);
+    }
+
+    /// A ledger table keeps the owner of the database from dropping it, even after the table is gone.
+    Status check_may_create_ledger(const RelationDescriptor& table) {
+        const AccessChecker authority = authority_of(context_);
+        const Oid role = context_.current_role();
+        if (authority.acts_as(role, kDatabaseOwnerRole) ||
+            authority.acts_as(role, kCreateLedgerRole))
+            return {};
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to make \"{}\" a ledger table", table.name)
+            .detail(
+                "Only the owner of the database and members of pg_create_ledger may create ledger "
+                "tables.")
+            .hint("Ask a superuser to run GRANT pg_create_ledger TO the role.");
     }
 
     /// Makes a table and its descendants ledger tables, unless they already are.
