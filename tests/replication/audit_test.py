@@ -172,6 +172,20 @@ def test_classes_and_denials(node):
         equal(log.db.value("SELECT aerolith.ledger_erase_dropped(0, 2, 'DENIAL', '')"), 0)
 
 
+def test_denials_are_limited(node):
+    log = Audited(node, "flood", "log = 'role'")
+    node.sql("CREATE ROLE flooder LOGIN", "ALTER SYSTEM SET aerolith.failed_login_window = '1d'", "SELECT pg_reload_conf()")
+    node.wait_for("SHOW aerolith.failed_login_window", "1d")
+    log.new_records()
+    for first in 0, 100:
+        log.run(" | ".join(f"!DELETE FROM t WHERE id = {first + i}" for i in range(100)), "flooder")
+    details = log.new_records("detail")
+    equal((len(details), details[-1]), (101, "more than 100 denials; further ones in this window are not audited"))
+    log.check("!DELETE FROM t", "DENIAL DELETE public.t", user="guest")
+    node.sql("ALTER SYSTEM RESET aerolith.failed_login_window", "SELECT pg_reload_conf()")
+    node.wait_for("SHOW aerolith.failed_login_window", "1min")
+
+
 def test_secrets(node):
     log = Audited(node, "hidden", "log = 'all'")
     log.run(" | ".join((

@@ -56,6 +56,7 @@ std::int64_t NodeAudit::expire_failures() {
         now - node_.setting_files->integer("aerolith.failed_login_window") * 1'000'000'000;
     by_user_.expire(start);
     by_address_.expire(start);
+    denials_by_role_.expire(start);
     return now;
 }
 
@@ -101,6 +102,12 @@ void NodeAudit::on_rejected_login(const SessionOptions& asked, const Error& fail
         alert(asked,
               fmt::format("{} failed logins from {}; further ones in this window are not audited",
                           failures, asked.client_address));
+}
+
+std::int64_t NodeAudit::count_denial(const std::string& role) {
+    ++denials;
+    const std::lock_guard lock(mutex_);
+    return denials_by_role_.add(role, expire_failures());
 }
 
 void NodeAudit::alert(const SessionOptions& asked, std::string message) {
@@ -189,6 +196,9 @@ void NodeAudit::report_unwritten(const AuditRecord& record, std::string_view cau
 void NodeAudit::add_metrics(MetricList& list) {
     list.count("failed_logins", failed_logins, "",
                "Number of logins rejected for their credentials or privileges.");
+    list.count(
+        "audited_denials", denials, "",
+        "Number of denials in audited sessions, including those above the limit on records.");
     list.count("login_alerts", login_alerts, "",
                "Number of times that a user or an address reached its limit of failed logins.");
     list.count("unwritten_audit_records", unwritten_records, "",

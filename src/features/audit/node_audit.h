@@ -21,12 +21,15 @@ class NodeAudit final : public NodeHooks {
     /// node recorded last, also before a restart.
     Status record_settings();
 
+    /// Counts a denial, and returns the number of those of the login role in its current window.
+    std::int64_t count_denial(const std::string& role);
+
     /// Returns true if the node knows no leader, or its store has no disk space.
     bool is_unwritable() const;
     /// Writes a record to the server log because it could not be committed.
     void report_unwritten(const AuditRecord& record, std::string_view cause);
 
-    std::atomic<std::uint64_t> failed_logins{0}, login_alerts{0}, unwritten_records{0};
+    std::atomic<std::uint64_t> failed_logins{0}, login_alerts{0}, denials{0}, unwritten_records{0};
 
   private:
     void record_login(const SessionOptions& asked, AuditRecord record);
@@ -37,7 +40,7 @@ class NodeAudit final : public NodeHooks {
     Instance::Parts& node_;
     std::atomic<std::uint64_t> recorded_generation_{0};
     std::mutex mutex_;
-    FailureCounter by_user_, by_address_;
+    FailureCounter by_user_, by_address_, denials_by_role_;
 };
 
 }  // namespace aerolith

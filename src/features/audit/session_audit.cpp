@@ -227,9 +227,21 @@ void SessionAudit::write_denial(const Error& failure, AuditRecord about) {
         (about.object == kInvalidOid && last_denial_ == failure.message()))
         return;
     last_denial_ = failure.message();
+    // Records cannot be deleted, so a role without any privilege must not be able to fill the disk.
+    constexpr std::int64_t kMaxDenialsPerWindow = 100;
+    const std::string& user = session_.process().options.user;
+    const Result<CatalogPtr> known = catalog();
+    const RoleDescriptor* login = known.ok() ? (*known)->find_role(user) : nullptr;
+    const std::int64_t denials =
+        login && login->superuser ? 0 : session_.parts().feature<NodeAudit>().count_denial(user);
+    if (denials > kMaxDenialsPerWindow + 1) return;
     about.kind = AuditClass::kDenial;
     about.sqlstate = sqlstate_code(failure.state());
     if (has_built_in_message(failure)) about.detail = failure.message();
+    if (denials > kMaxDenialsPerWindow)
+        about.detail =
+            fmt::format("more than {} denials; further ones in this window are not audited",
+                        kMaxDenialsPerWindow);
     if (Status written = write({about}); !written.ok() && describe(about).ok())
         session_.parts().feature<NodeAudit>().report_unwritten(about, written.error().message());
 }
