@@ -31,6 +31,9 @@ def test_bad_requests(node, rest):
             ("GET books?order=id.up", 400, "PGRST100"), ("GET books?limit=x", 400, "PGRST100"),
             ("GET books?limit=-1", 416, "PGRST103"), ("GET books?id=eq.x", 400, "22P02"),
             ("GET books?select=to_json", 400, "42703"), ('GET books?select=id::"int) --"', 400, "42704"),
+            *((f"GET books?select={item}", 400, "42704") for item in (
+                "id::regclass", "id::REGROLE", "id::_regtype", "id::aclitem", "id::pg_authid", "id.max()::regproc",
+                "shops(id::regnamespace)")),
             ("GET books?covers.id=eq.1", 400, "PGRST108"), ("GET covers?select=shops(*)", 400, "PGRST200"),
             ("GET books?select=authors(id)", 300, "PGRST201"),
             ("GET books?select=shops(*)&shops=eq.1", 400, "PGRST120"),

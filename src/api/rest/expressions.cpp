@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/rest/text.h"
+#include "types/type_info.h"
 
 namespace aerolith::api::rest {
 namespace {
@@ -38,6 +39,25 @@ const schema::Function* find_computed_field(const schema::Table* table, std::str
             (!found || function->schema == table->schema))
             found = function;
     return found;
+}
+
+/// Returns whether the text form of a built-in type contains names from the catalog.
+bool reads_catalog(const TypeInfo& type) {
+    const std::string_view name = std::string_view(type.name).substr(type.name[0] == '_');
+    return name.starts_with("reg") || name == "aclitem";
+}
+
+bool is_cast_target(const std::string& name, const schema::Schema& profile) {
+    if (std::ranges::count(kKeywordTypes, std::string_view(name), &SqlText::text) > 0) return true;
+    if (const TypeInfo* type = find_type_by_name(name)) return !reads_catalog(*type);
+    for (const auto& [table_name, table] : profile.tables)
+        for (const schema::Column& column : table.columns)
+            if (const schema::DataType& type = *column.type; type.name == name) {
+                const TypeInfo* base = find_type(type.base);
+                return base && !reads_catalog(*base) && type.kind != TypeKind::kComposite &&
+                       type.kind != TypeKind::kArray;
+            }
+    return false;
 }
 
 Sql operand_sql(const Condition& condition, const schema::DataType& type) {
@@ -128,6 +148,20 @@ Sql converted(const std::optional<schema::FunctionName>& function, const Sql& va
 Sql type_sql(const schema::DataType& type) {
     if (type.element && type.oid == type.base) return type_sql(*type.element).add("[]");
     return Sql().name(type.schema, type.name);
+}
+
+Status check_casts(const Selection& selection, const schema::Schema& profile) {
+    for (const SelectItem& item : selection.items) {
+        for (const std::string* type : {&item.cast, &item.aggregate_cast})
+            if (!type->empty() && !is_cast_target(with_ascii_lower(*type), profile))
+                return error(SqlState::kUndefinedObject, "type \"{}\" is not available for casts",
+                             *type)
+                    .hint(
+                        "Use a built-in type that is not an OID alias, or the scalar type of a "
+                        "column in the exposed schema.");
+        TRY(check_casts(item.selection, profile));
+    }
+    return {};
 }
 
 Sql cast_sql(const Sql& value, std::string_view type) {

@@ -42,6 +42,8 @@ struct Source {
 Sql converted(const std::optional<schema::FunctionName>& function, const Sql& value);
 /// Returns the qualified name of `type`.
 Sql type_sql(const schema::DataType& type);
+/// Fails with 42704 if a cast of `selection` could reveal objects outside the exposed schema `profile`.
+Status check_casts(const Selection& selection, const schema::Schema& profile);
 /// Returns `value` cast to a type that a request named, or unchanged if `type` is empty.
 Sql cast_sql(const Sql& value, std::string_view type);
 /// Returns an expression for a value of a Payload, which may be null. The context must determine its type.

@@ -4,6 +4,7 @@
 
 #include "api/rest/calls.h"
 #include "api/rest/codes.h"
+#include "api/rest/expressions.h"
 #include "api/rest/text.h"
 
 namespace aerolith::api::rest {
@@ -127,6 +128,7 @@ Result<Operation> resolve_operation(const Request& request, std::string_view bod
     const std::string_view accept = TRY(text_header(request, "accept"));
     operation.preferences = TRY(parse_preferences(prefer));
     operation.query = TRY(parse_query(request.query, is_call(request) && is_safe_method(request)));
+    TRY(check_casts(operation.query.root, profile));
     TRY(is_call(request) ? resolve_function(request, body, operation)
                          : resolve_table(request, body, operation));
     drop_unused_preferences(operation);
