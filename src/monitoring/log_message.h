@@ -22,6 +22,8 @@ struct LogMessage {
     const Diagnostic& diagnostic;
     std::string_view statement = {};  ///< the related statement; empty to omit it
     const LogOrigin* session = nullptr;  ///< nullptr for a message of the server itself
+    /// If not empty, a client can cause this message at will. Names the party whose aerolith.log_rate_limit it uses.
+    std::string_view charged_to = {};
 };
 
 }  // namespace aerolith

@@ -6,7 +6,9 @@
 
 #include <filesystem>
 
+#include "common/clip_text.h"
 #include "runtime/clock.h"
+#include "server/log_budget.h"
 #include "server/log_format.h"
 #include "session/settings/log_file.h"
 
@@ -38,6 +40,8 @@ struct LogTarget {
     std::shared_ptr<spdlog::logger> logger = open_logger({});
     bool is_json = false;
     std::string prefix = "%m [%p] ";
+    std::size_t max_field_bytes = 0;  // 0 means no limit, also in the next member
+    std::int64_t bytes_per_minute = 0;
 };
 
 struct ServerLog {
@@ -49,12 +53,40 @@ struct ServerLog {
     std::atomic<Severity> least = Severity::kLog;
     std::mutex mutex;
     std::shared_ptr<const LogTarget> target = std::make_shared<LogTarget>();
+    LogBudget budget;
 };
 
 /// Never destroyed: threads may log while the process ends.
 ServerLog& server_log() {
     static ServerLog& log = *new ServerLog;
     return log;
+}
+
+std::string shortened(std::string_view text, std::size_t max_bytes) {
+    if (max_bytes == 0 || text.size() <= max_bytes) return std::string(text);
+    const std::string_view kept = clip_text(text, max_bytes);
+    return fmt::format("{}... ({} more bytes)", kept, text.size() - kept.size());
+}
+
+std::string log_text(const LogMessage& record, const LogTarget& target) {
+    Diagnostic diagnostic = record.diagnostic;
+    for (std::string* field : {&diagnostic.message, &diagnostic.detail, &diagnostic.hint,
+                               &diagnostic.internal_query, &diagnostic.context})
+        *field = shortened(*field, target.max_field_bytes);
+    const std::string statement = shortened(record.statement, target.max_field_bytes);
+    if (statement != record.statement) diagnostic.position = -1;
+    const LogMessage shown{diagnostic, statement, record.session};
+    const std::int64_t now = system_clock().wall_micros();
+    return target.is_json ? json_log_line(shown, now) : text_log_lines(shown, target.prefix, now);
+}
+
+void write_text(Severity severity, const std::string& text, std::string_view charged_to) {
+    if (severity < server_log().least) return;
+    const SqlState state = severity >= Severity::kError     ? SqlState::kSystemError
+                           : severity == Severity::kWarning ? SqlState::kWarning
+                                                            : SqlState::kSuccessfulCompletion;
+    write_log_message(
+        {{.severity = severity, .state = state, .message = text}, {}, nullptr, charged_to});
 }
 
 }  // namespace
@@ -70,6 +102,8 @@ void configure_log(const SettingFiles& settings, const std::string& data_directo
     LogTarget target = *server_log().current();
     target.is_json = settings.value("log_destination") == "jsonlog";
     target.prefix = settings.value("log_line_prefix");
+    target.max_field_bytes = static_cast<std::size_t>(settings.integer("aerolith.log_max_length"));
+    target.bytes_per_minute = settings.integer("aerolith.log_rate_limit") * 1024;
     LogFile file;
     if (const std::string path = log_file_path(settings); !path.empty()) {
         file.path = std::filesystem::path(data_directory) / path;
@@ -94,19 +128,33 @@ void configure_log(const SettingFiles& settings, const std::string& data_directo
 }
 
 void write_log(Severity severity, const std::string& text) {
-    if (severity < server_log().least) return;
-    const SqlState state = severity >= Severity::kError     ? SqlState::kSystemError
-                           : severity == Severity::kWarning ? SqlState::kWarning
-                                                            : SqlState::kSuccessfulCompletion;
-    write_log_message({{.severity = severity, .state = state, .message = text}});
+    write_text(severity, text, {});
+}
+
+void write_connection_log(Severity severity, const std::string& text) {
+    write_text(severity, text, "clients without a session");
 }
 
 void write_log_message(const LogMessage& record) {
+    using Verdict = LogBudget::Verdict;
     const std::shared_ptr<const LogTarget> target = server_log().current();
-    const std::int64_t now = system_clock().wall_micros();
-    const std::string text =
-        target->is_json ? json_log_line(record, now) : text_log_lines(record, target->prefix, now);
-    target->logger->log(spdlog::level::info, spdlog::string_view_t(text));
+    const std::string text = log_text(record, *target);
+    Verdict verdict = Verdict::kWrite;
+    if (!record.charged_to.empty() && target->bytes_per_minute > 0) {
+        const std::lock_guard lock(server_log().mutex);
+        verdict =
+            server_log().budget.charge(record.charged_to, std::ssize(text),
+                                       target->bytes_per_minute, system_clock().monotonic_nanos());
+    }
+    if (verdict != Verdict::kOmit)
+        target->logger->log(spdlog::level::info, spdlog::string_view_t(text));
+    if (verdict == Verdict::kWriteLast)
+        write_log_message(
+            {{.severity = Severity::kWarning,
+              .state = SqlState::kWarning,
+              .message = fmt::format("omitting the errors and notices of {} for up to a minute",
+                                     record.charged_to),
+              .hint = "To log more of them, raise aerolith.log_rate_limit."}});
 }
 
 }  // namespace aerolith

@@ -120,7 +120,7 @@ WireOptions wire_options(const ServerOptions& options, uid_t owner) {
     wire.client_authority_file = options.client_authority_file;
     wire.max_connections = options.max_connections;
     wire.io_threads = options.io_threads;
-    wire.log = write_log;
+    wire.log = write_connection_log;
     return wire;
 }
 

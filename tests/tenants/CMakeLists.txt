@@ -3,3 +3,4 @@ function(tenant_suite name)
   aerolith_suite(tenants.${name} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${server} ${ARGN})
 endfunction()
 
+tenant_suite(log)

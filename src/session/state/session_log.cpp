@@ -128,6 +128,12 @@ bool SessionLog::passes(Severity severity, std::string_view setting) {
 }
 
 void SessionLog::report(const Diagnostic& diagnostic, std::string_view statement) {
+    const bool is_limited = !settings_.boolean("is_superuser");
+    write(diagnostic, statement, is_limited ? "role " + quoted_name(process_.options.user) : "");
+}
+
+void SessionLog::write(const Diagnostic& diagnostic, std::string_view statement,
+                       std::string_view charged_to) {
     if (!passes(diagnostic.severity, "log_min_messages")) return;
     const SessionOptions& options = process_.options;
     const LogOrigin origin{process_.id,
@@ -142,15 +148,15 @@ void SessionLog::report(const Diagnostic& diagnostic, std::string_view statement
     Diagnostic logged = without_secrets(diagnostic, shown != statement);
     apply_log_verbosity(settings_.value("log_error_verbosity"), logged);
     statement = passes(diagnostic.severity, "log_min_error_statement") ? shown : std::string_view();
-    process_.node.options.log({logged, statement, &origin});
+    process_.node.options.log({logged, statement, &origin, charged_to});
 }
 
 void SessionLog::note(std::string message, std::string detail) {
-    report({.severity = Severity::kLog,
-            .state = SqlState::kSuccessfulCompletion,
-            .message = std::move(message),
-            .detail = std::move(detail)},
-           {});
+    write({.severity = Severity::kLog,
+           .state = SqlState::kSuccessfulCompletion,
+           .message = std::move(message),
+           .detail = std::move(detail)},
+          {}, {});
 }
 
 void SessionLog::connected() {

@@ -39,6 +39,9 @@ class SessionLog {
     void plan(std::string_view query, std::span<const std::string> plan, std::int64_t nanos);
 
   private:
+    void write(const Diagnostic& diagnostic, std::string_view statement,
+               std::string_view charged_to);
+    /// Logs a message that the settings request, regardless of aerolith.log_rate_limit.
     void note(std::string message, std::string detail = {});
     void note_request(std::string_view before, const Request& request);
     std::string parameters_of(const Portal& portal);
