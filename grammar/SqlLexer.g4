@@ -368,6 +368,7 @@ K_REPEATABLE : 'repeatable' ;
 K_REPLACE : 'replace' ;
 K_REPLICA : 'replica' ;
 K_RESET : 'reset' ;
+K_RESOURCE : 'resource' ;
 K_RESTART : 'restart' ;
 K_RESTORE : 'restore' ;
 K_RESTRICT : 'restrict' ;

@@ -5,7 +5,7 @@ parser grammar SqlParser;
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, SqlXml, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
-       Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
+       Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, ResourceGroup, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
        Prepare, Cursor, Notify, Call, Foreign, Tablespace, Publication, Subscription, OperatorClass, Conversion,
        TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 
@@ -70,7 +70,7 @@ createStatement
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
                | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch
-               | createStatistics | createCollation | createTransform )
+               | createStatistics | createCollation | createTransform | createResourceGroup )
     ;
 
 alterStatement
@@ -78,10 +78,11 @@ alterStatement
               | alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | alterSystem | alterTextSearch | alterExtension | alterLanguage | alterStatistics | alterCollation )
+              | alterSystem | alterTextSearch | alterExtension | alterLanguage | alterStatistics | alterCollation
+              | alterResourceGroup )
     ;
 
 dropStatement
     : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | dropOperators | dropCast
-             | dropUserMapping | dropOperatorClass | dropSubscription | dropTransform )
+             | dropUserMapping | dropOperatorClass | dropSubscription | dropTransform | dropResourceGroup )
     ;

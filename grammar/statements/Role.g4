@@ -9,6 +9,7 @@ roleOption
     | K_VALID K_UNTIL STRING
     | K_SYSID INTEGER
     | (K_ADMIN | K_ROLE | K_USER | K_IN (K_ROLE | K_GROUP)) roleList
+    | resourceGroupClause
     | IDENT
     ;
 alterRole

@@ -121,6 +121,7 @@ MEMBERS(TransformDescriptor, static_cast<ObjectHead&>(d), d.type, d.language, d.
 MEMBERS(ForeignServerDescriptor, static_cast<ObjectHead&>(d), d.wrapper, d.type, d.version,
         d.options)
 MEMBERS(UserMappingDescriptor, static_cast<ObjectHead&>(d), d.server, d.options)
+MEMBERS(ResourceGroupDescriptor, static_cast<ObjectHead&>(d), d.options)
 MEMBERS(TablespaceDescriptor, static_cast<ObjectHead&>(d), d.location, d.options)
 MEMBERS(PublicationDescriptor, static_cast<ObjectHead&>(d), d.all_tables, d.events, d.via_root,
         d.generated_columns)

@@ -13,6 +13,7 @@
 #include "catalog/operator_family_descriptors.h"
 #include "catalog/parameter_acl_descriptor.h"
 #include "catalog/publication_descriptors.h"
+#include "catalog/resource_group_descriptor.h"
 #include "catalog/routine.h"
 #include "catalog/statistics_descriptor.h"
 #include "catalog/tablespace_descriptor.h"
@@ -35,6 +36,7 @@ namespace aerolith {
     X(ForeignServerDescriptor, ForeignServerDescriptor, foreign_server_descriptor)    \
     X(UserMappingDescriptor, UserMappingDescriptor, user_mapping_descriptor)          \
     X(TablespaceDescriptor, TablespaceDescriptor, tablespace_descriptor)              \
+    X(ResourceGroupDescriptor, ResourceGroupDescriptor, resource_group_descriptor)    \
     X(PublicationDescriptor, PublicationDescriptor, publication_descriptor)           \
     X(PublicationTableDescriptor, PublicationTableDescriptor, publication_table)      \
     X(PublicationSchemaDescriptor, PublicationSchemaDescriptor, publication_schema)   \

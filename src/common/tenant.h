@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <compare>
 #include <cstdint>
 
 #include "common/oid.h"
@@ -40,7 +41,17 @@ struct TenantUsage {
     std::atomic<std::int64_t> bytes_written{0};
 };
 
+/// Identifies a tenant on any node. An invalid role denotes the node's own work.
+struct TenantId {
+    Oid role = kInvalidOid;
+    Oid database = kInvalidOid;
+    auto operator<=>(const TenantId&) const = default;
+    void fields(auto& archive) { archive(role, database); }
+};
+
 /// One role in one database on this node, which is the unit of billing. Lives as long as the node. Thread-safe.
+/// When the role gets another share, its sessions get another Tenant, even within a statement. Code that takes a
+/// resource must therefore remember the share to which it returns it.
 struct Tenant {
     const Oid role;
     const Oid database;

@@ -5,6 +5,7 @@
 #include "parser/ast/collation.h"
 #include "parser/ast/operator_class.h"
 #include "parser/ast/publication.h"
+#include "parser/ast/resource_group.h"
 #include "parser/ast/statistics.h"
 #include "parser/ast/tablespace.h"
 

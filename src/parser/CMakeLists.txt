@@ -13,5 +13,5 @@ aerolith_antlr(aerolith_plpgsql_grammar NAMESPACE aerolith::plpgsql
 aerolith_library(parser DEPENDS aerolith_common aerolith_sql_grammar aerolith_jsonpath_grammar aerolith_plpgsql_grammar
   COLD build/administration build/alter build/backup build/constraints build/create_ build/definitions build/foreign
     build/grants build/objects build/operator_classes build/policies build/publications
-    build/routines build/rules build/statistics build/subscriptions build/tablespaces build/text_search build/user_types)
+    build/resource_groups build/routines build/rules build/statistics build/subscriptions build/tablespaces build/text_search build/user_types)
 target_link_libraries(aerolith_parser PRIVATE aerolith_types)

@@ -1,4 +1,6 @@
 #include "runtime/temp_space.h"
+
+#include "common/tenant_registry.h"
 #include "runtime/io_counts.h"
 
 namespace aerolith {
@@ -13,7 +15,9 @@ Result<std::shared_ptr<TempFile>> TempSpace::create() {
     std::string path = fmt::format("{}/{}", directory_.path_,
                                    directory_.next_file_.fetch_add(1, std::memory_order_relaxed));
     std::unique_ptr<File> file = TRY(directory_.disk_.open(path, OpenMode::kCreate));
-    return std::make_shared<TempFile>(*this, std::move(file), std::move(path));
+    Tenant* tenant = running_tenant();
+    return std::make_shared<TempFile>(*this, std::move(file), std::move(path),
+                                      tenant ? &tenant->share : nullptr);
 }
 
 TempSpace::Written TempSpace::take_written() {
@@ -21,17 +25,32 @@ TempSpace::Written TempSpace::take_written() {
     return {written_files_.exchange(0), written_bytes_.exchange(0)};
 }
 
-Status TempSpace::take(std::uint64_t bytes) {
-    std::uint64_t used = used_.fetch_add(bytes, std::memory_order_relaxed) + bytes;
-    std::int64_t limit = limit_kilobytes_.load(std::memory_order_relaxed);
-    if (limit < 0 || used <= static_cast<std::uint64_t>(limit) * 1024) return {};
-    used_.fetch_sub(bytes, std::memory_order_relaxed);
+Status TempSpace::take(std::uint64_t bytes, ResourceShare* share) {
+    const std::uint64_t used = used_.fetch_add(bytes, std::memory_order_relaxed) + bytes;
+    const std::int64_t shared = share ? share->temp_bytes += static_cast<std::int64_t>(bytes) : 0;
+    const std::int64_t limit = limit_kilobytes_.load(std::memory_order_relaxed);
+    const std::int64_t shared_limit = share ? share->limits.temp_bytes.load() : 0;
+    const bool exceeds_own = limit >= 0 && used > static_cast<std::uint64_t>(limit) * 1024;
+    if (!exceeds_own && (shared_limit == 0 || shared <= shared_limit)) return {};
+    give_back(bytes, share);
+    if (exceeds_own)
+        return error(SqlState::kConfigurationLimitExceeded,
+                     "temporary file size exceeds temp_file_limit ({}kB)", limit);
     return error(SqlState::kConfigurationLimitExceeded,
-                 "temporary file size exceeds temp_file_limit ({}kB)", limit);
+                 "temporary files exceed the temp_space of the resource group ({}kB)",
+                 shared_limit / 1024)
+        .hint(
+            "Close the group's cursors, run fewer large statements at once, or ask a superuser to "
+            "raise the limit.");
+}
+
+void TempSpace::give_back(std::uint64_t bytes, ResourceShare* share) {
+    used_.fetch_sub(bytes, std::memory_order_relaxed);
+    if (share) share->temp_bytes -= static_cast<std::int64_t>(bytes);
 }
 
 TempFile::~TempFile() {
-    space_.used_.fetch_sub(size_, std::memory_order_relaxed);
+    space_.give_back(size_, share_);
     space_.written_bytes_ += static_cast<std::int64_t>(size_);
     ++space_.written_files_;
     file_.reset();
@@ -40,7 +59,7 @@ TempFile::~TempFile() {
 }
 
 Result<std::uint64_t> TempFile::append(std::string_view bytes) {
-    TRY(space_.take(bytes.size()));
+    TRY(space_.take(bytes.size(), share_));
     std::uint64_t at = size_;
     size_ += bytes.size();
     TRY(counted_io(IoSource::kTemporary, IoOperation::kWrite, bytes.size(),

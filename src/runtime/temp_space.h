@@ -25,9 +25,11 @@ class TempDirectory {
     std::atomic<std::uint64_t> next_file_{1};
 };
 
+struct ResourceShare;
 class TempFile;
 
 /// Creates the temporary files of one session and enforces its temp_file_limit. Must outlive its files. Thread-safe.
+/// The files also count towards the temp_space of the resource group that creates them.
 class TempSpace {
   public:
     explicit TempSpace(TempDirectory& directory) : directory_(directory) {}
@@ -49,7 +51,8 @@ class TempSpace {
 
   private:
     friend class TempFile;
-    Status take(std::uint64_t bytes);
+    Status take(std::uint64_t bytes, ResourceShare* share);
+    void give_back(std::uint64_t bytes, ResourceShare* share);
 
     TempDirectory& directory_;
     std::atomic<std::int64_t> limit_kilobytes_{-1};
@@ -60,13 +63,13 @@ class TempSpace {
 /// An append-only temporary file with random-access reads. The destructor deletes the file. Only one thread may append.
 class TempFile {
   public:
-    TempFile(TempSpace& space, std::unique_ptr<File> file, std::string path)
-        : space_(space), file_(std::move(file)), path_(std::move(path)) {}
+    TempFile(TempSpace& space, std::unique_ptr<File> file, std::string path, ResourceShare* share)
+        : space_(space), share_(share), file_(std::move(file)), path_(std::move(path)) {}
     ~TempFile();
     TempFile(const TempFile&) = delete;
     TempFile& operator=(const TempFile&) = delete;
 
-    /// Appends `bytes` and returns their offset. Fails with 53400 if temp_file_limit would be exceeded.
+    /// Appends `bytes` and returns their offset. Fails with 53400 if temp_file_limit or temp_space would be exceeded.
     Result<std::uint64_t> append(std::string_view bytes);
     /// Reads exactly `size` bytes at `offset` into `out`. Fails with kIoError on a short read.
     Status read(std::uint64_t offset, std::size_t size, std::string& out);
@@ -74,6 +77,7 @@ class TempFile {
 
   private:
     TempSpace& space_;
+    ResourceShare* const share_;  // may be nullptr
     std::unique_ptr<File> file_;
     std::string path_;
     std::uint64_t size_ = 0;

@@ -151,6 +151,12 @@ Error CancelToken::error() const {
     switch (reason()) {
         case CancelReason::kStatementTimeout:
             return Error(SqlState::kQueryCanceled, "canceling statement due to statement timeout");
+        case CancelReason::kResourceGroupTimeout:
+            return Error(SqlState::kQueryCanceled, "canceling statement due to statement timeout")
+                .detail("The statement exceeded the max_statement_time of its resource group.")
+                .hint(
+                    "Divide the work into shorter statements, or ask a superuser to raise the "
+                    "limit.");
         case CancelReason::kIdleInTransactionTimeout:
             return Error(SqlState::kIdleInTransactionSessionTimeout,
                          "terminating connection due to idle-in-transaction timeout")

@@ -38,6 +38,7 @@ class Event {
 enum class CancelReason : std::uint8_t {
     kNone,
     kStatementTimeout,  ///< can be dismissed, so it must not hide a user's request
+    kResourceGroupTimeout,
     kUserRequest,
     kIdleInTransactionTimeout,
     kTransactionTimeout,

@@ -6,6 +6,7 @@
 #include "session/run/pipeline.h"
 #include "session/session_impl.h"
 #include "session/state/session_constraints.h"
+#include "session/timed_request.h"
 #include "types/text/wire_text.h"
 #include "types/type_info.h"
 
@@ -208,6 +209,7 @@ Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
 Status SessionImpl::parse(std::string_view name, std::string_view sql,
                           std::span<const Oid> parameter_types) {
     cancel_token().clear_statement();
+    const TimedRequest timed(*process_.activity);
     backend_.features().notify(&SessionHooks::begin_statement, sql);
     auto add = [&]() -> Status {
         TRY(backend_.prepared_statements().check_unused(name));
@@ -270,6 +272,7 @@ Result<PortalPtr> SessionImpl::make_portal(const PreparedPtr& prepared,
 Status SessionImpl::bind(std::string_view portal_name, std::string_view statement_name,
                          std::span<const ParameterValue> parameters,
                          std::span<const ValueFormat> result_formats) {
+    const TimedRequest timed(*process_.activity);
     auto add = [&]() -> Status {
         const PreparedPtr prepared = TRY(backend_.prepared_statements().find(statement_name));
         active_statement_ = prepared;
@@ -364,6 +367,7 @@ Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, boo
 Result<std::size_t> SessionImpl::expect_executions(std::string_view name,
                                                    const LaterExecutions& next) {
     constexpr std::size_t kMaxExecutions = 1000;
+    const TimedRequest timed(*process_.activity);
     pipeline_.reset();
     const Result<PortalPtr> first = backend_.portals().find(name, "portal");
     if (!first.ok() || !(*first)->statement->is_query || (*first)->run || (*first)->done)
@@ -415,6 +419,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
         return fail(found.take_error());
     }
     const PortalPtr portal = std::move(*found);
+    const TimedRequest timed(*process_.activity);
     const CancelTimer timer = begin_message("active", portal->statement->text);
     const std::int64_t begin = system_clock().monotonic_nanos();
     active_statement_ = portal->statement;
@@ -468,6 +473,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
 Status SessionImpl::sync(bool failed, Client& client) {
     pipeline_.reset();
     if (transaction_.state() != TransactionState::kImplicit) return {};
+    const TimedRequest timed(*process_.activity);
     const ScopedValue hears(process_.client, &client);  // to report reverted settings
     if (!failed) {
         Status committed = transaction_.commit();

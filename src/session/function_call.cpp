@@ -2,6 +2,7 @@
 #include "functions/registry.h"
 #include "portal/forwarding_client.h"
 #include "session/session_impl.h"
+#include "session/timed_request.h"
 
 namespace aerolith {
 namespace {
@@ -66,6 +67,7 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
                                          Client& client) {
     ScalarResultClient keeper(client);
     const ScopedValue<Client*> hears(process_.client, &keeper);
+    const TimedRequest timed(*process_.activity);
     const CancelTimer timer = begin_message("fastpath function call", "");
     auto run = [&]() -> Status {
         TRY(transaction_.check_not_failed());

@@ -62,6 +62,7 @@ Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
     }
     publish_default_classes(database, default_classes_in(*loaded), loaded->read_at());
     loaded->set_version(generation);
+    update_tenants(*loaded);
     catalogs.store(database, loaded, generation);
     return CatalogPtr(loaded);
 }
@@ -169,6 +170,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     options.storage.notified = [hub = &parts->notifications] { hub->wake_reader(); };
     options.storage.sessions = &parts->cluster_sessions;
     options.storage.fragments = &parts->fragments;
+    options.storage.tenants = &parts->tenants;
     // The store creates its first memtables before the setting files are read.
     if (const auto paths = options.settings.find("aerolith.disabled_fast_paths");
         paths != options.settings.end())
@@ -208,6 +210,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->watch = thread_scheduler().start_service({"watch", {}, kWatchInterval, watch_interval},
                                                     [parts = parts.get()] {
                                                         parts->watch_memory();
+                                                        parts->watch_statement_times();
                                                         parts->workers->grow_if_stalled();
                                                         return false;
                                                     });
@@ -219,7 +222,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         {parts->storage->transactions(), *parts->row_ids, *parts->temp, *parts->workers,
          parts->storage->cluster(),
          [parts = parts.get()](Oid database) { return parts->catalog(database); }, &parts->counts,
-         parts->vectors.get()});
+         parts->vectors.get(), &parts->tenants});
     parts->running_fragments.reset(&parts->fragments);
     parts->folder_temp = std::make_unique<TempSpace>(*parts->temp);
     parts->folder = std::make_unique<PendingListMerger>(
@@ -230,6 +233,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->sampler = thread_scheduler().start_service(
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
+            parts->refresh_tenants(kPostgresDatabase);
             watch_disk(*parts);
             watch_clock(*parts);
             drop_false_removal_note(*parts);
@@ -430,6 +434,8 @@ std::int32_t Instance::Parts::new_process_id() {
 
 void Instance::Parts::enter(BackendProcess& process, std::int32_t cancel_key) {
     const std::lock_guard lock(sessions_mutex);
+    // The tenant may have changed its group while the session was not registered.
+    process.use.tenant = tenants.find(id_of_tenant(process.use.tenant));
     sessions[process.id] = {process.id, cancel_key, &process.cancel_token(), &process.use,
                             process.activity};
     if (terminating) process.cancel_token().cancel(CancelReason::kShutdown);

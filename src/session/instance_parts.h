@@ -6,6 +6,7 @@
 #include <set>
 
 #include "catalog/catalog.h"
+#include "common/tenant_registry.h"
 #include "executor/context.h"
 #include "executor/distributed/fragment_service.h"
 #include "executor/inverted/pending_list_merger.h"
@@ -55,7 +56,7 @@ struct SessionEntry {
     std::int32_t process_id = 0;
     std::int32_t cancel_key = 0;
     CancelToken* cancel = nullptr;
-    const StatementUse* use = nullptr;
+    StatementUse* use = nullptr;
     std::shared_ptr<Activity> activity;
 };
 
@@ -64,6 +65,9 @@ struct Instance::Parts {
     InstanceOptions options;
 
     // The node's threads use this group of members until the storage is closed, so they are declared before `storage`.
+    TenantRegistry tenants;
+    std::atomic<std::uint64_t> tenants_generation{
+        0};  // of `catalogs` at the last refresh_tenants()
     CatalogCache catalogs;
     NotificationHub notifications;
     std::mutex sessions_mutex;
@@ -126,6 +130,14 @@ struct Instance::Parts {
     Result<std::shared_ptr<Catalog>> read_catalog(Oid database, Timestamp moment);
     /// Waits until the initial catalog exists. The node that founds the cluster creates it.
     Status await_first_catalog();
+    /// Charges a session to `tenant` from now on. While the session is registered, it follows the tenant to other groups.
+    void charge(StatementUse& use, TenantId tenant);
+    /// Applies the resource groups of a committed catalog to `tenants` and to all sessions.
+    void update_tenants(const Catalog& catalog);
+    /// Loads the catalog of `database` if a commit may have changed the resource groups.
+    void refresh_tenants(Oid database);
+    /// Cancels the statements that have exceeded the max_statement_time of their resource groups.
+    void watch_statement_times();
     /// Writes a line to the server log.
     void report(Severity severity, const std::string& text) const {
         if (options.storage.report) options.storage.report(severity, text);

@@ -27,6 +27,7 @@ Result<std::unique_ptr<ReplicationCommands>> SessionImpl::open_replication(
 
 CancelTimer SessionImpl::begin_message(std::string_view state, std::string_view query) {
     cancel_token().clear_statement();
+    process_.node.refresh_tenants(process_.database);
     transaction_.begin_request();
     backend_.features().notify(&SessionHooks::begin_statement, query);
     process_.set_activity(state, query,

@@ -3,12 +3,14 @@
 #include "session/backend/traced_request.h"
 #include "session/monitor/measuring_client.h"
 #include "session/session_impl.h"
+#include "session/timed_request.h"
 
 namespace aerolith {
 
 Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     const ScopedValue hears(process_.client, &client);
     if (!transaction_.is_open()) settings_.apply_reloaded_files();
+    const TimedRequest timed(*process_.activity);
     CancelTimer timer = begin_message("active", sql);
     const std::int64_t begin = system_clock().monotonic_nanos();
     TracedRequest traced(sql, backend_.process(), backend_.settings());
@@ -47,6 +49,7 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
         QueryStringStatement part = part_of(statements[i], sql);
         TRY(run_counted(part, client));
         timer.restart(std::chrono::milliseconds(settings_.hot().statement_timeout_ms));
+        TimedRequest::restart(*process_.activity);
     }
     QueryStringStatement last =
         statements.size() == 1

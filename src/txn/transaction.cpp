@@ -4,6 +4,7 @@
 
 #include "cluster/shards/shard_map.h"
 #include "common/assert.h"
+#include "common/tenant_registry.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "storage/segments/segment_store.h"
 #include "txn/byzantine/commit_basis.h"
@@ -565,6 +566,8 @@ void Transaction::finish() {
     session_.oldest_snapshot_.store(SessionSlot::kNoSnapshot, std::memory_order_release);
     session_.transaction_start_micros_.store(0, std::memory_order_relaxed);
     session_.write_bytes_.store(0, std::memory_order_relaxed);
+    if (write_set_)
+        count_usage(&TenantUsage::bytes_written, write_set_->content_bytes(WriteSet::Part::kAll));
     savepoints_.clear();
     write_set_.reset();
     change_log_.reset();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "ddl/access/authorize.h"
+#include "ddl/access/resource_group_access.h"
 
 namespace aerolith {
 namespace {
@@ -66,12 +67,13 @@ Status check_may_alter(const RoleDescriptor& role, ast::List<ast::RoleOption> op
             "must be superuser to alter replication roles or change replication attribute");
     if (find(options, "bypassrls"))
         return denied("must be superuser to change bypassrls attribute");
-    if (creates_roles(context)) return {};
+    if (creates_roles(context)) return check_same_resource_group(role, "alter", context);
     // Every role may change its own password.
     const bool only_password = std::ranges::all_of(
         options, [](const ast::RoleOption& entry) { return entry.option.name == "password"; });
-    return only_password && role.oid == context.current_role() ? Status()
-                                                               : denied("permission denied");
+    return only_password && role.oid == context.current_role()
+               ? check_same_resource_group(role, "alter", context)
+               : denied("permission denied");
 }
 
 Status check_membership(const RoleDescriptor& group, const RoleDescriptor& member,
@@ -91,8 +93,11 @@ Status check_may_grant(const RoleDescriptor& role, StatementContext& context) {
     const AccessChecker authority = authority_of(context);
     if (authority.is_superuser(context.current_role())) return {};
     if (role.superuser) return denied("must be superuser to alter superusers");
-    if (creates_roles(context) || authority.is_admin_of(context.current_role(), role.oid))
-        return {};
+    if (authority.is_admin_of(context.current_role(), role.oid)) return {};
+    // A member of a role can give it objects, whose jobs then run in the role's resource group.
+    if (creates_roles(context))
+        return role.oid < kFirstUserOid ? Status()
+                                        : check_same_resource_group(role, "grant", context);
     return denied(fmt::format("must have admin option on role \"{}\"", role.name));
 }
 

@@ -31,6 +31,7 @@ enum class ObjectClass : char {
     kOperatorClass = OperatorClassDescriptor::kClass,
     kOperatorFamily = OperatorFamilyDescriptor::kClass,
     kParameterAcl = ParameterAclDescriptor::kClass,
+    kResourceGroup = ResourceGroupDescriptor::kClass,
     kTablespace = TablespaceDescriptor::kClass,
     kUserMapping = UserMappingDescriptor::kClass,
 };
@@ -44,7 +45,7 @@ constexpr ObjectClass class_of(const Descriptor&) {
 constexpr bool is_shared(ObjectClass object_class) {
     using enum ObjectClass;
     return object_class == kDatabase || object_class == kRole || object_class == kTablespace ||
-           object_class == kParameterAcl;
+           object_class == kParameterAcl || object_class == kResourceGroup;
 }
 
 /// The object class and OID encoded at the end of a descriptor key.

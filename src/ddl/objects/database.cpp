@@ -3,6 +3,7 @@
 #include "catalog/incremental_view.h"
 #include "catalog/system_domains.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/resource_group_access.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -120,6 +121,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
     database.name = statement.name;
     database.owner = context.current_role();
     std::string source = "template1";
+    TRY(inherit_resource_group(database.settings, context));
     for (const ast::Option& option : statement.options) {
         if (option.type == ast::Option::Type::kNone || is_locale_option(option) ||
             apply_database_option(option, database))
@@ -130,6 +132,8 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
             database.owner = owner->oid;
         } else if (option.name == "template") {
             source = option_text(option);
+        } else if (option.name == "resource_group") {
+            TRY(assign_resource_group(option_text(option), database.settings, context));
         } else if (option.name == "strategy") {
             TRY(check_strategy(option));
         } else if (option.name == "tablespace") {
@@ -161,11 +165,13 @@ Result<std::string> execute_alter_database(const ast::AlterDatabaseStatement& st
     for (const ast::Option& option : statement.options) {
         if (option.name == "tablespace")
             changed.tablespace = TRY(usable_tablespace(option_text(option), context));
+        else if (option.name == "resource_group")
+            TRY(assign_resource_group(option_text(option), changed.settings, context));
         else if (!apply_database_option(option, changed))
             return not_supported(fmt::format("changing the database option {}", option.name),
                                  option.location);
     }
-    if (statement.set) TRY(change_settings(changed.settings, *statement.set, context));
+    if (statement.set) TRY(change_session_defaults(changed.settings, *statement.set, context));
     TRY(context.save(changed));
     return std::string("ALTER DATABASE");
 }

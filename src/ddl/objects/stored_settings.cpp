@@ -1,12 +1,15 @@
 #include "ddl/objects/stored_settings.h"
 
 #include "catalog/global_settings.h"
+#include "catalog/resource_groups.h"
 #include "common/wait_event.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/membership_dump.h"
+#include "ddl/access/resource_group_access.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/objects/resource_group.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
 
@@ -27,7 +30,7 @@ Status store_role_setting(RoleDescriptor role, Oid database, const ast::SetState
     auto entry = std::ranges::lower_bound(role.settings, database, {}, &RoleSettings::database);
     if (entry == role.settings.end() || entry->database != database)
         entry = role.settings.insert(entry, {database, {}});
-    TRY(change_settings(entry->settings, set, context));
+    TRY(change_session_defaults(entry->settings, set, context));
     if (entry->settings.empty()) role.settings.erase(entry);
     return context.save(role);
 }
@@ -36,6 +39,9 @@ Status store_role_setting(RoleDescriptor role, Oid database, const ast::SetState
 Status set_for_all(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
     if (statement.database.empty()) {
         TRY(require_superuser("alter settings globally", context));
+        if (statement.set->name == kResourceGroupSetting)
+            return not_supported("assigning all roles to a resource group")
+                .hint("Use ALTER RESOURCE GROUP default SET (...).");
         return store_role_setting(*context.catalog().role(kBootstrapRole), kGlobalSettings,
                                   *statement.set, context);
     }
@@ -54,6 +60,11 @@ Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContex
         if (set.set_kind == ast::SetKind::kReset) return {};  // nothing is stored
         if (set.values.size() == 1)
             return restore_memberships(set.values[0].constant->text, context);
+    }
+    if (const ast::SetStatement& set = *statement.set; set.name == kResourceGroupsSetting) {
+        if (set.set_kind == ast::SetKind::kReset) return {};
+        if (set.values.size() == 1)
+            return restore_resource_groups(set.values[0].constant->text, context);
     }
     const Oid database = statement.database.empty()
                              ? kInvalidOid
@@ -86,6 +97,16 @@ Status change_settings(std::vector<std::string>& settings, const ast::SetStateme
     } else {
         settings.push_back(change.name + "=" + *change.value);
     }
+    return {};
+}
+
+Status change_session_defaults(std::vector<std::string>& settings,
+                               const ast::SetStatement& statement, StatementContext& context) {
+    if (statement.name == kResourceGroupSetting)
+        return set_resource_group(statement, settings, context);
+    const std::string group(resource_group_in(settings));
+    TRY(change_settings(settings, statement, context));
+    if (statement.set_kind == ast::SetKind::kResetAll) set_resource_group_in(settings, group);
     return {};
 }
 

@@ -6,6 +6,7 @@
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/resource_group_access.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/drop/drop_plan.h"
@@ -264,6 +265,11 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
         } else {
             role.password = TRY(hashed_password(option.text, role.name, context));
         }
+    } else if (option.name == "resource_group") {
+        if (role.settings.empty() || role.settings.front().database != kInvalidOid)
+            role.settings.emplace(role.settings.begin());
+        TRY(assign_resource_group(option.text, role.settings.front().settings, context));
+        if (role.settings.front().settings.empty()) role.settings.erase(role.settings.begin());
     } else if (option.name == "addroleto") {
         for (const ast::RoleSpec& spec : entry.roles) {
             const RoleDescriptor* group = TRY(role_named(spec, context));
@@ -324,6 +330,9 @@ Result<std::string> execute_create_role(const ast::CreateRoleStatement& statemen
     role.name = statement.name;
     role.can_login = statement.type == ast::CreateRoleStatement::Type::kUser;
     role.oid = TRY(context.new_oid());
+    RoleSettings inherited;
+    TRY(inherit_resource_group(inherited.settings, context));
+    if (!inherited.settings.empty()) role.settings.push_back(std::move(inherited));
     for (const ast::RoleOption& option : statement.options)
         TRY(apply_option(option, role, context));
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid))) {
@@ -360,6 +369,7 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
         return duplicate_object("role", new_name);
     if (role.superuser) TRY(require_superuser("rename superusers", context));
     TRY(require_role_creator(context, "rename"));
+    TRY(check_same_resource_group(role, "rename", context));
     TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
     role.name = new_name;
     if (is_md5_password(role.password)) {  // salted with the old name

@@ -211,6 +211,7 @@ class BitmapScan final : public Operator {
 
     Result<bool> push_batch(PushTarget& target) {
         counter_.read(batch_.size());
+        ScanCounter::read_bytes(batch_.keys(), batch_.values(), batch_.size());
         Chunk chunk;
         TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), node_.output,
                             node_.types, chunk));

@@ -1,5 +1,6 @@
 #include "executor/counts/scan_counter.h"
 
+#include "common/tenant_registry.h"
 #include "executor/counts/count_table.h"
 #include "planner/physical/row_search.h"
 #include "types/datetime/epoch.h"
@@ -33,6 +34,23 @@ ScanCounter::ScanCounter(const PhysicalScan& scan, const ExecContext& context)
         access_ = Access::kIndex;
         indexes_.push_back(index->oid);
     }
+}
+
+void ScanCounter::read(std::size_t rows) {
+    rows_ += static_cast<std::int64_t>(rows);
+    count_usage(&TenantUsage::rows_read, rows);
+}
+
+void ScanCounter::read_columns(std::size_t rows) {
+    read(rows);
+    count_usage(&TenantUsage::bytes_read, rows * scan_.types.size() * sizeof(std::int64_t));
+}
+
+void ScanCounter::read_bytes(const std::string_view* keys, const std::string_view* values,
+                             std::size_t count) {
+    std::size_t bytes = 0;
+    for (std::size_t i = 0; i < count; ++i) bytes += keys[i].size() + values[i].size();
+    count_usage(&TenantUsage::bytes_read, bytes);
 }
 
 ScanCounter::~ScanCounter() {

@@ -22,7 +22,12 @@ class ScanCounter {
         runs_ += !is_part || context_.worker.partition == 0;
     }
     /// Counts rows read, before filtering.
-    void read(std::size_t rows) { rows_ += static_cast<std::int64_t>(rows); }
+    void read(std::size_t rows);
+    /// Like read(), for rows of a column segment. Each value counts as 8 bytes in the tenant's usage.
+    void read_columns(std::size_t rows);
+    /// Adds the sizes of stored rows or index entries to the tenant's usage.
+    static void read_bytes(const std::string_view* keys, const std::string_view* values,
+                           std::size_t count);
 
   private:
     enum class Access : std::uint8_t { kSequential, kIndex, kBitmap };

@@ -1,10 +1,12 @@
 #include "executor/counts/transaction_counts.h"
 
+#include "common/tenant_registry.h"
 #include "runtime/clock.h"
 
 namespace aerolith {
 
 void TransactionCounts::wrote(Oid table, Count change, std::int64_t rows) {
+    count_usage(&TenantUsage::rows_written, static_cast<std::size_t>(rows));
     TableChanges& effect = effects_[{depth_, table}];
     WrittenCounts& written = effect.written;
     effect.changed += rows;

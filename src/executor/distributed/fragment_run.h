@@ -23,6 +23,7 @@ struct FragmentHost {
     std::function<Result<CatalogPtr>(Oid database)> catalog;
     CountTable* counts = nullptr;
     VectorCache* vectors = nullptr;
+    TenantRegistry* tenants = nullptr;
 };
 
 /// Executes a fragment of another node's plan, one work unit (scan range or join partition) at a time. It reads at the

@@ -96,7 +96,8 @@ void FragmentService::received(RaftNode from, std::string_view message) {
     FieldReader reader(message);
     std::uint8_t version = 0;
     FragmentRequest kind{};
-    reader(version, kind);
+    TenantId tenant;
+    reader(version, kind, tenant);
     if (version != kFragmentVersion) return;
     if (kind == FragmentRequest::kClose) {
         if (const Result<CloseFragment> request = read_request<CloseFragment>(reader); request.ok())
@@ -171,12 +172,14 @@ Result<std::string> FragmentService::called(RaftNode from, std::string_view byte
     FieldReader reader(bytes);
     std::uint8_t version = 0;
     FragmentRequest kind{};
-    reader(version, kind);
+    TenantId tenant;
+    reader(version, kind, tenant);
     if (version != kFragmentVersion)
         return Error(SqlState::kProtocolViolation,
                      "plan fragment request has an unsupported protocol version");
     Fiber::current()->move_to(host_->workers);
     StatementUse use{cancel};
+    if (host_->tenants) use.tenant = host_->tenants->find(tenant);
     return metered(use, [&] { return answer(from, kind, reader, cancel); });
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/oid.h"
+#include "common/tenant_registry.h"
 #include "runtime/trace.h"
 #include "storage/encoding/fields.h"
 #include "types/format_settings.h"
@@ -32,7 +33,7 @@ enum class FragmentRequest : std::uint8_t {
     kSearchVectors = 8,  ///< belongs to no fragment; see vectors/vector_search.h
 };
 
-inline constexpr std::uint8_t kFragmentVersion = 6;
+inline constexpr std::uint8_t kFragmentVersion = 7;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
 /// The work units (scan ranges or join partitions) of one join input whose output rows are stored on `node`.
@@ -178,9 +179,10 @@ struct PartRows {
     void fields(auto& archive) { archive(last, rows, kept, nanoseconds, measurements); }
 };
 
+/// Encodes a request, whose work is charged to the tenant of the calling thread.
 template <class Request>
 std::string encode_fragment_request(const Request& request) {
-    return encode_fields(kFragmentVersion, Request::kKind, request);
+    return encode_fields(kFragmentVersion, Request::kKind, id_of_tenant(running_tenant()), request);
 }
 
 }  // namespace aerolith

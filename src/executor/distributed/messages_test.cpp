@@ -27,7 +27,8 @@ TEST_CASE("A fragment's request arrives as it was, or not at all") {
         std::uint8_t version = 0;
         FragmentRequest kind{};
         OpenFragment open;
-        reader(version, kind, open);
+        TenantId tenant;
+        reader(version, kind, tenant, open);
         CHECK(reader.finish().ok() == (size == bytes.size()));
         if (size < bytes.size()) continue;
         CHECK(open.fragment == 7);

@@ -262,12 +262,14 @@ class RowScan final : public BatchSource {
         if (!scan_.index_only || may_have_reused_keys(*scan_.table, context_)) return false;
         if (!entry_columns_) entry_columns_.emplace(format_, *scan_.index, scan_.output);
         has_stored_rows_ = false;
+        ScanCounter::read_bytes(keys, values, count);
         return entry_columns_->decode(keys, values, count, scan_.types, chunk);
     }
 
     Status decode_rows(const std::string_view* keys, const std::string_view* rows,
                        std::size_t count, Chunk& chunk) {
         has_stored_rows_ = true;
+        ScanCounter::read_bytes(keys, rows, count);
         return format_.decode(keys, rows, count, scan_.output, scan_.types, chunk, batch_.loan());
     }
 

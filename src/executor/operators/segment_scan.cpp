@@ -191,7 +191,7 @@ void SegmentScan::keep(const Selection& rows, Chunk& chunk) {
 bool SegmentScan::reads_batch() {
     const bool is_read = may_match();
     count_block(is_read, scan_, context_);
-    if (is_read) counter_.read(batch_.size());
+    if (is_read) counter_.read_columns(batch_.size());
     return is_read;
 }
 
@@ -234,7 +234,7 @@ Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
             std::iota(slice.begin(), slice.end(), static_cast<std::uint32_t>(from));
             batch_ = block;
             batch_.select(slice);
-            counter_.read(slice.size());
+            counter_.read_columns(slice.size());
             Chunk chunk;
             const Batch batch = TRY(decode_batch(chunk));
             if (!TRY(push(batch, chunk, target))) return false;

@@ -33,8 +33,8 @@ Result<MaybeNear> search_other_nodes(const SearchVectors& request,
         return MaybeNear();
     // The first search reads the index. The network itself detects a node that has failed.
     constexpr std::chrono::minutes kTimeout{10};
-    const std::string message =
-        encode_fields(kFragmentVersion, FragmentRequest::kSearchVectors, request);
+    const std::string message = encode_fields(kFragmentVersion, FragmentRequest::kSearchVectors,
+                                              id_of_tenant(running_tenant()), request);
     CancelToken& cancel = context.transaction.session().cancel();
     for (const RaftNode node : holders) {
         const Result<std::string> answer = context.node.cluster->network().call(

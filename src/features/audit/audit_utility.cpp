@@ -48,7 +48,8 @@ std::optional<AuditClass> utility_audit_class(const ast::Statement& statement) {
     if (const auto* set = statement.try_as<ast::SetStatement>())
         return set->name.empty() ? std::optional(AuditClass::kMiscSet) : std::nullopt;
     const auto* rename = statement.try_as<ast::RenameStatement>();
-    if (is(kGrant, kGrantRole, kCreateRole, kAlterRole, kAlterRoleSet, kDropRole, kOwned) ||
+    if (is(kGrant, kGrantRole, kCreateRole, kAlterRole, kAlterRoleSet, kDropRole, kOwned,
+           kResourceGroup) ||
         (rename && rename->object_type == ast::ObjectType::kRole))
         return AuditClass::kRole;
     if (is(kDo, kCall)) return AuditClass::kFunction;

@@ -9,6 +9,7 @@
 namespace aerolith {
 
 class CatalogView;
+class SessionAudit;
 class SessionContext;
 class SessionTransaction;
 struct SettingSpec;

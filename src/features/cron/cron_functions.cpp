@@ -1,5 +1,6 @@
 // The functions of the extension pg_cron. Their messages and SQLSTATEs are those of pg_cron 1.6.
 #include "ddl/access/authorize.h"
+#include "ddl/access/resource_group_access.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "executor/operator.h"
 #include "extensions/support/definitions.h"
@@ -63,6 +64,7 @@ Status check_cron_login(const Value& user, const Value& database, std::string_vi
             return error(SqlState::kInternalError, "role \"{}\" can not log in", name)
                 .detail("Jobs may only be run by roles that have the LOGIN attribute.");
     }
+    TRY(check_same_resource_group(*role, "schedule jobs as", session));
     if (role->superuser &&
         session.parts().setting_files->value("cron.enable_superuser_jobs") == "off")
         return Error(SqlState::kInsufficientPrivilege, "cannot schedule jobs as superuser")

@@ -17,6 +17,7 @@
 #include "parser/build/objects.h"
 #include "parser/build/operators.h"
 #include "parser/build/options.h"
+#include "parser/build/resource_groups.h"
 #include "parser/build/select.h"
 #include "parser/build/statements.h"
 #include "parser/build/types.h"
@@ -49,6 +50,7 @@ ast::RoleOption role_word(std::string_view text, int location) {
 }
 
 ast::RoleOption role_option(BuildContext& b, Cursor c) {
+    if (c.is_rule(sql::RuleResourceGroupClause)) return {resource_group_clause(b, c.enter())};
     const int location = b.place(c.token());
     if (c.is(sql::K_UNENCRYPTED)) {
         refuse(error(SqlState::kFeatureNotSupported, "UNENCRYPTED PASSWORD is no longer supported")
@@ -240,6 +242,7 @@ const ast::Statement* create_database(BuildContext& b, Cursor c) {
 }
 
 ast::Option database_option(BuildContext& b, Cursor c) {
+    if (c.is_rule(sql::RuleResourceGroupClause)) return resource_group_clause(b, c.enter());
     ast::Option option = word_option({}, b.place(c.token()));
     bool connection = c.is(sql::K_CONNECTION);
     option.name = ident(b, c);

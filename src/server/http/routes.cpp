@@ -1,5 +1,7 @@
 #include "server/http/routes.h"
 
+#include "server/http/tenant_metrics.h"
+
 namespace aerolith {
 namespace {
 
@@ -16,6 +18,12 @@ HttpResponse readiness(Instance& instance) {
 HttpResponse scraped_metrics(Instance& instance) {
     return {200, prometheus_text(node_metrics(instance.parts())),
             "text/plain; version=0.0.4; charset=utf-8"};
+}
+
+HttpResponse tenant_metrics(Instance& instance) {
+    Result<std::string> text = tenant_metrics_text(instance.parts());
+    if (!text.ok()) return {503, std::string(text.error().message()) + "\n"};
+    return {200, std::move(*text), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
 HttpResponse cluster_status(Instance& instance) {
@@ -55,6 +63,7 @@ std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool 
          }},
         {"/ready", when_open(readiness, false)},
         {"/metrics", when_open(scraped_metrics, false)},
+        {"/metrics/tenants", when_open(tenant_metrics, true), true},
     };
     if (!with_console) return routes;
     routes.push_back({"/", when_open(console_page, true), true});

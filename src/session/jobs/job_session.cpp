@@ -31,6 +31,7 @@ Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Pa
         return Error(SqlState::kUndefinedObject,
                      "cannot resume job: its database or role has been dropped");
     auto session = TRY(connect_job(*database->second, *role, job.record.number, node));
+    if (role->superuser) node.charge(session->process().use, {origin.role, origin.database});
     for (const auto& [name, value] : origin.settings)
         TRY(session->settings().set_initial(name, value));
     TRY(session->features().check(&SessionHooks::start, false));
@@ -75,6 +76,7 @@ Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescrip
                            const std::function<Status(Backend&)>& work) {
     Instance::Parts& node = caller.parts();
     const std::unique_ptr<Backend> session = TRY(connect_job(database, role, job, node));
+    node.charge(session->process().use, id_of_tenant(caller.process().use.tenant));
     const std::string statement(caller.process().use.text);
     session->process().set_activity("active", statement, system_clock().wall_micros());
     Status done;

@@ -24,8 +24,8 @@ const JobKind* find_job_kind(std::string_view name);
 void run_in_session(DurableJob& job, Instance::Parts& node);
 
 /// Runs `work` in a new session that has no client, on behalf of the job with the number `job`, while `caller` waits.
-/// Cancelling the caller cancels the work. The session begins without a transaction, and one that `work` leaves open is
-/// rolled back. `database` need not be committed yet.
+/// The work is charged to the caller's tenant, and cancelled with the caller. The session begins without a transaction,
+/// and one that `work` leaves open is rolled back. `database` need not be committed yet.
 /// REQUIRES: the caller holds no lock that the work needs; deadlock detection cannot see the wait.
 Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescriptor& role,
                            std::uint64_t job, SessionContext& caller,

@@ -26,6 +26,8 @@ struct Activity {
     std::set<std::string> exported_snapshots;  ///< exported by the open transaction
     /// Query id of the running statement, as in pg_stat_statements. Not protected by `mutex`.
     std::atomic<std::uint64_t> fingerprint{0};
+    /// The monotonic time in nanoseconds at which the running statement or message began, or 0. See TimedRequest.
+    std::atomic<std::int64_t> busy_since{0};
     LockWaitTimer lock_waits;
     /// Whether the session's log_min_messages and log_min_error_statement admit the level LOG.
     std::atomic<bool> logs_messages{true}, logs_statements{true};

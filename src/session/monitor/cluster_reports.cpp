@@ -3,6 +3,7 @@
 #include "runtime/statement_cancel.h"
 #include "session/instance_parts.h"
 #include "session/monitor/cluster_sessions.h"
+#include "session/monitor/tenant_record.h"
 
 namespace aerolith {
 namespace {
@@ -155,6 +156,10 @@ ClusterSessions::FromNodes<StatementRecord> ClusterSessions::all_statements(Canc
     return collect_from_all_nodes(SessionRequest::kStatements, parts_.statements.read(), cancel);
 }
 
+ClusterSessions::FromNodes<TenantRecord> ClusterSessions::all_tenants(CancelToken& cancel) {
+    return collect_from_all_nodes(SessionRequest::kTenants, tenant_records(parts_), cancel);
+}
+
 std::map<std::int32_t, SenderRecord> ClusterSessions::all_senders(CancelToken& cancel) {
     std::map<std::int32_t, SenderRecord> senders;
     for (const auto& [node, records] :
@@ -269,6 +274,9 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
             break;
         case SessionRequest::kStatements:
             answer(parts_.statements.read());
+            break;
+        case SessionRequest::kTenants:
+            answer(tenant_records(parts_));
             break;
         case SessionRequest::kCounts:
             answer(count_records(parts_.counts));

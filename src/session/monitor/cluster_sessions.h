@@ -47,8 +47,11 @@ enum class SessionRequest : std::uint8_t {
     kProgress = 17,
     kEndPrepared = 18,
     kSenders = 19,
-    kSign = 24
+    kSign = 24,
+    kTenants = 30
 };
+
+struct TenantRecord;
 
 struct TransactionRecord : TransactionInfo {
     void fields(auto& archive) {
@@ -94,6 +97,7 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);
     FromNodes<StatementRecord> all_statements(CancelToken& cancel);
+    FromNodes<TenantRecord> all_tenants(CancelToken& cancel);
     /// Returns the replication connections of all nodes by process id.
     std::map<std::int32_t, SenderRecord> all_senders(CancelToken& cancel);
     /// Returns the statistics counters summed over all nodes. The entry of a database includes the row counters

@@ -53,9 +53,8 @@ ExecContext StatementRunner::exec_context(const Snapshot& snapshot) {
                         {*process.node.row_ids}};
     context.session.catalog = session_.catalog_state().current();
     context.session.views = &views_;
-    context.settings.work_mem_bytes = hot.work_mem_bytes;
-    context.settings.hash_mem_bytes =
-        static_cast<std::size_t>(static_cast<double>(hot.work_mem_bytes) * hot.hash_mem_multiplier);
+    context.settings.work_mem_bytes = session_.settings().work_mem_bytes();
+    context.settings.hash_mem_bytes = session_.settings().hash_mem_bytes();
     context.settings.pending_list_bytes = hot.pending_list_bytes;
     context.session.internal = &transaction_.constraints();
     context.session.use = &process.use;

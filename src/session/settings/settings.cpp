@@ -95,7 +95,16 @@ bool is_listed(const SettingSpec& spec) {
 }
 
 std::string Settings::show(const SettingSpec& spec) const {
-    return shown_setting_value(spec, value(spec.name));
+    return shown_setting_value(spec, effective_value(spec));
+}
+
+std::string Settings::effective_value(const SettingSpec& spec) const {
+    const std::string& chosen = value(spec.name);
+    const std::int64_t maximum = maximum_of(spec);
+    if (maximum == 0) return chosen;
+    const double number = std::strtod(chosen.c_str(), nullptr);
+    // Zero disables a timeout.
+    return number == 0 || number > static_cast<double>(maximum) ? std::to_string(maximum) : chosen;
 }
 
 const SettingSpec* Settings::find(std::string_view name) const {

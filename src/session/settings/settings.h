@@ -74,6 +74,8 @@ class Settings {
   public:
     /// Returns the value as SHOW prints it, such as "4MB" or "1s".
     std::string show(const SettingSpec& spec) const;
+    /// Returns the canonical value that is in effect: value(), unless `maximum_of` is lower.
+    std::string effective_value(const SettingSpec& spec) const;
     /// Returns the canonical value.
     /// REQUIRES: the setting exists, and `name` has its exact spelling.
     const std::string& value(std::string_view name) const;
@@ -125,6 +127,10 @@ class Settings {
     std::function<Status(const SettingSpec&, std::string&)> on_change;
     /// Returns true while `on_change` is being called to restore an earlier value, which it must not reject.
     bool is_restoring() const { return is_restoring_; }
+    /// Returns the highest value of a numeric setting that has an effect, or 0 if there is no such limit.
+    std::function<std::int64_t(const SettingSpec&)> maximum_of = [](const SettingSpec&) {
+        return 0;
+    };
     /// Returns whether the session may change the superuser-only setting with this name.
     std::function<bool(std::string_view)> may_set = [](std::string_view) { return false; };
 

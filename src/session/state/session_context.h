@@ -30,7 +30,7 @@ class SessionContext : public StatementContext {
     /// Returns a scope in which the statement may run on the worker pool. See SessionEval::Away.
     SessionEval::Away away() { return {eval(), *process_.node.workers}; }
     std::unique_ptr<CursorRows> new_cursor_rows() {
-        return std::make_unique<CursorRows>(temp_, settings_.hot().work_mem_bytes);
+        return std::make_unique<CursorRows>(temp_, settings_.work_mem_bytes());
     }
     /// Returns whether the current role may change a superuser-only setting.
     bool may_set(std::string_view setting);

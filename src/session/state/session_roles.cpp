@@ -13,6 +13,11 @@ void SessionRoles::borrow(Oid role) {
 }
 
 void SessionRoles::apply_roles() {
+    // Only a superuser can choose another tenant.
+    const bool may_choose =
+        AccessChecker(*catalog_.current(), process_.database).is_superuser(session_role_);
+    const TenantId tenant{may_choose ? outer_role() : session_role_, process_.database};
+    if (tenant != id_of_tenant(process_.use.tenant)) process_.node.charge(process_.use, tenant);
     borrow(outer_role());
     if (process_.client)
         process_.client->parameter_status("is_superuser", settings_.value("is_superuser"));

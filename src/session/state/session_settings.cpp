@@ -9,6 +9,9 @@ namespace aerolith {
 
 namespace {
 
+/// The default of hash_mem_multiplier. A higher value would evade max_work_mem.
+constexpr int kLimitedHashMultiplier = 2;
+
 /// The exceptions are settings that applications change per request. Custom settings are read only at run time.
 bool may_affect_plans(const SettingSpec& spec) {
     constexpr std::string_view kExceptions[] = {"application_name", "role", "search_path",
@@ -41,6 +44,32 @@ SessionSettings::SessionSettings(BackendProcess& process)
     on_change = [this](const SettingSpec& spec, std::string& value) {
         return changed(spec, value);
     };
+    maximum_of = [this](const SettingSpec& spec) -> std::int64_t {
+        if (spec.name == "statement_timeout")
+            return group_limit(&ResourceLimits::statement_time_ms);
+        const std::int64_t kilobytes = group_limit(&ResourceLimits::work_mem_bytes) / 1024;
+        if (kilobytes == 0) return 0;
+        if (spec.name == "work_mem" || spec.name == "maintenance_work_mem")
+            return std::max(kilobytes, static_cast<std::int64_t>(spec.minimum));
+        return spec.name == "hash_mem_multiplier" ? kLimitedHashMultiplier : 0;
+    };
+}
+
+std::int64_t SessionSettings::group_limit(std::atomic<std::int64_t> ResourceLimits::*limit) const {
+    const Tenant* tenant = process_.use.tenant;
+    return tenant ? (tenant->share.limits.*limit).load(std::memory_order_relaxed) : 0;
+}
+
+std::size_t SessionSettings::work_mem_bytes() const {
+    const auto limit = static_cast<std::size_t>(group_limit(&ResourceLimits::work_mem_bytes));
+    return limit == 0 ? hot_.work_mem_bytes : std::min(limit, hot_.work_mem_bytes);
+}
+
+std::size_t SessionSettings::hash_mem_bytes() const {
+    double multiplier = hot_.hash_mem_multiplier;
+    if (group_limit(&ResourceLimits::work_mem_bytes) > 0)
+        multiplier = std::min<double>(multiplier, kLimitedHashMultiplier);
+    return static_cast<std::size_t>(static_cast<double>(work_mem_bytes()) * multiplier);
 }
 
 Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDescriptor& role,

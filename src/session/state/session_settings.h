@@ -60,6 +60,9 @@ class SessionSettings final : public Settings {
     void apply_reloaded_files();
 
     const HotSettings& hot() const { return hot_; }
+    /// Returns the memory for one sort, and for one hash table, within the limit of the resource group.
+    std::size_t work_mem_bytes() const;
+    std::size_t hash_mem_bytes() const;
     /// Returns a number that changes whenever a setting changes that binding or planning may depend on, except for the
     /// role and the search path.
     std::uint64_t planning_version() const { return planning_version_; }
@@ -88,6 +91,7 @@ class SessionSettings final : public Settings {
 
   private:
     Status changed(const SettingSpec& spec, std::string& value);
+    std::int64_t group_limit(std::atomic<std::int64_t> ResourceLimits::*limit) const;
     void refresh_hot(const SettingSpec& spec, const std::string& value);
 
     BackendProcess& process_;

@@ -1,5 +1,7 @@
 #include "session/state/session_statistics.h"
 
+#include "common/tenant_registry.h"
+
 namespace aerolith {
 
 void SessionStatistics::end_transaction(bool committed) {
@@ -23,6 +25,7 @@ void SessionStatistics::prepare_transaction(PreparedCounts::Key key) {
 }
 
 void SessionStatistics::begin_statement(const StatementShape& shape) {
+    count_usage(&TenantUsage::statements, 1);
     process_.activity->fingerprint.store(shape.fingerprint, std::memory_order_relaxed);
     if (accessed_.empty()) return;
     const std::string consistency(settings_.value("stats_fetch_consistency"));

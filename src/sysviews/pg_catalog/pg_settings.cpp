@@ -33,7 +33,7 @@ Status produce_pg_settings(SystemViewContext& context, RowBuilder& row) {
     const bool sees_files = context.session.roles().may_see(*find_setting("config_file"));
     for (const SettingSpec& spec : all_settings()) {
         if (!is_listed(spec) || !context.session.roles().may_see(spec)) continue;
-        const std::string& value = settings.value(spec.name);
+        const std::string value = settings.effective_value(spec);
         row.set("name", spec.name)
             .set("setting", value)
             .set("category", spec.category)

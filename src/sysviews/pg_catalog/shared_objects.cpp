@@ -3,6 +3,7 @@
 #include "catalog/tablespaces.h"
 #include "ddl/access/membership_dump.h"
 #include "ddl/access/role_privileges.h"
+#include "ddl/objects/resource_group.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
@@ -50,11 +51,14 @@ Status produce_pg_db_role_setting(SystemViewContext& context, RowBuilder& row) {
     }
     for (const auto& [oid, role] : context.session.catalog().roles()) {
         std::vector<RoleSettings> all = visible_role_settings(*role, context.session);
-        if (const std::string grants = membership_grants(*role, context.session.catalog());
-            !grants.empty()) {
+        const auto add_computed = [&](std::string_view name, const std::string& value) {
+            if (value.empty()) return;
             if (all.empty() || all.front().database != kInvalidOid) all.emplace(all.begin());
-            all.front().settings.push_back(fmt::format("{}={}", kMembershipsSetting, grants));
-        }
+            all.front().settings.push_back(fmt::format("{}={}", name, value));
+        };
+        add_computed(kMembershipsSetting, membership_grants(*role, context.session.catalog()));
+        if (oid == kBootstrapRole)
+            add_computed(kResourceGroupsSetting, dump_resource_groups(context.session.catalog()));
         for (const auto& [database, settings] : all) {
             const bool is_global = database == kGlobalSettings;
             row.set("setdatabase", is_global ? kInvalidOid : database)

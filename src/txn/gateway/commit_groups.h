@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+class TenantRegistry;
+
 /// The CommitRequest::log_index of a commit that has no entry in the system group's log.
 inline constexpr std::uint64_t kLoggedInCommitGroups = UINT64_MAX;
 
@@ -35,6 +37,7 @@ struct CommitGroupsHost {
     CatalogHooks catalog{};
     std::uint64_t calls_before_lease = 0;  ///< see ClusterTransactionsOptions
     OnNotified notified{};
+    TenantRegistry* tenants = nullptr;
 
     CommitManager& system_commits() const { return byzantine ? *byzantine : commits; }
     /// Returns a timestamp that includes every acknowledged commit, and is visible on this node.

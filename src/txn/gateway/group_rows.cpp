@@ -1,11 +1,21 @@
 #include "txn/gateway/group_rows.h"
 
+#include "common/tenant_registry.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/gateway/key_owners.h"
 #include "txn/gateway/member_reads.h"
 #include "txn/local_rows/execute_row_read.h"
 
 namespace aerolith {
+
+/// Returns the tenant that the serving node charges for `read`. Small reads are not worth the accounting, and one
+/// request can combine those of several sessions.
+static TenantId tenant_to_charge(const RowReadRequest& read) {
+    constexpr std::size_t kManyKeys = 128;
+    const bool is_large =
+        read.kind == RowReadKind::kScan || !read.scans.empty() || read.keys.size() >= kManyKeys;
+    return is_large ? id_of_tenant(running_tenant()) : TenantId();
+}
 
 GroupRows::GroupRows(CommitGroups& groups, MemberReads* byzantine)
     : groups_(groups),
@@ -233,7 +243,7 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::try_read_all(
         else if (!byzantine_ && may_request_index && prefers_read_index(group, read))
             remote[group] = read_index_request({read.at, read.ticket});
         else if (!byzantine_)
-            (remote[group].read = read).seen = system_.visible();
+            (remote[group] = {read, false, tenant_to_charge(read)}).read.seen = system_.visible();
     };
     for (const auto& [group, read] : requests) read_or_request(group, true);
     while (!remote.empty()) {
@@ -267,6 +277,7 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         if (request.read.kind == RowReadKind::kChanges)
             continue;  // only a leader's ChangeTracker is reliable
         request.read.seen = system_.visible();
+        request.tenant = tenant_to_charge(request.read);
         if (auto rows = TRY(read_here(group, request.read))) results[group] = std::move(*rows);
     }
     for (Deadline deadline = system_.next_leader_deadline();;) {

@@ -1,6 +1,7 @@
 #include "txn/group_service/group_service.h"
 
 #include "cluster/raft/raft_configuration.h"
+#include "common/tenant_registry.h"
 #include "storage/mvcc/change_tracker.h"
 #include "txn/group_service/receipts.h"
 #include "txn/local_rows/execute_row_read.h"
@@ -30,6 +31,22 @@ static Result<std::string> serve_group_request(GroupLeader& leader, std::string_
     const Request request = TRY(decode_fields<Request>(body));
     (note_reads(request, load), ...);
     return encode_fields(TRY(leader.serve(request, cancel)));
+}
+
+/// Serves a read as work of the tenant that the request names.
+static Result<ReadGroupRows::Answer> serve_charged_read(GroupLeader& leader,
+                                                        const ReadGroupRows& request,
+                                                        TenantRegistry* tenants,
+                                                        CancelToken& cancel) {
+    Tenant* tenant =
+        tenants && !StatementMeter::running() ? tenants->find(request.tenant) : nullptr;
+    if (!tenant) return leader.serve(request, cancel);
+    StatementUse use{cancel};
+    use.tenant = tenant;
+    StatementMeter meter(use);
+    const StatementMeter::Scope scope(meter);
+    meter.disarm();  // the answer is bounded, and the leader does not expect exceptions
+    return leader.serve(request, cancel);
 }
 
 GroupService::GroupService(CommitGroupsHost host)
@@ -334,7 +351,7 @@ Result<std::string> GroupService::called(RaftNode from, std::string_view request
                 journal_kind_of(rows.read.span.start) != JournalKind::kChunks)
                 announcer_.note_read(from, journal_kind_of(rows.read.span.start), rows.read.at);
             note_reads(rows, load_);
-            return encode_fields(TRY(own->serve(rows, cancel)));
+            return encode_fields(TRY(serve_charged_read(*own, rows, host_.tenants, cancel)));
         }
         case GroupMessage::kMeasureJournal:
             return encode_fields(TRY(

@@ -262,6 +262,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     transactions.find_replica = [this](std::uint64_t group) { return groups_->find(group); };
     transactions.catalog = options_.catalog;
     transactions.notified = options_.notified;
+    transactions.tenants = options_.tenants;
     transactions.spill = options_.spill;
     if (configuration_.replication.mode == ReplicationMode::kByzantine)
         transactions.byzantine = &replica();

@@ -10,6 +10,8 @@
 
 namespace aerolith {
 
+class TenantRegistry;
+
 class ElectionLog;
 class ShardMap;
 class TlsPeerNetwork;
@@ -32,6 +34,8 @@ struct ClusterNodeOptions {
     PeerHandler* sessions = nullptr;
     /// Executes query plan fragments for other nodes. Must outlive the node.
     PeerHandler* fragments = nullptr;
+    /// Finds the tenants for which other nodes read rows. Must outlive the node.
+    TenantRegistry* tenants = nullptr;
     /// Called before this node's data is replaced by a snapshot from another node.
     std::function<void()> before_install;
     /// Writes a message to the server log.

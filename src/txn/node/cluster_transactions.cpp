@@ -72,7 +72,8 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                                                                          byzantine_.get(),
                                                                          options.catalog,
                                                                          options.calls_before_lease,
-                                                                         options.notified});
+                                                                         options.notified,
+                                                                         options.tenants});
         options.rows->groups = &groups();
         options.rows->journals = &group_service_->journals();
     }

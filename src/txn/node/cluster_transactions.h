@@ -15,6 +15,8 @@
 
 namespace aerolith {
 
+class TenantRegistry;
+
 class GroupService;
 
 struct ClusterTransactionsOptions {
@@ -43,6 +45,7 @@ struct ClusterTransactionsOptions {
     FindReplica find_replica;
     CatalogHooks catalog;
     OnNotified notified;
+    TenantRegistry* tenants = nullptr;  ///< finds the tenants for which other nodes read rows
     GroupGuard disabled_guard = GroupGuard::kNone;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 };

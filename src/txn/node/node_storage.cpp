@@ -170,6 +170,7 @@ Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
     node.notified = options.notified;
     node.sessions = options.sessions;
     node.fragments = options.fragments;
+    node.tenants = options.tenants;
     recovery_point.emplace(runtime.disk, data_directory);
     node.before_install = [this, then = options.before_install] {
         if (const Status removed = recovery_point->invalidate(); !removed.ok())

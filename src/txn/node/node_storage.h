@@ -16,6 +16,8 @@
 
 namespace aerolith {
 
+class TenantRegistry;
+
 class MvccStore;
 class SequenceManager;
 class TransactionManager;
@@ -75,6 +77,8 @@ struct NodeStorageOptions {
     PeerHandler* sessions = nullptr;
     /// Executes query plan fragments for other nodes. Must outlive the node.
     PeerHandler* fragments = nullptr;
+    /// Finds the tenants for which other nodes read rows. Must outlive the node.
+    TenantRegistry* tenants = nullptr;
     /// Called before this node's data is replaced by a snapshot from another node. It must not return until all readers
     /// have stopped.
     std::function<void()> before_install;

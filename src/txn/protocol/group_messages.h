@@ -2,6 +2,7 @@
 
 #include "cluster/commands/change_ownership.h"
 #include "cluster/shards/group_balance.h"
+#include "common/tenant.h"
 #include "txn/locks/lock_modes.h"
 #include "txn/protocol/group_layout.h"
 #include "txn/protocol/oracle_time.h"
@@ -200,7 +201,8 @@ struct ReadGroupRows {
     RowReadRequest read;  ///< `seen` is any timestamp that the oracle has issued
     /// If set, no rows are read. The answer waits until the group has resolved the snapshot (Raft's ReadIndex).
     bool only_index = false;
-    void fields(auto& archive) { archive(read, only_index); }
+    TenantId tenant{};  ///< is charged for the read
+    void fields(auto& archive) { archive(read, only_index, tenant); }
 
     struct Answer {
         std::optional<RowReadResponse> rows;  ///< nullopt while the read waits for a pending key
