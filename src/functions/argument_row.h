@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/stop_point.h"
 #include "functions/function.h"
 
 namespace aerolith {
@@ -29,6 +30,7 @@ Status row_by_row(EvalContext& context, std::span<const Vector> arguments, std::
     const auto required = arguments.first(std::min(strict, arguments.size()));
     std::string bytes;
     for (ArgumentRow call{context, arguments, 0, out.type().oid}; call.row < count; ++call.row) {
+        stop_point();
         bool has_result = std::ranges::none_of(
             required, [&](const Vector& argument) { return argument.is_null(call.row); });
         bytes.clear();

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <type_traits>
 
+#include "common/stop_point.h"
 #include "functions/function.h"
 
 namespace aerolith {
@@ -90,6 +91,22 @@ template <class P, std::size_t... i>
         return fn(views[i].get<typename P::template Argument<i>>(row)...);
 }
 
+template <class T>
+[[gnu::always_inline]] inline std::size_t variable_bytes(const VectorView& view, std::size_t row) {
+    if constexpr (std::is_same_v<T, std::string_view>) return view.get<T>(row).size();
+    return 0;
+}
+
+/// Counts the variable-length arguments of a row as work, because a long constant is read again for every row.
+template <class P, std::size_t... i>
+[[gnu::always_inline]] inline void count_arguments([[maybe_unused]] const VectorView* views,
+                                                   [[maybe_unused]] std::size_t row,
+                                                   [[maybe_unused]] WorkCounter& work,
+                                                   std::index_sequence<i...>) {
+    if constexpr ((std::is_same_v<typename P::template Argument<i>, std::string_view> || ...))
+        work.add((variable_bytes<typename P::template Argument<i>>(views[i], row) + ...));
+}
+
 template <class P>
 constexpr auto result_slot() {
     using R = typename P::Return;
@@ -115,8 +132,10 @@ Status for_rows(EvalContext& context, std::span<const Vector> arguments, std::si
     }
     Slot* slots = out.data<Slot>();
     std::string bytes;
+    WorkCounter work;
     for (std::size_t row = 0; row < count; ++row) {
         if (has_nulls && out.is_null(row)) continue;
+        count_arguments<P>(views, row, work, std::make_index_sequence<P::kArguments>());
         bytes.clear();
         auto invoke = [&] {
             return call<P>(fn, context, views, row, bytes,

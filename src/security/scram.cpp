@@ -60,10 +60,13 @@ std::string to_utf8(const std::vector<UChar>& text, std::int32_t size) {
 }
 
 /// Normalizes a password for SCRAM using SASLprep (RFC 4013). Like PostgreSQL and its clients, returns the password
-/// unchanged if SASLprep rejects it or it is not valid UTF-8.
+/// unchanged if SASLprep rejects it or it is not valid UTF-8. A very long password is not normalized either.
 std::string saslprep(std::string_view password) {
+    // ICU normalizes a run of combining marks in quadratic time, and cannot be interrupted.
+    constexpr std::size_t kMaxPreparedBytes = 8192;
     std::string unchanged(password);
-    if (std::ranges::all_of(password, [](char c) { return c >= 0x20 && c < 0x7f; }))
+    if (password.size() > kMaxPreparedBytes ||
+        std::ranges::all_of(password, [](char c) { return c >= 0x20 && c < 0x7f; }))
         return unchanged;
     UErrorCode code = U_ZERO_ERROR;
     std::unique_ptr<UStringPrepProfile, decltype(&usprep_close)> profile(

@@ -1,9 +1,9 @@
 #include "api/rest/writes.h"
 
 #include <algorithm>
+#include <unordered_map>
 
 #include "api/rest/codes.h"
-#include "common/stop_point.h"
 
 namespace aerolith::api::rest {
 namespace {
@@ -20,6 +20,21 @@ Result<schema::Columns> named_columns(const schema::Table& table, const auto& na
     }
     return columns;
 }
+
+/// Finds the members of a row in constant time. Of duplicates, the last one counts.
+class RowMembers {
+  public:
+    explicit RowMembers(const Json& row) {
+        for (const JsonMember& member : row.members) members_[member.first] = &member.second;
+    }
+    const Json* find(std::string_view name) const {
+        const auto found = members_.find(name);
+        return found == members_.end() ? nullptr : found->second;
+    }
+
+  private:
+    std::unordered_map<std::string_view, const Json*> members_;
+};
 
 Sql name_list(const schema::Columns& columns) {
     Sql list;
@@ -73,9 +88,10 @@ class WriteBuilder {
         if (rows_.size() > 1) return pgrst<102>("The body of PATCH must be one object");
         const Sql rows = TRY(where());
         if (rows_.empty() || columns_.empty()) return Sql();
+        const RowMembers members(rows_[0]);
         Sql assignments;
         for (const schema::Column* column : columns_)
-            assignments.separate(", ").name(column->name).add(" = ").add(value(rows_[0], *column));
+            assignments.separate(", ").name(column->name).add(" = ").add(value(members, *column));
         return Sql("UPDATE ").add(target_.item()).add(" SET ").add(assignments).add(rows);
     }
 
@@ -91,8 +107,8 @@ class WriteBuilder {
         return sql;
     }
 
-    Sql value(const Json& row, const schema::Column& column) const {
-        const Json* given = find_member(row, column.name);
+    Sql value(const RowMembers& row, const schema::Column& column) const {
+        const Json* given = row.find(column.name);
         if (!given && uses_defaults_) return Sql("DEFAULT");
         if (!column.type->from_json)
             return value_sql(given, *column.type, operation_.payload.is_text);
@@ -103,9 +119,9 @@ class WriteBuilder {
     bool needs_defaults() const {
         if (!uses_defaults_) return false;
         for (const Json& row : rows_) {
-            stop_point();
+            const RowMembers members(row);
             for (const schema::Column* column : columns_)
-                if ((column->has_default || table_.is_view) && !find_member(row, column->name))
+                if ((column->has_default || table_.is_view) && !members.find(column->name))
                     return true;
         }
         return false;
@@ -119,9 +135,10 @@ class WriteBuilder {
                 .hint("Send fewer rows, or rows that all have the same keys.");
         Sql list;
         for (const Json& row : rows_) {
+            const RowMembers members(row);
             Sql values;
             for (const schema::Column* column : columns_)
-                values.separate(", ").add(value(row, *column));
+                values.separate(", ").add(value(members, *column));
             list.separate(", ").add("(").add(values).add(")");
         }
         return Sql(" VALUES ").add(list);

@@ -98,8 +98,8 @@ std::vector<std::string> SortedEntries::choose_bounds(
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): frees the unsorted entries on return
 IndexEntryBuffer SortedEntries::sort_range(std::vector<IndexEntryBuffer> shares) {
-    constexpr std::size_t kComparisonsPerStop = 1 << 20;
-    std::size_t count = 0, comparisons = 0;
+    std::size_t count = 0;
+    WorkCounter work;
     for (const IndexEntryBuffer& share : shares) count += share.count_;
     std::vector<EntryToSort> entries;
     entries.reserve(count);
@@ -113,7 +113,7 @@ IndexEntryBuffer SortedEntries::sort_range(std::vector<IndexEntryBuffer> shares)
     boost::sort::pdqsort_branchless(
         entries.begin(), entries.end(),
         [&](const EntryToSort& left, const EntryToSort& right) __attribute__((always_inline)) {
-            if (++comparisons % kComparisonsPerStop == 0) stop_point();
+            work.add();
             if (left.head == right.head) [[unlikely]]
                 return left.has_less_bytes(right);
             return left.head < right.head;

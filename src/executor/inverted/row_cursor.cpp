@@ -171,8 +171,9 @@ bool SortedRowBuffer::add(std::string_view row, std::size_t& room) {
 }
 
 Result<bool> SortedRowBuffer::seek(std::string_view row) {
-    auto is_before = [compared = 0u](std::string_view left, std::string_view right) mutable {
-        if (++compared % 65536 == 0) stop_point();
+    WorkCounter work;
+    auto is_before = [&](std::string_view left, std::string_view right) {
+        work.add();
         return compare_short(left, right) < 0;
     };
     if (!std::exchange(is_sorted_, true) && !std::ranges::is_sorted(rows_, std::ref(is_before)))

@@ -20,8 +20,9 @@ void HashJoinTable::seal() {
     matched_.resize(size());
     heads_.assign(bucket_count(), kNone);
     const std::size_t mask = heads_.size() - 1;
+    WorkCounter work;
     for (std::uint32_t row = 0; row < size(); ++row) {
-        if (row % kVectorSize == 0) stop_point();
+        work.add();
         if (row + kAhead < size()) prefetch_memory(&heads_[entries_[row + kAhead].hash & mask]);
         if (complete_[row])
             entries_[row].next = std::exchange(heads_[entries_[row].hash & mask], row);

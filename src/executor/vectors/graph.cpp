@@ -99,7 +99,7 @@ std::vector<NearNode> scan_points(const GraphPoints& points, std::string_view co
                                   std::size_t count, const NodeFilter& admits) {
     NearestNodes nearest(count);
     for (std::uint32_t node = 0; node < points.codes.size(); ++node) {
-        if (node % kNodesPerStopPoint == 0) stop_point();
+        stop_point();
         const NearNode near{points.measure(code, points.codes[node]), node};
         if (nearest.has_room_for(near) && (!admits || admits(node))) nearest.add(near);
     }

@@ -24,11 +24,8 @@ Result<Integers> list_of(std::string_view array) {
 }
 
 Integers sorted(Integers list) {
-    std::ranges::sort(list,
-                      [calls = std::uint16_t{0}](std::int32_t left, std::int32_t right) mutable {
-                          if (++calls == 0) stop_point();
-                          return left < right;
-                      });
+    WorkCounter work;
+    std::ranges::sort(list, work.counting(std::less()));
     return list;
 }
 

@@ -2,7 +2,7 @@
 #include <fmt/ranges.h>
 #include <unicode/uchar.h>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "extensions/ltree/patterns.h"
 #include "types/text/utf8.h"
 
@@ -39,12 +39,13 @@ class LabelReader {
         constexpr std::size_t kMaxLength = 255;
         const std::size_t first = at_;
         std::size_t length = 0;
+        WorkCounter work;
         for (std::size_t next = at_; next < text_.size(); at_ = next, ++length) {
             const auto character = static_cast<UChar32>(next_character(text_, next));
             if (character != '_' && character != '-' && !u_isUAlphabetic(character) &&
                 !u_isdigit(character))
                 break;
-            stop_point_for_bytes(at_, next);
+            work.add(next - at_);
         }
         if (length == 0) return unexpected();
         if (length <= kMaxLength) return text_.substr(first, at_ - first);

@@ -25,7 +25,8 @@ std::vector<PackedTrigram> trigram_sequence(std::string_view text) {
 }
 
 std::vector<PackedTrigram> as_set(std::vector<PackedTrigram> trigrams) {
-    std::ranges::sort(trigrams);
+    WorkCounter work;
+    std::ranges::sort(trigrams, work.counting(std::less()));
     trigrams.erase(std::unique(trigrams.begin(), trigrams.end()), trigrams.end());
     return trigrams;
 }
@@ -43,15 +44,20 @@ class RunSearch {
           sequence_(trigram_sequence(text)),
           is_strict_(is_strict) {
         const std::vector<PackedTrigram> distinct = as_set(sequence_);
-        for (const PackedTrigram trigram : sequence_)
+        WorkCounter work;
+        for (const PackedTrigram trigram : sequence_) {
+            work.add();
             ids_.push_back(static_cast<std::size_t>(std::ranges::lower_bound(distinct, trigram) -
                                                     distinct.begin()));
+        }
         last_.assign(distinct.size(), kNowhere);
     }
 
     float best() {
         float best = 0;
+        WorkCounter work;
         for (std::size_t at = 0; at < sequence_.size(); ++at) {
+            work.add();
             if (run_.distinct == 0 && !is_strict_ && !is_wanted(at)) {
                 run_.start = at + 1;
                 continue;
@@ -98,7 +104,7 @@ class RunSearch {
 
     const std::vector<PackedTrigram> wanted_, sequence_;
     const bool is_strict_;
-    std::vector<std::size_t> ids_;  // trigram id for each position in `sequence_`
+    std::vector<std::size_t> ids_;   // trigram id for each position in `sequence_`
     std::vector<std::size_t> last_;  // last position in the run for each trigram id
     Run run_;
 };

@@ -14,7 +14,7 @@ class TrigramWindow {
     explicit TrigramWindow(const TrigramVisitor& visit) : visit_(visit) {}
 
     void add(char32_t character) {
-        if (++added_ % 4096 == 0) stop_point();
+        work_.add();
         const UChar32 lower = u_tolower(static_cast<UChar32>(character));
         if (!u_isalnum(lower)) return end_word();
         slide(static_cast<char32_t>(lower));
@@ -45,7 +45,7 @@ class TrigramWindow {
     std::string window_ = "  ";
     int characters_ = 2;
     bool is_in_word_ = false;
-    std::size_t added_ = 0;
+    WorkCounter work_;
 };
 
 }  // namespace

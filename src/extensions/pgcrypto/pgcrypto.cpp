@@ -1,9 +1,10 @@
 #include <crypt.h>
+#include <openssl/core_names.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include "common/stop_point.h"
 #include "extensions/pgcrypto/crypto.h"
+#include "functions/text/digest_in_pieces.h"
 #include "functions/text/on_database_bytes.h"
 #include "functions/text/text_functions.h"
 
@@ -26,23 +27,37 @@ Error no_such_hash(std::string_view name) {
 }
 
 Status hash_by_name(std::string_view data, std::string_view name, std::string& out) {
-    const EVP_MD* algorithm = EVP_get_digestbyname(std::string(name).c_str());
-    unsigned char hash[EVP_MAX_MD_SIZE];
-    unsigned int size = 0;
-    if (!algorithm || EVP_Digest(data.data(), data.size(), hash, &size, algorithm, nullptr) != 1)
-        return no_such_hash(name);
-    out.append(hash, hash + size);
-    return {};
+    if (append_digest(EVP_get_digestbyname(std::string(name).c_str()), data, out)) return {};
+    return no_such_hash(name);
 }
 
 Status hmac_by_name(std::string_view data, std::string_view key, std::string_view name,
                     std::string& out) {
+    static EVP_MAC* const kHmac = EVP_MAC_fetch(nullptr, OSSL_MAC_NAME_HMAC, nullptr);
     const EVP_MD* algorithm = EVP_get_digestbyname(std::string(name).c_str());
+    if (!kHmac || !algorithm) return no_such_hash(name);
+    // HMAC replaces a key that is longer than a block with its digest (RFC 2104).
+    std::string short_key;
+    if (std::ssize(key) <= EVP_MD_get_block_size(algorithm))
+        short_key = key;
+    else if (!append_digest(algorithm, key, short_key))
+        return no_such_hash(name);
+    const auto bytes = [](std::string_view text) {
+        return reinterpret_cast<const unsigned char*>(text.data());
+    };
+    std::string digest_name = EVP_MD_get0_name(algorithm);
+    const OSSL_PARAM parameters[] = {
+        OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST, digest_name.data(), 0),
+        OSSL_PARAM_construct_end()};
+    const std::unique_ptr<EVP_MAC_CTX, void (*)(EVP_MAC_CTX*)> state(EVP_MAC_CTX_new(kHmac),
+                                                                     EVP_MAC_CTX_free);
+    const auto update = [&](std::string_view piece) {
+        return EVP_MAC_update(state.get(), bytes(piece), piece.size()) == 1;
+    };
     unsigned char hash[EVP_MAX_MD_SIZE];
-    unsigned int size = 0;
-    if (!algorithm ||
-        !HMAC(algorithm, key.empty() ? "" : key.data(), static_cast<int>(key.size()),
-              reinterpret_cast<const unsigned char*>(data.data()), data.size(), hash, &size))
+    std::size_t size = 0;
+    if (!state || EVP_MAC_init(state.get(), bytes(short_key), short_key.size(), parameters) != 1 ||
+        !feed_in_pieces(data, update) || EVP_MAC_final(state.get(), hash, &size, sizeof hash) != 1)
         return no_such_hash(name);
     out.append(hash, hash + size);
     return {};

@@ -1,4 +1,7 @@
 #include "session/feature.h"
+#include <map>
+#include <mutex>
+
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "txn/locks/advisory_tag.h"
@@ -19,11 +22,42 @@ LockTag tag_of(CatalogView& session, const LockArguments& arguments) {
                         static_cast<std::uint32_t>(arguments[1].as<std::int32_t>()));
 }
 
+/// Returns the count of the advisory locks that the sessions of `role` on this node hold.
+std::shared_ptr<HeldAdvisoryLocks::Tally> advisory_tally_of(Oid role) {
+    static std::mutex mutex;
+    static auto* const tallies = new std::map<Oid, std::weak_ptr<HeldAdvisoryLocks::Tally>>;
+    const std::lock_guard lock(mutex);
+    if (auto tally = (*tallies)[role].lock()) return tally;
+    std::erase_if(*tallies, [](const auto& entry) { return entry.second.expired(); });
+    auto tally = std::make_shared<HeldAdvisoryLocks::Tally>(0);
+    (*tallies)[role] = tally;
+    return tally;
+}
+
+/// Fails with 53200 if the lock is new and the session's login role has reached its limit. PostgreSQL has one limit for
+/// all roles, with which one role could make the others fail.
+Status check_advisory_limit(SessionContext& session, const LockTag& tag, std::uint8_t mode) {
+    constexpr std::int64_t kLocksPerUnit = 512;
+    HeldAdvisoryLocks& held = session.process().slot->locks().advisory_locks();
+    if (!held.tally()) held.count_in(advisory_tally_of(session.process().role));
+    const std::int64_t limit =
+        kLocksPerUnit * session.settings().integer("max_locks_per_transaction");
+    if (held.tally()->load() < limit || held.session_count(tag, mode) > 0 ||
+        held.is_in_transaction(tag, mode))
+        return {};
+    return Error(SqlState::kOutOfMemory, "out of shared memory")
+        .detail(fmt::format(
+            "The sessions of a role can hold at most {} advisory locks on one node.", limit))
+        .hint("You might need to increase max_locks_per_transaction.");
+}
+
 template <RelationLockMode mode, LockDuration duration, WaitPolicy policy>
 Result<Value> advisory_lock(SessionContext& session, const LockArguments& arguments) {
+    const LockTag tag = tag_of(session, arguments);
+    TRY(check_advisory_limit(session, tag, static_cast<std::uint8_t>(mode)));
     LockOutcome outcome = TRY(session.storage().transactions().lock_manager().acquire_advisory(
-        session.process().slot->locks(), tag_of(session, arguments),
-        static_cast<std::uint8_t>(mode), duration, policy, session.cancel_token()));
+        session.process().slot->locks(), tag, static_cast<std::uint8_t>(mode), duration, policy,
+        session.cancel_token()));
     if (policy == WaitPolicy::kBlock) return void_value();
     return Value::boolean(outcome != LockOutcome::kNotAvailable);
 }

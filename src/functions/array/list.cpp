@@ -1,5 +1,5 @@
 #include "common/bytes.h"
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "functions/argument_row.h"
 #include "functions/array/slice_bounds.h"
 #include "functions/families.h"
@@ -243,11 +243,12 @@ Status array_to_text(const ArgumentRow& call, std::string& out) {
         out.reserve(std::min((array.size() - 1) * delimiter.size(), kMaxArrayBytes));
     bool shows_nulls = call.size() == 3 && !call.is_null(2), first = true;
     ArrayView::Cursor cursor = array.elements();
+    WorkCounter work;
     while (cursor.next()) {
         if (cursor.is_null() && !shows_nulls) continue;
         if (out.size() + delimiter.size() > kMaxArrayBytes)
             return Error(SqlState::kProgramLimitExceeded, "out of memory");
-        stop_point_for_bytes(out.size(), out.size() + delimiter.size());
+        work.add(delimiter.size());
         if (!first) out += delimiter;
         first = false;
         if (cursor.is_null())

@@ -1,7 +1,7 @@
 // Functions that reorder an array along its first dimension.
 #include <numeric>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -26,10 +26,11 @@ struct ReorderedArray {
 
     /// Keeps `count` items in random order (a partial Fisher-Yates shuffle).
     void draw(std::size_t count, EvalContext& context) {
+        WorkCounter work;
         for (std::size_t i = 0; i < count; ++i) {
             const auto left = static_cast<double>(order.size() - i);
             std::swap(order[i], order[i + static_cast<std::size_t>(context.random() * left)]);
-            stop_point_for_bytes(i, i + 1);
+            work.add();
         }
         order.resize(count);
     }
@@ -97,10 +98,11 @@ Status sort_array_with_nulls(std::string_view array, bool descending, bool nulls
         };
         // Within a subarray, NULL is always the greatest value.
         if (items.dimensions.size() > 1) nulls_first = descending;
-        std::size_t steps = 0;
+        WorkCounter work;
+        const std::size_t element_bytes = array.size() / items.elements.size();
         std::ranges::stable_sort(items.order, [&](std::size_t left, std::size_t right) {
             for (std::size_t i = 0; i < items.width; ++i) {
-                if (++steps % 4096 == 0) stop_point();
+                work.add(element_bytes);
                 const auto &a = items.elements[left * items.width + i],
                            &b = items.elements[right * items.width + i];
                 if (a.has_value() != b.has_value()) return b.has_value() == nulls_first;

@@ -28,16 +28,14 @@ template <bool is_there>
 Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
     const ArrayView array(array_bytes), wanted(wanted_bytes);
     const ValueOrder elements = TRY(order_of_elements(array, true));
-    std::size_t compared = 0;
-    const auto count_comparison = [&] {
-        if (++compared % 4096 == 0) stop_point();
-    };
+    WorkCounter work;
+    const std::size_t element_bytes = array_bytes.size() / (array.size() + 1);
     auto less = [&](Datum left, Datum right) {
-        count_comparison();
+        work.add(element_bytes);
         return elements.compare(left, right) < 0;
     };
     auto equal = [&](Datum left, Datum right) {
-        count_comparison();
+        work.add(element_bytes);
         return elements.equals(left, right);
     };
     // With few elements to find, sorting costs more than it saves.

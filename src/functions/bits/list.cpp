@@ -109,8 +109,9 @@ Status overlay_bits(std::string_view value, std::string_view piece, std::int32_t
 std::int32_t position_of_bits(std::string_view value, std::string_view piece) {
     const Bits wanted = Bits::load(piece), bits = Bits::load(value);
     if (bits.size() == 0) return 0;
+    WorkCounter work;
     for (std::size_t at = 0; at + wanted.size() <= bits.size(); ++at) {
-        if (at % 4096 == 0) stop_point();
+        work.add(1 + wanted.bytes().size());
         if (bits.part(at, wanted.size()) == wanted) return static_cast<std::int32_t>(at + 1);
     }
     return 0;
@@ -152,8 +153,9 @@ void integer_to_bits(Integer number, std::int32_t length, std::string& out) {
     constexpr std::int32_t kLongest = 2147483640;  // PostgreSQL ignores a greater length
     Bits bits(length < 1 || length > kLongest ? 1 : static_cast<std::size_t>(length));
     constexpr std::size_t kWidth = sizeof(Integer) * 8;
+    WorkCounter work;
     for (std::size_t at = 0; at < bits.size(); ++at) {
-        if (at % 4096 == 0) stop_point();
+        work.add();
         const std::size_t power = std::min(bits.size() - 1 - at, kWidth - 1);
         bits.set(at, number >> power & 1);
     }

@@ -55,10 +55,8 @@ class Tokenizer {
     }
     bool is_mark(Place at) const { return U_GET_GC_MASK(beyond_ascii(at)) & U_GC_M_MASK; }
     Place skip(Place at, const auto& fits) const {
-        for (unsigned count = 1; at < text_.size() && fits(at); ++count) {
-            if (count % 65536 == 0) stop_point();
+        for (WorkCounter work; at < text_.size() && fits(at); work.add())
             at += utf8_length(text_[at]);
-        }
         return at;
     }
     Place digits(Place from) const {

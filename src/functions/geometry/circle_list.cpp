@@ -89,8 +89,9 @@ Result<Polygon> corners_on_circle(std::int32_t count, const Circle& circle) {
     if (count < 2) return Error(SqlState::kInvalidParameterValue, "must request at least 2 points");
     if (count > kMax) return Error(SqlState::kProgramLimitExceeded, "too many points requested");
     Polygon polygon;
+    WorkCounter work;
     for (std::int32_t i = 0; i < count; ++i) {
-        if (i % 4096 == 0) stop_point();
+        work.add();
         const double angle = 2 * kPi / count * i;
         polygon.points.push_back({circle.center.x - circle.radius * std::cos(angle),
                                   circle.center.y + circle.radius * std::sin(angle)});

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/stop_point.h"
+
 namespace aerolith {
 namespace {
 
@@ -95,7 +97,9 @@ Box box_around(const std::vector<Point>& points) {
 
 bool is_within(Point point, const std::vector<Point>& border) {
     int winding = 0;
+    WorkCounter work;
     for (std::size_t i = 0, before = border.size() - 1; i < border.size(); before = i++) {
+        work.add();
         const Point a = border[before], b = border[i];
         if (are_close(distance(LineSegment{a, b}, point), 0.0)) return true;
         // The nonzero winding rule: an area that the boundary encircles twice is still inside.

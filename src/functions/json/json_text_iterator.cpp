@@ -66,8 +66,7 @@ JsonTextIterator::JsonTextIterator(std::string_view container)
       at_(kind_of_json(text_) < JsonKind::kArray ? text_.size() : 1) {}
 
 bool JsonTextIterator::next() {
-    constexpr std::size_t kPartsBetweenStops = 1024;
-    if (count_++ % kPartsBetweenStops == 0) stop_point();
+    stop_point();
     skip();
     if (at_ >= text_.size() || text_[at_] == '}' || text_[at_] == ']') return false;
     if (text_.starts_with('{')) {

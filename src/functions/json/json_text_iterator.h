@@ -29,7 +29,6 @@ class JsonTextIterator {
 
     std::string_view text_, key_, value_;
     std::size_t at_;
-    std::size_t count_ = 0;
 };
 
 }  // namespace aerolith

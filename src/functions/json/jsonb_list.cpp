@@ -164,8 +164,9 @@ Status delete_where(JsonbView value, const auto& goes, std::string& out) {
     if (value.is_scalar()) return bad_delete("cannot delete from scalar");
     std::vector<std::pair<Bytes, JsonbView>> members;
     std::vector<JsonbView> items;
+    WorkCounter work;
     for (std::size_t at = 0; at < value.size(); ++at) {
-        if (at % 4096 == 0) stop_point();
+        work.add();
         if (value.is_object()) {
             if (!goes(value.key(at))) members.emplace_back(value.key(at), value.member(at));
         } else if (value.item(at).kind() != JsonKind::kString || !goes(value.item(at).text())) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/stop_point.h"
 #include "functions/regex/iteration_splitter.h"
 
 namespace aerolith {
@@ -128,6 +129,7 @@ std::vector<std::size_t> RegexDivider::ends_of_copies(const Division& reference,
 }
 
 std::size_t RegexDivider::behind_copy(RegexSpan original, std::size_t at, std::size_t limit) const {
+    stop_point();
     std::string_view text = scanner_.text();
     if (!ignore_case_) {
         std::size_t length = original.end - original.start;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "common/stop_point.h"
 #include "functions/regex/perl_syntax.h"
 #include "types/text/utf8.h"
 
@@ -25,6 +26,9 @@ constexpr std::uint32_t kUsualSpans = 16;
 // examines at most this many characters.
 constexpr std::size_t kLooksAtOnce = 4 << 20, kMoreEachTime = 8;
 constexpr std::size_t kLongestLook = 16 << 20;
+// Each start position may backtrack up to the match limit, and examine its characters again each time. These bound
+// the characters of one batch without and with backtracking.
+constexpr std::size_t kMaxLooks = 32 << 20, kMaxLooksWithBacktracking = 1 << 30;
 // If PCRE2 is slower than this, RegexMatcher is faster.
 constexpr std::chrono::nanoseconds kSlowPerByte{5}, kTimeout{20'000};
 
@@ -33,10 +37,7 @@ struct Workspace {
     pcre2_match_context* context = pcre2_match_context_create(nullptr);
     pcre2_jit_stack* stack = pcre2_jit_stack_create(kFirstStack, kLargestStack, nullptr);
     pcre2_match_data* data = pcre2_match_data_create(kUsualSpans, nullptr);
-    Workspace() {
-        pcre2_set_match_limit(context, kMatchLimit);
-        pcre2_jit_stack_assign(context, nullptr, stack);
-    }
+    Workspace() { pcre2_jit_stack_assign(context, nullptr, stack); }
     Workspace(const Workspace&) = delete;
     ~Workspace() {
         pcre2_match_data_free(data);
@@ -94,13 +95,19 @@ Result<PerlMatcher::Answer> PerlMatcher::match(EvalContext& context, const Regex
     const std::string_view text = searched.get();
     std::size_t look = std::min(reach_, text.size() - from);
     if (look > kLongestLook || (ascii_only_ && !searched.has_only_ascii())) return Answer::kUnknown;
-    for (std::size_t starts = kLooksAtOnce / (look + 1) + 1;; starts *= kMoreEachTime) {
+    for (std::size_t starts = kLooksAtOnce / (look + 1) + 1;;
+         starts = std::min(starts * kMoreEachTime, kMaxLooks / (look + 1))) {
+        stop_point();
         std::size_t last = anchored_ ? text.size() : std::min(from + starts, text.size());
         while (last < text.size() && is_continuation(text[last])) ++last;
         bool to_the_end = last == text.size();
         auto began =
             to_the_end ? std::chrono::steady_clock::time_point() : std::chrono::steady_clock::now();
-        int found = run(text, from, to_the_end ? kUnlimited : last, spans);
+        const std::size_t looks = (anchored_ ? 1 : last - from + 1) * (look + 1);
+        const std::size_t match_limit = looks <= kMaxLooksWithBacktracking / kMatchLimit
+                                            ? kMatchLimit
+                                            : kMaxLooksWithBacktracking / looks;
+        int found = run(text, from, to_the_end ? kUnlimited : last, match_limit, spans);
         if (found >= 0) return Answer::kMatch;
         if (found != PCRE2_ERROR_NOMATCH) return Answer::kUnknown;
         if (to_the_end) return Answer::kNoMatch;
@@ -114,9 +121,11 @@ Result<PerlMatcher::Answer> PerlMatcher::match(EvalContext& context, const Regex
 
 // Not inlined: between two calls a fiber may change its thread, and with it the workspace.
 [[gnu::noinline]] int PerlMatcher::run(std::string_view text, std::size_t from,
-                                       std::size_t last_start, std::span<RegexSpan> spans) const {
+                                       std::size_t last_start, std::size_t match_limit,
+                                       std::span<RegexSpan> spans) const {
     thread_local const Workspace workspace;
     pcre2_set_offset_limit(workspace.context, last_start);
+    pcre2_set_match_limit(workspace.context, static_cast<std::uint32_t>(match_limit));
     pcre2_match_data* data = workspace.data;
     std::unique_ptr<pcre2_match_data, decltype(&pcre2_match_data_free)> larger(
         nullptr, pcre2_match_data_free);

@@ -29,7 +29,7 @@ class PerlMatcher {
   private:
     PerlMatcher() = default;
     int run(std::string_view text, std::size_t from, std::size_t last_start,
-            std::span<RegexSpan> spans) const;
+            std::size_t match_limit, std::span<RegexSpan> spans) const;
 
     void* code_ = nullptr;
     std::size_t reach_ = 0;  // maximum number of characters that a match examines

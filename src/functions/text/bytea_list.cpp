@@ -4,6 +4,7 @@
 #include "common/number_spelling.h"
 #include "functions/families.h"
 #include "functions/spec.h"
+#include "functions/text/trimming.h"
 #include "functions/vectorise.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
@@ -53,14 +54,6 @@ Status overlay_count(std::string_view bytes, std::string_view piece, std::int32_
 Status overlay_all(std::string_view bytes, std::string_view piece, std::int32_t from,
                    std::string& out) {
     return overlay_count(bytes, piece, from, static_cast<std::int32_t>(piece.size()), out);
-}
-
-std::string_view trim_bytes_left(std::string_view bytes, std::string_view set) {
-    bytes.remove_prefix(std::min(bytes.find_first_not_of(set), bytes.size()));
-    return bytes;
-}
-std::string_view trim_bytes_right(std::string_view bytes, std::string_view set) {
-    return bytes.substr(0, bytes.find_last_not_of(set) + 1);
 }
 
 /// Parses the Unicode escape at `at`, advances `at` past it and returns its code point.

@@ -1,6 +1,6 @@
 #include <unicode/uchar.h>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "functions/text/text_functions.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
@@ -13,12 +13,13 @@ void map_characters(std::string_view text, std::string& out, F&& map) {
     const Encoding& database = database_encoding();
     const bool has_all = database.number == Encoding::kUtf8;
     out.reserve(out.size() + text.size());
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size();) {
         std::size_t start = at;
         const char32_t code = next_character(text, at);
         const auto mapped = static_cast<char32_t>(map(static_cast<UChar32>(code)));
         append_character(has_all || is_in_repertoire(mapped, database) ? mapped : code, out);
-        stop_point_for_bytes(start, at);
+        work.add(at - start);
     }
 }
 
@@ -53,10 +54,6 @@ void initcap_text(std::string_view text, std::string& out) {
         in_word = u_isalnum(c);
         return mapped;
     });
-}
-
-bool contains_character(std::string_view set, std::string_view character) {
-    return set.find(character) != set.npos;
 }
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 #include <unicode/stringoptions.h>
 #include <unicode/unistr.h>
 
+#include "common/stop_point.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
 
@@ -12,7 +13,9 @@ namespace {
 
 void append_in_ascii_case(LetterCase wanted, std::string_view text, std::string& out) {
     bool in_word = false;
+    WorkCounter work;
     for (const char byte : text) {
+        work.add();
         const char lower = static_cast<char>(byte | 0x20);
         const bool is_letter = lower >= 'a' && lower <= 'z';
         const bool is_upper =
@@ -22,14 +25,8 @@ void append_in_ascii_case(LetterCase wanted, std::string_view text, std::string&
     }
 }
 
-}  // namespace
-
-void append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
-                    std::string& out) {
-    if (collation.case_mapping == CaseMapping::kAscii ||
-        (wanted != LetterCase::kInitials && !has_special_letter_i(collation) && is_ascii(text)))
-        return append_in_ascii_case(wanted, text, out);
-    const icu::Locale locale(collation.locale.c_str());
+void append_in_locale_case(LetterCase wanted, const Collation& collation, const icu::Locale& locale,
+                           std::string_view text, std::string& out) {
     auto wide = icu::UnicodeString::fromUTF8(text);
     if (wanted == LetterCase::kLower)
         wide.toLower(locale);
@@ -49,6 +46,32 @@ void append_in_case(LetterCase wanted, const Collation& collation, std::string_v
                 wide.setCharAt(i, u'\x1A');
     }
     wide.toUTF8String(out);
+}
+
+}  // namespace
+
+Status append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
+                      std::string& out) {
+    if (collation.case_mapping == CaseMapping::kAscii ||
+        (wanted != LetterCase::kInitials && !has_special_letter_i(collation) && is_ascii(text))) {
+        append_in_ascii_case(wanted, text, out);
+        return {};
+    }
+    const icu::Locale locale(collation.locale.c_str());
+    // An ICU call cannot be interrupted. No mapping depends on the text beyond one of these characters.
+    constexpr std::string_view kSeparators = " \t\n\",<";
+    constexpr std::size_t kPieceBytes = 16 * 1024, kMaxWordBytes = 4 << 20;
+    while (!text.empty()) {
+        const std::string_view piece = text.substr(0, text.find_first_of(kSeparators, kPieceBytes));
+        if (wanted == LetterCase::kInitials && piece.size() > kPieceBytes + kMaxWordBytes)
+            return error(SqlState::kProgramLimitExceeded,
+                         "word is too long for initcap() with an ICU collation (maximum {} bytes)",
+                         kMaxWordBytes);
+        append_in_locale_case(wanted, collation, locale, piece, out);
+        text.remove_prefix(piece.size());
+        stop_point();
+    }
+    return {};
 }
 
 }  // namespace aerolith

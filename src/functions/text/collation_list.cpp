@@ -49,8 +49,7 @@ Status append_collated_case(Oid, std::string_view text, const Collation* collati
                             std::string& out) {
     if (!collation)
         return Error(SqlState::kUndefinedObject, "this server's ICU version lacks the collation");
-    append_in_case(wanted, *collation, text, out);
-    return {};
+    return append_in_case(wanted, *collation, text, out);
 }
 
 template <LetterCase wanted>

@@ -1,10 +1,12 @@
 #include <openssl/evp.h>
+#include <memory>
 
 #include <bit>
 
 #include "common/bytes.h"
 #include "functions/families.h"
 #include "functions/spec.h"
+#include "functions/text/digest_in_pieces.h"
 #include "functions/text/on_database_bytes.h"
 #include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
@@ -18,11 +20,8 @@ Status digest(std::string_view bytes, std::string& out) {
     // Otherwise OpenSSL 3 looks up the implementation under a lock for every value.
     static const EVP_MD* const kFetched =
         EVP_MD_fetch(nullptr, EVP_MD_get0_name(algorithm()), nullptr);
-    unsigned char hash[EVP_MAX_MD_SIZE];
-    unsigned int size = 0;
-    if (!kFetched || EVP_Digest(bytes.data(), bytes.size(), hash, &size, kFetched, nullptr) != 1)
+    if (!append_digest(kFetched, bytes, out))
         return Error(SqlState::kInternalError, "could not compute hash: unsupported");
-    out.append(reinterpret_cast<const char*>(hash), size);
     return {};
 }
 
@@ -120,6 +119,21 @@ constexpr FunctionSpec kDigestFunctions[] = {
 };
 
 }  // namespace
+
+bool append_digest(const EVP_MD* algorithm, std::string_view bytes, std::string& out) {
+    const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> state(EVP_MD_CTX_new(),
+                                                                   EVP_MD_CTX_free);
+    const auto update = [&](std::string_view piece) {
+        return EVP_DigestUpdate(state.get(), piece.data(), piece.size()) == 1;
+    };
+    unsigned char hash[EVP_MAX_MD_SIZE];
+    unsigned int size = 0;
+    if (!algorithm || !state || EVP_DigestInit_ex(state.get(), algorithm, nullptr) != 1 ||
+        !feed_in_pieces(bytes, update) || EVP_DigestFinal_ex(state.get(), hash, &size) != 1)
+        return false;
+    out.append(reinterpret_cast<const char*>(hash), size);
+    return true;
+}
 
 std::span<const FunctionSpec> digest_functions() {
     return kDigestFunctions;

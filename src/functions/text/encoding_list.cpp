@@ -1,5 +1,5 @@
-#include "common/long_value.h"
 #include "common/number_spelling.h"
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -23,8 +23,9 @@ std::string_view letter_at(std::string_view text, std::size_t at) {
 }
 
 void encode_hex(std::string_view bytes, std::string& out) {
+    WorkCounter work;
     for (std::size_t at = 0; at < bytes.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
+        work.add();
         auto byte = static_cast<unsigned char>(bytes[at]);
         out.append({"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]});
     }
@@ -36,8 +37,9 @@ Result<int> hex_digit(std::string_view text, std::size_t at) {
                  letter_at(text, at));
 }
 Status decode_hex(std::string_view text, std::string& out) {
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        stop_point_for_bytes(at, at + 2);
+        work.add();
         if (is_skipped(text[at])) continue;
         int high = TRY(hex_digit(text, at));
         if (++at == text.size()) {
@@ -52,8 +54,9 @@ Status decode_hex(std::string_view text, std::string& out) {
 /// Inserts a newline after every 76 characters, unless the group that completes the line is padded.
 void encode_base64(std::string_view bytes, std::string& out) {
     std::size_t line = 0;
+    WorkCounter work;
     for (; !bytes.empty(); bytes.remove_prefix(std::min<std::size_t>(bytes.size(), 3))) {
-        stop_point_for_bytes(bytes.size() + 2, bytes.size() - 1);
+        work.add(3);
         std::uint32_t group = 0;
         for (std::size_t i = 0; i < 3; ++i)
             group = group << 8 | (i < bytes.size() ? static_cast<unsigned char>(bytes[i]) : 0);
@@ -69,8 +72,9 @@ void encode_base64(std::string_view bytes, std::string& out) {
 Status decode_base64(std::string_view text, std::string& out) {
     std::uint32_t group = 0;
     int letters = 0, padded_at = 0;
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
+        work.add();
         if (is_skipped(text[at])) continue;
         std::size_t value = 0;
         if (text[at] == '=') {
@@ -100,8 +104,9 @@ Status decode_base64(std::string_view text, std::string& out) {
 }
 
 void encode_escape(std::string_view bytes, std::string& out) {
+    WorkCounter work;
     for (std::size_t at = 0; at < bytes.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
+        work.add();
         char c = bytes[at];
         auto byte = static_cast<unsigned char>(c);
         if (byte == 0 || byte >= 128)

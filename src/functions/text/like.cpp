@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "common/bytes.h"
-#include "common/long_value.h"
 #include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
@@ -102,6 +101,7 @@ bool stands_at(std::string_view text, std::size_t at, std::string_view character
 template <StepLength length_of>
 bool ends_in_escape_after_wildcards(std::string_view text, std::string_view pattern,
                                     std::string_view escape) {
+    stop_point();
     for (std::size_t at = 0;; pattern.remove_prefix(1)) {
         if (pattern.empty() || pattern == escape) return !pattern.empty();
         if (pattern[0] != '%' && pattern[0] != '_') return false;
@@ -119,12 +119,13 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
     const auto is_literal = [&](char byte) {
         return byte != '%' && byte != '_' && !escape.starts_with(byte);
     };
-    while (true) {
+    for (WorkCounter work;; work.add()) {
         if (place < pattern.size() && pattern[place] == '%') {
             retry_pattern = ++place;
             retry_text = at;
-            if (at < text.size() && ends_in_escape_after_wildcards<length_of>(
-                                        text.substr(at), pattern.substr(place), escape))
+            if (at < text.size() && !escape.empty() && pattern.ends_with(escape) &&
+                ends_in_escape_after_wildcards<length_of>(text.substr(at), pattern.substr(place),
+                                                          escape))
                 return pattern_ends_with_escape();
             const std::string_view rest = pattern.substr(place);
             if (std::ranges::all_of(rest, is_literal)) return text.substr(at).ends_with(rest);
@@ -151,7 +152,7 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
             std::size_t next = retry_text + length_of(text[retry_text]);
             if (is_literal(pattern[retry_pattern]))
                 next = std::min(text.find(pattern[retry_pattern], next), text.size());
-            stop_point_for_bytes(retry_text, next);
+            work.add(next - retry_text);
             at = retry_text = next;
             place = retry_pattern;
         } else {

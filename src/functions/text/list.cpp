@@ -1,8 +1,9 @@
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/on_database_bytes.h"
 #include "functions/text/text_functions.h"
+#include "functions/text/trimming.h"
 #include "functions/vectorise.h"
 #include "types/text/utf8.h"
 
@@ -122,20 +123,20 @@ Status overlay(std::string_view text, std::string_view part, std::int32_t start,
 }
 
 std::string_view trim_left(std::string_view text, std::string_view set) {
+    CharacterMap trimmed(set);
     while (!text.empty()) {
-        std::size_t length = utf8_length(text[0]);
-        if (!contains_character(set, text.substr(0, length))) break;
-        stop_point_for_bytes(text.size() - length, text.size());
+        const std::size_t length = utf8_length(text[0]);
+        if (!trimmed.find(text.substr(0, length))) break;
         text.remove_prefix(length);
     }
     return text;
 }
 std::string_view trim_right(std::string_view text, std::string_view set) {
+    CharacterMap trimmed(set);
     while (!text.empty()) {
         std::size_t start = text.size() - 1;
         while (start > 0 && is_continuation(text[start])) --start;
-        if (!contains_character(set, text.substr(start))) break;
-        stop_point_for_bytes(start, text.size());
+        if (!trimmed.find(text.substr(start))) break;
         text = text.substr(0, start);
     }
     return text;
@@ -153,9 +154,7 @@ std::string_view trim_spaces_both(std::string_view text) {
     return trim_both(text, " ");
 }
 std::string_view trim_bytes(std::string_view bytes, std::string_view set) {
-    while (!bytes.empty() && set.find(bytes.front()) != set.npos) bytes.remove_prefix(1);
-    while (!bytes.empty() && set.find(bytes.back()) != set.npos) bytes.remove_suffix(1);
-    return bytes;
+    return trim_bytes_right(trim_bytes_left(bytes, set), set);
 }
 
 constexpr std::string_view kLengthLimit = "requested length too large";
@@ -196,6 +195,7 @@ Status repeat(std::string_view text, std::int32_t times, std::string& out) {
 Status replace(std::string_view text, std::string_view from, std::string_view to,
                std::string& out) {
     std::size_t at = 0;
+    WorkCounter work;
     while (!from.empty()) {
         std::size_t found = find_part(text, from, at);
         if (found == text.npos) break;
@@ -206,7 +206,7 @@ Status replace(std::string_view text, std::string_view from, std::string_view to
                     out.size(), to.size()));
         }
         out.append(text.substr(at, found - at)).append(to);
-        stop_point_for_bytes(at, found + from.size());
+        work.add(found + from.size() - at);
         at = found + from.size();
     }
     out.append(text.substr(at));
@@ -215,29 +215,20 @@ Status replace(std::string_view text, std::string_view from, std::string_view to
 
 void translate(std::string_view text, std::string_view from, std::string_view to,
                std::string& out) {
-    for (std::size_t at = 0; at < text.size();) {
-        std::size_t length = utf8_length(text[at]);
-        std::string_view character = text.substr(at, length);
-        stop_point_for_bytes(at, at + length);
-        at += length;
-        std::size_t index = 0, place = 0;
-        for (; place < from.size(); place += utf8_length(from[place]), ++index)
-            if (from.substr(place, utf8_length(from[place])) == character) break;
-        if (place >= from.size()) {
-            out.append(character);
-            continue;
-        }
-        std::size_t target = character_offset(to, index);
-        if (target < to.size()) out.append(to.substr(target, utf8_length(to[target])));
+    CharacterMap replacements(from, to);
+    for (std::size_t at = 0; at < text.size(); at += utf8_length(text[at])) {
+        const std::string_view character = text.substr(at, utf8_length(text[at]));
+        out.append(replacements.find(character).value_or(character));
     }
 }
 
 void reverse(std::string_view text, std::string& out) {
+    WorkCounter work;
     for (std::size_t end = text.size(); end > 0;) {
         std::size_t start = end - 1;
         while (start > 0 && is_continuation(text[start])) --start;
         out.append(text.substr(start, end - start));
-        stop_point_for_bytes(start, end);
+        work.add(end - start);
         end = start;
     }
 }
@@ -250,19 +241,21 @@ Result<std::string_view> split_part(std::string_view text, std::string_view deli
     if (delimiter.empty()) return field == 1 || field == -1 ? text : std::string_view();
     if (field < 0) {
         std::int64_t fields = 1;
+        WorkCounter work;
         for (std::size_t at = 0; (at = find_part(text, delimiter, at)) != text.npos;
              at += delimiter.size()) {
-            stop_point_for_bytes(at, at + delimiter.size());
+            work.add(delimiter.size());
             ++fields;
         }
         if (fields + field < 0) return std::string_view();
         field = static_cast<std::int32_t>(fields + field + 1);
     }
     std::size_t at = 0;
+    WorkCounter work;
     for (std::int32_t skip = 1; skip < field; ++skip) {
         std::size_t found = find_part(text, delimiter, at);
         if (found == text.npos) return std::string_view();
-        stop_point_for_bytes(at, found + delimiter.size());
+        work.add(found + delimiter.size() - at);
         at = found + delimiter.size();
     }
     return text.substr(at, find_part(text, delimiter, at) - at);

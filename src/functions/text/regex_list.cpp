@@ -1,3 +1,4 @@
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/regex_search.h"
@@ -54,6 +55,7 @@ Status replace_matches(EvalContext& context, std::string_view text, std::string_
     std::size_t copied = 0;
     int number = 0;
     TRY(each_match(context, *regex, text, start, want, [&](const std::vector<Regex::Span>& spans) {
+        stop_point();
         ++number;
         if (nth != 0 && number < nth) return true;
         out.append(text.substr(copied, spans[0].start - copied));
@@ -148,7 +150,8 @@ constexpr ScalarKernel kMatches = vectorise<matches<false, false>>,
                        kMatchesIgnoringCase = vectorise<matches<true, false>>,
                        kMatchesNotIgnoringCase = vectorise<matches<true, true>>;
 
-constexpr std::string_view kSimilar = "Converts a SIMILAR TO pattern to a POSIX regular expression.";
+constexpr std::string_view kSimilar =
+    "Converts a SIMILAR TO pattern to a POSIX regular expression.";
 
 constexpr FunctionSpec kRegexFunctions[] = {
     internal(1254, "textregexeq(text, text) -> boolean", kMatches),
@@ -167,20 +170,27 @@ constexpr FunctionSpec kRegexFunctions[] = {
              "Replaces the first match of a regular expression.",
              {"SELECT regexp_replace('Thomas', '.[mN]a.', 'M')", "ThM"}),
     function(2285, "regexp_replace(text, text, text, text) -> text",
-             vectorise<regexp_replace_flags>, "Replaces the first match of a regular expression, or every match with the g flag.",
+             vectorise<regexp_replace_flags>,
+             "Replaces the first match of a regular expression, or every match with the g flag.",
              {"SELECT regexp_replace('foobar', 'o', '0', 'g')", "f00bar"}),
     function(6253, "regexp_replace(text, text, text, integer) -> text",
-             vectorise<regexp_replace_from>, "Replaces the first match of a regular expression at or after a start position.",
+             vectorise<regexp_replace_from>,
+             "Replaces the first match of a regular expression at or after a start position.",
              {"SELECT regexp_replace('A PostgreSQL function', 'a|e|i|o|u', 'X', 4)",
               "A PXstgreSQL function"}),
     function(6252, "regexp_replace(text, text, text, integer, integer) -> text",
-             vectorise<regexp_replace_nth>, "Replaces the n-th match of a regular expression from a start position, or all matches if n is 0.",
+             vectorise<regexp_replace_nth>,
+             "Replaces the n-th match of a regular expression from a start position, or all "
+             "matches if n is 0.",
              {"SELECT regexp_replace('A PostgreSQL function', 'a|e|i|o|u', 'X', 1, 2)",
               "A PostgrXSQL function"}),
     function(6251, "regexp_replace(text, text, text, integer, integer, text) -> text",
-             vectorise<regexp_replace_nth_flags>, "Replaces the n-th match of a regular expression from a start position, or all matches if n is 0, with flags."),
+             vectorise<regexp_replace_nth_flags>,
+             "Replaces the n-th match of a regular expression from a start position, or all "
+             "matches if n is 0, with flags."),
     function(2073, "substring(text, text) -> text", vectorise<substring_matching>,
-             "Extracts the first match of a regular expression, or its first capture group if it has one.",
+             "Extracts the first match of a regular expression, or its first capture group if it "
+             "has one.",
              {"SELECT substring('Thomas' FROM '...$')", "mas"}),
     function(2074, "substring(text, text, text) -> text", vectorise<substring_similar>,
              "Extracts the substring that matches the marked part of a SIMILAR TO pattern.",

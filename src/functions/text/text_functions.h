@@ -16,8 +16,6 @@ void casefold_text(std::string_view text, std::string& out);
 void upper_text(std::string_view text, std::string& out);
 void initcap_text(std::string_view text, std::string& out);
 
-bool contains_character(std::string_view set, std::string_view character);
-
 /// Returns true if `text` matches the LIKE `pattern`. `escape` is one character, or empty for none. Fails with 22025 if
 /// the pattern ends with the escape character.
 Result<bool> matches_like(std::string_view text, std::string_view pattern, std::string_view escape);

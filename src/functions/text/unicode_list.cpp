@@ -5,7 +5,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "common/clip_text.h"
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
@@ -40,7 +40,7 @@ Result<const icu::Normalizer2*> normalizer_of_form(std::string_view form) {
 
 /// Works in segments, because a call of ICU cannot be cancelled and is quadratic in a run of combining marks.
 Status normalize_text(std::string_view text, std::string_view form, std::string& out) {
-    constexpr std::size_t kSegmentBytes = 4096, kMaxSegmentBytes = 65536,
+    constexpr std::size_t kSegmentBytes = 4096, kMaxSegmentBytes = 16384,
                           kMaxResultBytes = 0x3FFFFFFF;
     const icu::Normalizer2& normalizer = *TRY(normalizer_of_form(form));
     while (!text.empty()) {
@@ -71,10 +71,11 @@ Result<bool> is_normalized_text(std::string_view text, std::string_view form) {
 }
 
 bool has_only_assigned_characters(std::string_view text) {
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size();) {
         const std::size_t start = at;
         if (!u_isdefined(static_cast<UChar32>(next_character(text, at)))) return false;
-        stop_point_for_bytes(start, at);
+        work.add(at - start);
     }
     return true;
 }
@@ -96,6 +97,7 @@ Status ascii_in_encoding(std::string_view text, const Encoding& encoding, std::s
     std::string bytes, buffer;
     text = TRY(text_of_database_bytes(database_bytes(text, bytes), buffer, encoding));
     icu::UnicodeString parts;
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size();) {
         const std::size_t start = at;
         auto letter = static_cast<UChar32>(next_character(text, at));
@@ -103,7 +105,7 @@ Status ascii_in_encoding(std::string_view text, const Encoding& encoding, std::s
         if (letter >= 0x80)
             return not_supported(fmt::format("to_ascii() of the character U+{:04X}", letter));
         out += static_cast<char>(letter);
-        stop_point_for_bytes(start, at);
+        work.add(at - start);
     }
     return {};
 }

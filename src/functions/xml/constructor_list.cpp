@@ -127,13 +127,13 @@ Result<std::string_view> parse_xml_text(std::string_view text, bool is_document,
     return text;
 }
 
-bool is_xml_document(std::string_view value) {
-    return check_xml(value, XmlForm::kDocument).ok();
+Result<bool> is_xml_document(std::string_view value) {
+    return is_well_formed_xml(value, XmlForm::kDocument);
 }
 
 Status serialize_xml(std::string_view value, bool is_document, bool indents, std::int32_t,
                      std::int32_t, std::string& out) {
-    if (is_document && !is_xml_document(value))
+    if (is_document && !TRY(is_xml_document(value)))
         return Error(SqlState::kNotAnXmlDocument, "not an XML document");
     if (indents)
         return indent_xml(value, is_document ? XmlForm::kDocument : XmlForm::kContent, out);

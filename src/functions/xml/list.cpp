@@ -1,4 +1,4 @@
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -18,17 +18,18 @@ Status text_to_xml(EvalContext& context, std::string_view text, std::string& out
 }
 
 template <XmlForm form>
-bool is_well_formed(std::string_view text) {
-    return check_xml(text, form).ok();
+Result<bool> is_well_formed(std::string_view text) {
+    return is_well_formed_xml(text, form);
 }
 
-bool is_well_formed_for_option(EvalContext& context, std::string_view text) {
-    return check_xml(text, xml_option(context)).ok();
+Result<bool> is_well_formed_for_option(EvalContext& context, std::string_view text) {
+    return is_well_formed_xml(text, xml_option(context));
 }
 
 void make_xml_text(std::string_view text, std::string& out) {
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
+        work.add();
         if (text[at] == '"' || text[at] == '\r')
             escape_xml_attribute(text.substr(at, 1), out);
         else

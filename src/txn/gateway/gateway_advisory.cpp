@@ -1,5 +1,5 @@
 // Advisory locks, which may outlive the transaction, and lock listings, both through requests to the leader.
-#include <algorithm>
+#include <set>
 
 #include "runtime/statement_cancel.h"
 #include "txn/gateway/commit_groups.h"
@@ -16,9 +16,8 @@ Result<LockOutcome> GatewayLocks::acquire_advisory(LockOwner& owner, const LockT
         std::lock_guard lock(session.mutex);
         if (session.lost) return locks_lost_error();
         if (duration == LockDuration::kSession) {
-            for (LockOwner::SessionHeld& held : owner.session_held_) {
-                if (held.tag != tag || held.mode != mode) continue;
-                ++held.count;
+            if (const std::uint64_t count = owner.advisory_.session_count(tag, mode); count > 0) {
+                owner.advisory_.set_session_count(tag, mode, count + 1);
                 return LockOutcome::kAcquired;
             }
         } else if (session.covers(tag, mode)) {
@@ -32,13 +31,11 @@ Result<LockOutcome> GatewayLocks::acquire_advisory(LockOwner& owner, const LockT
 
 bool GatewayLocks::release_advisory(LockOwner& owner, const LockTag& tag, std::uint8_t mode) {
     GatewaySession& session = session_of(owner);
-    auto held = std::ranges::find_if(owner.session_held_, [&](const LockOwner::SessionHeld& lock) {
-        return lock.tag == tag && lock.mode == mode;
-    });
-    if (held == owner.session_held_.end()) return false;
-    if (held->count > 1) {
+    const std::uint64_t count = owner.advisory_.session_count(tag, mode);
+    if (count == 0) return false;
+    if (count > 1) {
         std::lock_guard lock(session.mutex);
-        --held->count;
+        owner.advisory_.set_session_count(tag, mode, count - 1);
         return true;
     }
     Status asked = ask(
@@ -47,17 +44,19 @@ bool GatewayLocks::release_advisory(LockOwner& owner, const LockTag& tag, std::u
             return encode_request(ReleaseAdvisoryRequest{head, of_session, LockName(tag, mode)});
         },
         [&](const Reply&, std::uint64_t) -> Status {
-            owner.session_held_.erase(held);
+            owner.advisory_.set_session_count(tag, mode, 0);
             return {};
         });
     return asked.ok();
 }
 
 void GatewayLocks::release_all_advisory(LockOwner& owner) {
-    while (!owner.session_held_.empty()) {
-        LockOwner::SessionHeld& last = owner.session_held_.back();
-        last.count = 1;
-        if (!release_advisory(owner, last.tag, last.mode)) return;
+    for (const auto& [tag, mode] : owner.advisory_.session_locks()) {
+        {
+            std::lock_guard lock(session_of(owner).mutex);
+            owner.advisory_.set_session_count(tag, mode, 1);
+        }
+        if (!release_advisory(owner, tag, mode)) return;
     }
 }
 

@@ -25,7 +25,7 @@ void GatewayLocks::detach(LockOwner& owner) {
     ASSERT(owner.held_.empty());
     GatewaySession& session = *owner.gateway_;
     std::scoped_lock lock(sessions_mutex_, session.mutex);
-    owner.session_held_.clear();
+    owner.advisory_.clear_session();
     session.detached = true;
     std::erase(sessions_, owner.gateway_);
     if (!session.introduced) return;
@@ -79,7 +79,7 @@ Result<LockEpoch> GatewayLocks::lock_epoch(LockOwner& owner,
 void GatewayLocks::lose(GatewaySession& session) {
     DEBUG_ASSERT(is_held(session.mutex));
     session.lost = true;
-    if (!session.owner.session_held_.empty() && session.owner.session_token)
+    if (session.owner.advisory_.session_size() > 0 && session.owner.session_token)
         session.owner.session_token->cancel(CancelReason::kAdvisoryLocksLost);
 }
 
@@ -156,7 +156,7 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
                     session.term, "it refused a lock instead of waiting for it");
             if (outcome == LockOutcome::kNotAvailable) return {};
             if (kind == AcquireKind::kSessionAdvisory) {
-                owner.session_held_.push_back({tag, mode, 1});
+                owner.advisory_.set_session_count(tag, mode, 1);
             } else {
                 session.record(tag, mode, number);
             }
@@ -341,7 +341,7 @@ void GatewayLocks::end_transaction(LockOwner& owner) {
                                  (session.release_from != 0 && !session.end_unconfirmed);
         session.has_begun = false;
         if (session.lost) {  // session-level advisory locks are lost too
-            session.owner.session_held_.clear();
+            session.owner.advisory_.clear_session();
             session.release_from = 0;
             session.lost = false;
             return;

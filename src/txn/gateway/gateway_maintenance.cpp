@@ -9,7 +9,7 @@ namespace aerolith {
 void GatewayLocks::detect_dropped_advisory_locks() {
     for (const GatewaySessionPtr& session : sessions()) {
         std::lock_guard lock(session->mutex);
-        if (!session->detached && !session->owner.session_held_.empty() &&
+        if (!session->detached && session->owner.advisory_.session_size() > 0 &&
             session->drops_before != origins_.drops())
             lose(*session);
     }

@@ -26,7 +26,7 @@ SessionHead GatewaySession::counts() {
     head.tables = leased_tables;
     tables_sent_through = leased_tables.through;
     head.held = numbers.size();
-    head.session_held = owner.session_held_.size();
+    head.session_held = owner.advisory_.session_size();
     if (xids.own != 0 || xids.prepared != 0 || (xids.committed != 0 && release_from != 0))
         head.xids = xids;
     return head;
@@ -125,8 +125,8 @@ RegisteredSession GatewaySession::registration() {
     std::vector<std::vector<LockName>> held = acquired_locks(owner);
     for (std::size_t i = 0; i < held.size(); ++i)
         result.held.push_back({numbers.at(i), std::move(held[i])});
-    for (const LockOwner::SessionHeld& held : owner.session_held_)
-        result.session_held.emplace_back(held.tag, held.mode);
+    for (const auto& [tag, mode] : owner.advisory_.session_locks())
+        result.session_held.emplace_back(tag, mode);
     return result;
 }
 

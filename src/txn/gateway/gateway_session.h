@@ -99,7 +99,7 @@ struct GatewaySession {
     /// then been released, and other transactions may hold them.
     bool has_committed() const { return committing && committing->applied.is_set(); }
     bool holds_nothing() const {
-        return numbers.empty() && owner.session_held_.empty() && xids.own == 0;
+        return numbers.empty() && owner.advisory_.session_size() == 0 && xids.own == 0;
     }
     /// Returns the session's locks for registration with a new leader. REQUIRES: knows_all_locks()
     RegisteredSession registration();

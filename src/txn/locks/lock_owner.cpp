@@ -15,10 +15,8 @@ void LockOwner::join_since(std::size_t position) {
 }
 
 bool LockOwner::holds_lock_at_both_levels() const {
-    boost::unordered_flat_set<LockTag, LockTagHash> session_tags;
-    for (const SessionHeld& held : session_held_) session_tags.insert(held.tag);
-    return std::ranges::any_of(held_,
-                               [&](const Held& held) { return session_tags.contains(held.tag); });
+    return std::ranges::any_of(
+        held_, [&](const Held& held) { return advisory_.session_modes(held.tag) != 0; });
 }
 
 void LockOwner::remove_row_locks() {

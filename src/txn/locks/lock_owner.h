@@ -13,24 +13,11 @@
 
 #include "common/oid.h"
 #include "runtime/wait.h"
+#include "txn/locks/held_advisory_locks.h"
 #include "txn/locks/lock_modes.h"
+#include "txn/locks/lock_tag.h"
 
 namespace aerolith {
-
-/// Identifies a lockable object. A row is identified by a 64-bit hash of its key; see LockManager::row_tag().
-struct LockTag {
-    LockClass lock_class = LockClass::kRow;
-    std::uint32_t high = 0;  ///< rows: the id of the index
-    std::uint64_t low = 0;   ///< rows: hash of the key; relations: the oid
-    bool operator==(const LockTag&) const = default;
-};
-
-struct LockTagHash {
-    std::size_t operator()(const LockTag& tag) const {
-        return (tag.low ^ tag.high * std::size_t{0x9E3779B97F4A7C15u}) +
-               static_cast<std::size_t>(tag.lock_class);
-    }
-};
 
 /// Returns the error (55P03) of a lock wait that has exceeded lock_timeout.
 Error lock_timeout_error();
@@ -78,6 +65,7 @@ class LockOwner {
         return lock_timeout.count() > 0 ? Deadline::after(lock_timeout) : Deadline::never();
     }
 
+    HeldAdvisoryLocks& advisory_locks() { return advisory_; }
     bool is_private(Oid object) const { return private_objects.contains(object); }
 
     /// The temporary relations that the transaction has created, and the session's temporary schema if it has. No other
@@ -113,12 +101,6 @@ class LockOwner {
         Place place;
         std::uint64_t position;
     };
-    /// A session-level advisory lock and its reference count.
-    struct SessionHeld {
-        LockTag tag;
-        std::uint8_t mode;
-        std::uint32_t count;
-    };
     struct FastSlot {
         std::uint64_t relation = 0;
         std::uint16_t mask = 0;  // the modes held; 0 if the slot is free
@@ -127,6 +109,7 @@ class LockOwner {
     void push_held(const LockTag& tag, std::uint16_t added, Place place) {
         held_.push_back({tag, added, place, position_++});
         row_entries_ += tag.lock_class == LockClass::kRow;
+        if (tag.lock_class == LockClass::kAdvisory) advisory_.set_in_transaction(tag, added, true);
     }
     /// Removes and returns the last entry of held_ if it was acquired at or after `position`; otherwise returns
     /// nullopt.
@@ -138,6 +121,8 @@ class LockOwner {
         const Held last = held_.back();
         held_.pop_back();
         row_entries_ -= last.tag.lock_class == LockClass::kRow;
+        if (last.tag.lock_class == LockClass::kAdvisory)
+            advisory_.set_in_transaction(last.tag, last.added, false);
         return last;
     }
     void remove_row_locks();
@@ -155,7 +140,7 @@ class LockOwner {
     /// Row locks before this position may be missing from held_; see LockManager::bound_memory().
     std::uint64_t spilled_below_ = 0;
     ClaimedRows claimed_;
-    std::vector<SessionHeld> session_held_;
+    HeldAdvisoryLocks advisory_;
     /// In a cluster, the session's state for lock requests to the leader.
     std::shared_ptr<GatewaySession> gateway_;
     LockWaiter* waiting_ = nullptr;  // guarded by the mutex of the awaited lock table partition

@@ -53,10 +53,10 @@ bool LockTable::acquire_fast(LockOwner& owner, const LockTag& tag, std::uint8_t 
         }
     }
     if (slot && (slot->mask & lock_bit(mode))) return true;
-    const bool in_table =
-        std::find(owner.in_table_.begin(), owner.in_table_.end(), tag.low) != owner.in_table_.end();
     if (!slot) slot = free;
-    if (in_table || !slot || strong_counter(tag).load() != 0) return false;
+    if (!slot || std::ranges::count(owner.in_table_, tag.low) > 0 ||
+        strong_counter(tag).load() != 0)
+        return false;
     slot->relation = tag.low;
     slot->mask |= lock_bit(mode);
     owner.push_held(tag, lock_bit(mode), LockOwner::Place::kFastPath);
@@ -377,7 +377,7 @@ void LockTable::release_after(LockOwner& owner, std::size_t position) {
         const LockOwner::Held& held = *last;
         LockMask taken = held.added;
         if (held.tag.lock_class == LockClass::kAdvisory) {
-            taken &= static_cast<LockMask>(~held_by_session(owner, held.tag));
+            taken &= static_cast<LockMask>(~owner.advisory_.session_modes(held.tag));
             if (taken == 0) continue;
         }
         if (held.place == LockOwner::Place::kClaims) {

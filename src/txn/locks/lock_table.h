@@ -189,8 +189,6 @@ class LockTable final : public LockManager {
     static void refuse_outwaiters(Partition& partition);
     static Error closed_error();
     AllLocks lock_all();
-    static bool held_in_transaction(const LockOwner& owner, const LockTag& tag, std::uint8_t mode);
-    static LockMask held_by_session(const LockOwner& owner, const LockTag& tag);
 
     static Grant* find_grant(Entry& entry, const LockOwner& owner);
     static bool conflicts_with_holders(const Entry& entry, const LockOwner& owner,

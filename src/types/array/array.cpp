@@ -1,8 +1,7 @@
 #include "types/array/array.h"
 
-#include "common/long_value.h"
-
 #include "common/bytes.h"
+#include "common/stop_point.h"
 #include "types/array/array_in_place.h"
 #include "types/type_parts.h"
 #include "types/user_defined/value_order.h"
@@ -60,7 +59,7 @@ bool ArrayView::Cursor::next() {
     std::uint32_t size = load_little<std::uint32_t>(rest_.data());
     rest_.remove_prefix(4);
     null_ = size == kNullSize;
-    stop_point_for_bytes(rest_.size() + 4, rest_.size() - (null_ ? 0 : size));
+    work_.add(null_ ? 1 : 1 + size);
     if (null_) return true;
     std::string_view bytes = rest_.substr(0, size);
     rest_.remove_prefix(size);
@@ -79,7 +78,7 @@ void ArrayBuilder::add(Datum value) {
     ++count_;
     const std::size_t before = elements_.size();
     append_sized_datum(physical_, value, elements_);
-    stop_point_for_bytes(before, elements_.size());
+    work_.add(elements_.size() - before);
 }
 
 void ArrayBuilder::add_null() {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/result.h"
+#include "common/stop_point.h"
 #include "types/type_info.h"
 #include "types/value.h"
 
@@ -56,6 +57,7 @@ class ArrayView {
         std::string_view rest_;
         bool null_ = false;
         Datum datum_;
+        WorkCounter work_;
     };
     Cursor elements() const { return Cursor(*this); }
 
@@ -95,6 +97,7 @@ class ArrayBuilder {
     std::size_t count_ = 0;
     bool has_nulls_ = false;
     std::string elements_;
+    WorkCounter work_;
 };
 
 /// Returns a one-dimensional text[].

@@ -4,6 +4,7 @@
 
 #include "common/bytes.h"
 #include "common/number_spelling.h"
+#include "common/stop_point.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -66,7 +67,9 @@ Result<Bits> parse_bits(std::string_view text) {
     if (is_hexadecimal || text.starts_with('b') || text.starts_with('B')) text.remove_prefix(1);
     const std::size_t width = is_hexadecimal ? 4 : 1;
     Bits bits(text.size() * width);
+    WorkCounter work;
     for (std::size_t i = 0; i < text.size(); ++i) {
+        work.add();
         const char c = text[i];
         const int value = hex_digit_value(c);
         if (value < 0 || value >> width) {

@@ -1,7 +1,7 @@
 #include "types/bytea/bytea.h"
 
-#include "common/long_value.h"
 #include "common/number_spelling.h"
+#include "common/stop_point.h"
 #include "types/behaviours.h"
 #include "types/text/database_encoding.h"
 #include "types/text/utf8.h"
@@ -40,8 +40,9 @@ Status parse_bytea_escapes(std::string_view text, std::string& out) {
     auto octal = [&](std::size_t at, char last) {
         return at < text.size() && text[at] >= '0' && text[at] <= last;
     };
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
+        work.add();
         if (text[at] != '\\') {
             out += text[at];
         } else if (octal(at + 1, '3') && octal(at + 2, '7') && octal(at + 3, '7')) {

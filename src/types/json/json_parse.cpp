@@ -28,16 +28,13 @@ class JsonReader {
     int bytes_read() const { return static_cast<int>(at_ - begin_); }
 
   private:
-    static constexpr std::uint32_t kValuesBetweenStops = 4096;
-
     struct Open {
         std::uint32_t node, count;
         char closer;
     };
 
     bool document() {
-        for (std::uint32_t values = 1;; ++values) {
-            if (values % kValuesBetweenStops == 0) stop_point();
+        for (WorkCounter work;; work.add()) {
             const char first = peek();
             if (first == '{' || first == '[') {
                 if (!open(first)) return false;
@@ -178,8 +175,7 @@ class JsonReader {
     }
     [[gnu::noinline]] bool escaped_string(const char* start) {
         std::string text(start + 1, at_);
-        for (std::uint32_t escapes = 1; !take('"'); ++escapes) {
-            if (escapes % kValuesBetweenStops == 0) stop_point();
+        for (WorkCounter work; !take('"'); work.add()) {
             if (at_ < end_ && !take('\\'))
                 return invalid(
                     fmt::format("Character with value 0x{:02x} must be escaped.", int{*at_}));

@@ -28,7 +28,7 @@ class TapeEncoder {
     explicit TapeEncoder(const JsonTape& tape) : nodes_(tape.nodes.data()) {}
 
     char* value(std::uint32_t at, char* out) {
-        if (at % kNodesBetweenStops == kNodesBetweenStops - 1) stop_point();
+        work_.add();
         const JsonTape::Node& node = nodes_[at];
         *out++ = static_cast<char>(node.kind);
         if (node.kind == JsonKind::kArray) return array(at, out);
@@ -37,8 +37,6 @@ class TapeEncoder {
     }
 
   private:
-    static constexpr std::uint32_t kNodesBetweenStops = 4093;
-
     static void put(char*& at, std::ptrdiff_t number) {
         store_little(at, static_cast<std::uint32_t>(number));
         at += sizeof(std::uint32_t);
@@ -72,9 +70,8 @@ class TapeEncoder {
         const auto first = static_cast<std::ptrdiff_t>(keys_.size());
         for (std::uint32_t at = object + 1; at < nodes_[object].end; at = nodes_[at + 1].end)
             keys_.push_back(at);
-        std::uint32_t compared = 0;
         auto order = [&](std::uint32_t a, std::uint32_t b) {
-            if (++compared % kNodesBetweenStops == 0) stop_point();
+            work_.add(1 + nodes_[a].text().size());
             return compare_jsonb_keys(nodes_[a].text(), nodes_[b].text());
         };
         std::sort(keys_.begin() + first, keys_.end(), [&](std::uint32_t a, std::uint32_t b) {
@@ -86,6 +83,7 @@ class TapeEncoder {
     }
 
     const JsonTape::Node* nodes_;
+    WorkCounter work_;
     boost::container::small_vector<std::uint32_t, 64> keys_;  // keys of the objects being encoded
 };
 

@@ -11,8 +11,6 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kItemsBetweenStops = 4096;
-
 void encode_object(const JsonTree& tree, std::string& out) {
     std::vector<const JsonMember*> members;
     members.reserve(tree.members.size());
@@ -48,8 +46,9 @@ void encode_array(const JsonTree& tree, std::string& out) {
     std::size_t offsets = out.size();
     out.append(tree.items.size() * 4, '\0');
     std::size_t start = out.size();
+    WorkCounter work;
     for (std::size_t at = 0; at < tree.items.size(); ++at) {
-        if (at % kItemsBetweenStops == 0) stop_point();
+        work.add();
         encode_jsonb(tree.items[at], out);
         store_little(out.data() + offsets + at * 4, static_cast<std::uint32_t>(out.size() - start));
     }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "types/behaviours.h"
 #include "types/type_parts.h"
 
@@ -26,6 +26,7 @@ bool store_xid_snapshot(std::vector<std::uint64_t> ids, std::string& out) {
 Result<Datum> parse_xid_snapshot(std::string_view text, std::int32_t, const FormatSettings&,
                                  std::string& bytes) {
     std::vector<std::uint64_t> ids;
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size();) {
         while (at < text.size() && is_space(text[at])) ++at;
         const auto [end, failure] =
@@ -34,7 +35,7 @@ Result<Datum> parse_xid_snapshot(std::string_view text, std::int32_t, const Form
         if (failure != std::errc() || separator != (ids.size() <= 2 ? ':' : ','))
             return invalid_text("pg_snapshot", text);
         const std::size_t next = static_cast<std::size_t>(end - text.begin()) + 1;
-        stop_point_for_bytes(at, next);
+        work.add(next - at);
         at = next;
     }
     if (!store_xid_snapshot(std::move(ids), bytes)) return invalid_text("pg_snapshot", text);

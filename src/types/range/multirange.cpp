@@ -5,6 +5,7 @@
 #include <list>
 #include "common/assert.h"
 #include "common/bytes.h"
+#include "common/stop_point.h"
 #include "types/range/bound_order.h"
 
 namespace aerolith {
@@ -39,7 +40,10 @@ void store_multirange(const Multirange& ranges, std::string& out) {
 
 Multirange make_multirange(const RangeTypeInfo& facts, std::vector<Range> ranges) {
     std::erase_if(ranges, [](const Range& range) { return range.is_empty; });
-    const auto less = [](const Range& a, const Range& b) { return compare_ranges(a, b) < 0; };
+    const auto less = [](const Range& a, const Range& b) {
+        stop_point();
+        return compare_ranges(a, b) < 0;
+    };
     if (contains_user_order(facts.range)) {
         // Unlike stable_sort(), merging lists stays within bounds if the function contradicts itself.
         std::list<Range> sorted(ranges.begin(), ranges.end());

@@ -10,6 +10,7 @@
 
 #include "common/number_spelling.h"
 #include "types/text/database_encoding.h"
+#include "types/text/icu_limits.h"
 #include "types/text/libc_locale.h"
 #include "types/text/utf8.h"
 
@@ -145,6 +146,7 @@ Result<std::string> icu_rules(const LocaleOptions& options) {
     const std::string locale = options.locale.substr(0, end);
     const std::string tailoring =
         end == locale.npos ? "" : options.locale.substr(end + kTailoringPrefix.size());
+    TRY(check_tailoring_size(tailoring));
     UErrorCode status = U_ILLEGAL_ARGUMENT_ERROR;
     if (locale.size() < ULOC_FULLNAME_CAPACITY && is_ascii(locale)) {
         status = U_ZERO_ERROR;
@@ -177,15 +179,24 @@ Status compute_sort_key(const Collation& collation, std::string_view text, SortK
     if (!collator)
         return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\"",
                      collation.locale);
+    const auto too_long = [] {
+        return Error(SqlState::kProgramLimitExceeded, "text is too long to be collated");
+    };
+    if (text.size() > kShortCollatedBytes) {
+        const std::string long_key = long_sort_key(*collator, text);
+        if (long_key.empty()) return too_long();
+        key.assign(long_key.begin(), long_key.end());
+        return {};
+    }
     const auto wide = icu::UnicodeString::fromUTF8(text);
     key.resize(2 * text.size() + 16, boost::container::default_init);
     const auto fill = [&] {
-        return static_cast<std::size_t>(collator->getSortKey(
-            wide, reinterpret_cast<std::uint8_t*>(key.data()),
-            static_cast<std::int32_t>(std::min<std::size_t>(key.size(), INT32_MAX))));
+        return static_cast<std::size_t>(
+            collator->getSortKey(wide, reinterpret_cast<std::uint8_t*>(key.data()),
+                                 static_cast<std::int32_t>(key.size())));
     };
     const std::size_t size = fill(), capacity = key.size();
-    if (size == 0) return Error(SqlState::kProgramLimitExceeded, "text is too long to be collated");
+    if (size == 0) return too_long();
     key.resize(size);
     if (size > capacity) fill();
     return {};

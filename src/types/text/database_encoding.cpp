@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "common/clip_text.h"
-#include "common/long_value.h"
 #include "common/statement_meter.h"
+#include "common/stop_point.h"
 #include "types/text/encoding_table.h"
 #include "types/text/mule.h"
 #include "types/text/utf8.h"
@@ -92,6 +92,7 @@ std::string_view database_bytes(std::string_view text, std::string& buffer,
     if (database.number == Encoding::kUtf8 || is_ascii(text)) return text;
     const EncodingTable* table = repertoire_of(database);
     buffer.clear();
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size();) {
         const std::size_t begin = at;
         if (begins_with_multibyte_character(text.substr(at))) {
@@ -102,7 +103,7 @@ std::string_view database_bytes(std::string_view text, std::string& buffer,
         } else {
             buffer += text[at++];
         }
-        stop_point_for_bytes(begin, at);
+        work.add(at - begin);
     }
     return buffer;
 }
@@ -113,6 +114,7 @@ Result<std::string_view> text_of_database_bytes(std::string_view bytes, std::str
     if (database.number == Encoding::kUtf8 || is_ascii(bytes)) return bytes;
     const EncodingTable* table = repertoire_of(database);
     buffer.clear();
+    WorkCounter work;
     for (std::size_t at = 0; at < bytes.size();) {
         const std::string_view character =
             bytes.substr(at, encoded_length(database.lengths, bytes.substr(at)));
@@ -122,7 +124,7 @@ Result<std::string_view> text_of_database_bytes(std::string_view bytes, std::str
             code = is_mule(database) ? mule_placeholder(character) : placeholder_of(character);
         if (!code) return untranslatable(character, database.name, "UTF8");
         append_character(code, buffer);
-        stop_point_for_bytes(at, at + character.size());
+        work.add(character.size());
         at += character.size();
     }
     return std::string_view(buffer);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "types/text/database_encoding.h"
 #include "types/text/encoding_table.h"
 #include "types/text/mule.h"
@@ -140,12 +140,13 @@ Status check_conversion(const Encoding& from, const Encoding& to) {
 Status check_encoded(const Encoding& encoding, std::string_view bytes) {
     if (encoding.number == Encoding::kUtf8) return check_utf8(bytes);
     if (encoding.lengths == CharacterLengths::kSingle && bytes.find('\0') == bytes.npos) return {};
+    WorkCounter work;
     for (std::size_t at = 0; at < bytes.size();) {
         const std::size_t length = encoded_length(encoding.lengths, bytes.substr(at));
         const std::string_view character = bytes.substr(at, length);
         if (character[0] == '\0' || !is_well_formed(character, length, encoding))
             return invalid_sequence(encoding, character);
-        stop_point_for_bytes(at, at + length);
+        work.add(length);
         at += length;
     }
     return {};

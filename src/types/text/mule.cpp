@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 
 namespace aerolith {
 namespace {
@@ -71,13 +71,14 @@ Status replace_mule_prefix(std::string_view character, const Encoding& from, con
 Status replace_mule_prefixes(std::string_view bytes, const Encoding& from, const Encoding& to,
                              std::string& out) {
     TRY(check_encoded(from, bytes));
+    WorkCounter work;
     for (std::size_t at = 0; at < bytes.size();) {
         const std::size_t length = encoded_length(from.lengths, bytes.substr(at));
         if (static_cast<unsigned char>(bytes[at]) < 0x80)
             out += bytes[at];
         else
             TRY(replace_mule_prefix(bytes.substr(at, length), from, to, out));
-        stop_point_for_bytes(at, at + length);
+        work.add(length);
         at += length;
     }
     return {};

@@ -1,12 +1,12 @@
 #include <fmt/format.h>
 #include <libxml/SAX2.h>
+#include <libxml/hash.h>
 #include <libxml/parser.h>
 #include <libxml/parserInternals.h>
 
-#include <exception>
 #include <memory>
 
-#include "common/stop_point.h"
+#include "common/deferred_stop.h"
 #include "common/unmetered.h"
 #include "types/text/unicode_text.h"
 #include "types/xml/tree.h"
@@ -14,6 +14,10 @@
 
 namespace aerolith {
 namespace {
+
+// libxml2 takes time that is quadratic in each of these between two callbacks.
+constexpr int kMaxXmlAttributes = 10'000, kMaxXmlNamespaces = 1'000,
+              kMaxDeclaredXmlAttributes = 1'000, kMaxMarkupEntityBytes = 16 * 1024;
 
 /// Checks well-formedness with libxml2's streaming parser. The statement can be canceled between reads. Without a
 /// `use`, it builds no tree, so memory use does not grow with the input.
@@ -35,7 +39,8 @@ class XmlChecker {
             events.processingInstruction = nullptr;
         }
         events.resolveEntity = nullptr;
-        events.getEntity = find_entity;
+        events.getEntity = find_entity<xmlSAX2GetEntity>;
+        events.getParameterEntity = find_entity<xmlSAX2GetParameterEntity>;
         events.serror = note_error;
         parser_.reset(xmlCreateIOParserCtxt(&events, nullptr, read_more, nullptr, this,
                                             XML_CHAR_ENCODING_UTF8));
@@ -46,11 +51,12 @@ class XmlChecker {
                               (use == XmlTreeUse::kIndentation ? XML_PARSE_NOBLANKS : 0));
     }
 
-    std::string check_document() {
+    /// Returns the problems that the parser has reported. Fails with 54000 if the text exceeds a limit.
+    Result<std::string> check_document() {
         xmlParseDocument(parser_.get());
         return finish();
     }
-    std::string check_content() {
+    Result<std::string> check_content() {
         start_content();
         xmlParseContent(parser_.get());
         if (problems_.empty() && *parser_->input->cur == '<')
@@ -80,19 +86,27 @@ class XmlChecker {
         parser_->str_xml_ns = word("http://www.w3.org/XML/1998/namespace");
     }
 
-    /// Called from C code, so an exception is saved and rethrown after libxml2 has returned.
+    /// Returns whether the parser must get no more input.
     bool is_stopped() {
-        try {
-            if (!stopped_) stop_point();
-        } catch (...) {
-            stopped_ = std::current_exception();
-        }
-        return stopped_ != nullptr;
+        // The parser's arrays have five entries for an attribute and two for a namespace, and grow by doubling.
+        if (parser_->maxatts > 2 * 5 * kMaxXmlAttributes)
+            exceeded_ = {"An element can have at most {} attributes.", kMaxXmlAttributes};
+        if (parser_->nsNr > 2 * kMaxXmlNamespaces)
+            exceeded_ = {"At most {} namespace declarations can be in scope.", kMaxXmlNamespaces};
+        if (xmlHashSize(parser_->attsSpecial) > kMaxDeclaredXmlAttributes)
+            exceeded_ = {"A DTD can declare at most {} attributes.", kMaxDeclaredXmlAttributes};
+        return exceeded_ || stop_.is_stopped();
     }
     /// The parser may read an entity's text again for each reference, without reading more input.
+    template <auto find>
     static xmlEntityPtr find_entity(void* context, const xmlChar* name) {
         auto& self = *static_cast<XmlChecker*>(static_cast<xmlParserCtxtPtr>(context)->_private);
-        return self.is_stopped() ? nullptr : xmlSAX2GetEntity(context, name);
+        xmlEntity* entity = find(context, name);
+        if (entity && entity->length > kMaxMarkupEntityBytes &&
+            (entity->etype == XML_INTERNAL_PARAMETER_ENTITY || xmlStrchr(entity->content, '<')))
+            self.exceeded_ = {"An entity with markup can have at most {} bytes.",
+                              kMaxMarkupEntityBytes};
+        return self.is_stopped() ? nullptr : entity;
     }
     static int read_more(void* context, char* out, int size) {
         auto& self = *static_cast<XmlChecker*>(context);
@@ -103,8 +117,11 @@ class XmlChecker {
         self.given_ += piece.size();
         return static_cast<int>(piece.size());
     }
-    std::string finish() {
-        if (stopped_) std::rethrow_exception(stopped_);
+    Result<std::string> finish() {
+        stop_.throw_if_stopped();
+        if (exceeded_)
+            return Error(SqlState::kProgramLimitExceeded, "XML value is too complex")
+                .detail(fmt::format(fmt::runtime(exceeded_->first), exceeded_->second));
         return std::move(problems_);
     }
 
@@ -139,8 +156,8 @@ class XmlChecker {
         constexpr std::size_t kWidth = 80;
         std::size_t start = at;
         while (start > 0 && at - start < kWidth && text_[start - 1] != '\n') --start;
-        const std::string_view line =
-            text_.substr(start, std::min(text_.find('\n', at), start + kWidth) - start);
+        std::string_view line = text_.substr(start, kWidth);
+        line = line.substr(0, line.find('\n'));
         report += line;
         report += '\n';
         for (char c : line.substr(0, at - start)) report += c == '\t' ? '\t' : ' ';
@@ -150,7 +167,9 @@ class XmlChecker {
     std::string_view text_;
     bool is_strict_;
     std::size_t given_ = 0;
-    std::exception_ptr stopped_;
+    DeferredStop stop_;
+    std::optional<std::pair<std::string_view, int>>
+        exceeded_;  // the description and value of a limit
     std::string problems_, warnings_;
     std::unique_ptr<xmlParserCtxt, Release> parser_;
 };
@@ -177,7 +196,7 @@ Result<XmlTree> parse_xml_tree(std::string_view text, XmlTreeUse use, std::strin
     // The declaration is skipped, because libxml2 warns about any version but 1.0.
     const XmlDeclaration declaration = TRY(read_xml_declaration(text));
     XmlChecker parser(text.substr(declaration.size), use);
-    std::string problems = parser.check_document();
+    std::string problems = TRY(parser.check_document());
     XmlTree tree = parser.take_tree();
     if (!problems.empty() || !xmlDocGetRootElement(tree.get()))
         return Error(SqlState::kInvalidXmlDocument, "could not parse XML document")
@@ -196,12 +215,19 @@ Status check_xml(std::string_view text, XmlForm form) {
     const bool is_document = form == XmlForm::kDocument || has_document_type(content);
     if (content.empty() && !is_document) return {};
     std::string problems =
-        is_document ? XmlChecker(text).check_document() : XmlChecker(content).check_content();
+        TRY(is_document ? XmlChecker(text).check_document() : XmlChecker(content).check_content());
     if (problems.empty()) return {};
     return (form == XmlForm::kDocument
                 ? Error(SqlState::kInvalidXmlDocument, "invalid XML document")
                 : Error(SqlState::kInvalidXmlContent, "invalid XML content"))
         .detail(std::move(problems));
+}
+
+Result<bool> is_well_formed_xml(std::string_view text, XmlForm form) {
+    Status status = check_xml(text, form);
+    if (!status.ok() && status.error().state() == SqlState::kProgramLimitExceeded)
+        return status.take_error();
+    return status.ok();
 }
 
 }  // namespace aerolith

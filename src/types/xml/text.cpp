@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "common/long_value.h"
+#include "common/stop_point.h"
 #include "types/text/utf8.h"
 #include "types/type_parts.h"
 #include "types/xml/xml.h"
@@ -22,8 +22,9 @@ bool is_xml_name_character(char32_t code, bool is_first) {
 }  // namespace
 
 void escape_xml(std::string_view text, std::string& out) {
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        stop_point_for_bytes(at, at + 1);
+        work.add();
         const char c = text[at];
         if (c == '&' || c == '<' || c == '>' || c == '\r')
             out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : "&#x0d;";
@@ -33,10 +34,11 @@ void escape_xml(std::string_view text, std::string& out) {
 }
 
 void escape_xml_attribute(std::string_view text, std::string& out) {
+    WorkCounter work;
     for (std::size_t at = 0; at < text.size();) {
         const std::size_t start = at;
         const auto code = static_cast<std::uint32_t>(next_character(text, at));
-        stop_point_for_bytes(start, at);
+        work.add(at - start);
         if (code >= 0x80)
             fmt::format_to(std::back_inserter(out), "&#x{:X};", code);
         else if (code == '\t' || code == '\n' || code == '\r')

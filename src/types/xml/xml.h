@@ -26,6 +26,8 @@ enum class XmlForm { kDocument, kContent };
 
 /// Fails unless `text` is well-formed XML of the given form. The text is read as UTF-8, whatever encoding it declares.
 Status check_xml(std::string_view text, XmlForm form);
+/// Returns whether check_xml() accepts the text. Fails with 54000 if a limit prevents the check.
+Result<bool> is_well_formed_xml(std::string_view text, XmlForm form);
 
 /// Appends the output form of an XML value. Removes the encoding from its declaration, and omits the declaration
 /// entirely if it then specifies only version 1.0.

@@ -96,9 +96,9 @@ std::uint32_t PathEqualityMatcher::take_keys(const CompiledPath& path, std::uint
         item = item.member(key->last_place);
     }
     if (!item.is_array()) return key == end ? compare(item) : Answer::kAbsent;
-    constexpr std::size_t kElementsBetweenStops = 1024;
+    WorkCounter work;
     for (std::size_t at = 0, size = item.size(); at < size; ++at) {
-        if ((at + 1) % kElementsBetweenStops == 0) stop_point();
+        work.add();
         const JsonbView element = item.item(at);
         if (element.is_array()) return Answer::kUnsure;
         const Answer answer = key == end ? compare(element) : look_in(element, key);
