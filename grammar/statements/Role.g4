@@ -14,7 +14,8 @@ roleOption
     ;
 alterRole
     : (K_ROLE | K_USER) (roleSpec | K_ALL) ( (K_IN K_DATABASE word)? (K_SET settingClause | resetStatement)
-                                           | K_RENAME K_TO word | K_WITH? roleOption* )
+                                           | K_RENAME K_TO word | K_WITH? roleOption*
+                                           | K_STORAGE IDENT (STRING | K_NONE) )  // STORAGE QUOTA
     ;
 alterGroup : K_GROUP roleSpec (K_RENAME K_TO word | (K_ADD | K_DROP) K_USER roleList) ;
 dropRole : (K_ROLE | K_USER | K_GROUP) ifExists? roleList ;

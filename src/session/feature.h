@@ -62,6 +62,8 @@ struct Feature {
         Backend& session, std::span<const Value> arguments) = nullptr;
     /// Serves SessionRequest::kSign, also while the node starts or stops.
     Result<std::string> (*sign)(std::string_view request, Instance::Parts& node) = nullptr;
+    /// Serves SessionRequest::kQuotaClaims, likewise.
+    Result<std::string> (*quota_claims)(std::string_view request, Instance::Parts& node) = nullptr;
 };
 
 /// Adds a feature to this process. REQUIRES: no other thread is running, and no SQL function has been looked up.

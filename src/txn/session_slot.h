@@ -10,6 +10,7 @@
 
 namespace aerolith {
 
+class StorageMeter;
 class TransactionManager;
 
 /// A session's registration with the transaction manager. Each connection keeps one for its whole life, so that
@@ -32,6 +33,9 @@ class SessionSlot {
     void set_deadlock_timeout(std::chrono::milliseconds timeout) {
         locks_.deadlock_timeout = timeout;
     }
+
+    /// Enforces the storage quotas on the slot's transactions; may be nullptr. Not owned.
+    StorageMeter* storage_meter = nullptr;
 
   private:
     friend class Transaction;

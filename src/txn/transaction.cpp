@@ -16,6 +16,7 @@
 #include "txn/locks/lock_manager.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/merged_cursor.h"
+#include "txn/writes/storage_meter.h"
 #include "txn/writes/write_set.h"
 
 namespace aerolith {
@@ -435,11 +436,35 @@ Status Transaction::spill() {
     return write_set_ ? write_set_->merge_if_due(pause) : Status();
 }
 
+/// Returns the meter if it measures the writes of the session's transaction, or else nullptr.
+static StorageMeter* active_meter(const SessionSlot& session) {
+    StorageMeter* meter = session.storage_meter;
+    return meter && meter->is_active ? meter : nullptr;
+}
+
+/// Returns the size of the version that a write to `key` replaces, or nullopt if finding it takes a read.
+static Result<std::optional<std::size_t>> replaced_bytes(
+    std::string_view key, const WriteSet& writes, const PrefetchedVersions::Version* locked) {
+    using Size = std::optional<std::size_t>;
+    RowBuffer row;
+    if (const auto own = TRY(writes.find(key, UINT32_MAX, row)))
+        return Size(own->deleted ? 0 : key.size() + row.view().size());
+    if (!locked) return Size();
+    return Size(locked->found && !locked->deleted ? key.size() + locked->row.size() : 0);
+}
+
 Status Transaction::put(std::string_view key, std::string_view row, PutKind kind) {
     TRY(ensure_writable());
     if (row.size() > WriteBuffer::kMaxRowBytes) {
         return error(SqlState::kProgramLimitExceeded, "row is too big: size {}, maximum size {}",
                      row.size(), WriteBuffer::kMaxRowBytes);
+    }
+    if (StorageMeter* meter = active_meter(session_)) {
+        std::optional<std::size_t> replaced = 0;
+        if (kind == PutKind::kReplace)
+            replaced =
+                TRY(replaced_bytes(key, *write_set_, find_locked(key, LockedRowCache::kForever)));
+        TRY(meter->record(*this, key, key.size() + row.size(), replaced));
     }
     write_set_->add(key, row,
                     kind == PutKind::kInsertNew ? WriteKind::kInsertNew
@@ -451,6 +476,15 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
 
 Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
     TRY(ensure_writable());
+    if (StorageMeter* meter = active_meter(session_)) {
+        const Pause pause = yielding_pause(&session_.cancel_);
+        std::size_t bytes = 0, count = 0;
+        TRY(rows->read([&](std::string_view key, std::string_view row) {
+            bytes += key.size() + row.size();
+            return ++count % 4096 == 0 ? pause() : Status();
+        }));
+        TRY(meter->add(*this, load_big<std::uint32_t>(span.start.data()), bytes));
+    }
     if (basis_) basis_->note_new_span(span);
     write_set_->add_run(std::move(span), std::move(rows), command_);
     return {};
@@ -458,12 +492,17 @@ Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
 
 Status Transaction::erase(std::string_view key, std::string_view moved_to) {
     TRY(ensure_writable());
+    if (StorageMeter* meter = active_meter(session_))
+        TRY(meter->record(
+            *this, key, 0,
+            TRY(replaced_bytes(key, *write_set_, find_locked(key, LockedRowCache::kForever)))));
     write_set_->add(key, moved_to, WriteKind::kErase, command_);
     return {};
 }
 
 void Transaction::drop_index_on_commit(std::uint32_t index_id) {
     dropped_indexes_.push_back(index_id);
+    if (StorageMeter* meter = active_meter(session_)) meter->drop(index_id);
 }
 
 std::size_t Transaction::write_bytes() const {
@@ -499,6 +538,7 @@ SavepointId Transaction::savepoint() {
                            change_log_ ? change_log_->mark() : ChangeLog::Mark(),
                            ledger_log_ ? ledger_log_->mark() : ChangeLog::Mark(),
                            group_locks_ ? group_locks_->position() : 0});
+    if (session_.storage_meter) session_.storage_meter->newest_savepoint = next_savepoint_;
     return next_savepoint_++;
 }
 
@@ -517,6 +557,7 @@ void Transaction::rollback_to(SavepointId savepoint) {
     if (basis_) basis_->undo_after(mark->basis_position);
     if (change_log_) change_log_->undo_after(mark->changes);
     if (ledger_log_) ledger_log_->undo_after(mark->ledger);
+    if (session_.storage_meter) session_.storage_meter->roll_back_to(savepoint);
     recording_ = {};
     dropped_indexes_.resize(mark->dropped_indexes);
     options_.read_only = mark->read_only;
@@ -568,6 +609,7 @@ void Transaction::finish() {
     session_.write_bytes_.store(0, std::memory_order_relaxed);
     if (write_set_)
         count_usage(&TenantUsage::bytes_written, write_set_->content_bytes(WriteSet::Part::kAll));
+    if (session_.storage_meter) session_.storage_meter->end_transaction();
     savepoints_.clear();
     write_set_.reset();
     change_log_.reset();

@@ -11,6 +11,7 @@
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
+#include "txn/writes/storage_meter.h"
 #include "txn/writes/write_set.h"
 
 namespace aerolith {
@@ -48,6 +49,7 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     ASSERT(active_);
     PreparedHold& hold = prepared.hold;
     hold.transaction_id = transaction_id();
+    if (session_.storage_meter) prepared.charges = session_.storage_meter->charges();
     Result<std::string> written = effects_to_prepare(hold);
     if (!written.ok()) {
         finish();

@@ -89,6 +89,8 @@ Status TableCopy::resume() {
 }
 
 Status TableCopy::write(const std::function<Status(ExecContext&)>& work) {
+    if (StorageMeter* own = context_.transaction().session().storage_meter; own && !meter_)
+        slot_->storage_meter = (meter_ = own->make_sibling()).get();
     const std::unique_ptr<Transaction> transaction =
         context_.storage().transactions().begin(*slot_);
     const Snapshot snapshot = TRY(transaction->begin_statement());
@@ -98,6 +100,7 @@ Status TableCopy::write(const std::function<Status(ExecContext&)>& work) {
     exec.node.cluster = own->node.cluster;
     TRY(work(exec));
     TRY(job_.guard(exec.transaction));
+    if (meter_) TRY(meter_->check(*transaction, StorageMeter::Point::kCommit));
     return transaction->commit();
 }
 

@@ -7,6 +7,7 @@
 #include "executor/rows/table_writer.h"
 #include "jobs/durable_job.h"
 #include "txn/session_slot.h"
+#include "txn/writes/storage_meter.h"
 
 namespace aerolith {
 
@@ -70,6 +71,7 @@ class TableCopy {
     StatementContext& context_;
     const Oid caller_ = context_.current_role();  // the role that wrote USING and the new defaults
     DurableJob& job_;
+    std::unique_ptr<StorageMeter> meter_;  // of `slot_`; may be nullptr
     std::unique_ptr<SessionSlot> slot_;  // of the transactions of write()
     std::unique_ptr<AlteredRows> rows_;
     Position position_;

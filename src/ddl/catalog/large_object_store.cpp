@@ -6,7 +6,9 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/statement_context.h"
+#include "txn/session_slot.h"
 #include "txn/transaction_manager.h"
+#include "txn/writes/storage_meter.h"
 
 namespace aerolith {
 namespace {
@@ -114,8 +116,19 @@ Status LargeObjectStore::put(const LargeObjectDescriptor& object) {
     std::set<Oid> roles;
     add_mentioned_roles(object.owner, object.acl, roles);
     for (const Oid role : roles) TRY(hold_shared_object(role, context_.catalog(), context_));
-    return context_.transaction().put(object_key(object.oid), encode_descriptor(object),
-                                      PutKind::kReplace);
+    Transaction& transaction = context_.transaction();
+    const std::string key = object_key(object.oid);
+    if (StorageMeter* meter = transaction.session().storage_meter) {
+        RowBuffer row;
+        if (TRY(transaction.latest(key, row)).exists()) {
+            const Oid before = TRY(decode_large_object(row.view())).owner;
+            TRY(meter->transfer(transaction, KeySpan::of_key(key), before, object.owner));
+            TRY(meter->transfer(transaction, KeySpan::of_prefix(pages_prefix(object.oid)), before,
+                                object.owner));
+        }
+        meter->assign(kLargeObjectIndex, object.owner);
+    }
+    return transaction.put(key, encode_descriptor(object), PutKind::kReplace);
 }
 
 Status LargeObjectStore::erase(Oid object) {
@@ -191,7 +204,13 @@ Status LargeObjectStore::lock_pages(Oid object) {
     TRY(context_.transaction().lock_row(pages_prefix(object), RowLockMode::kUpdate));
     RowBuffer row;
     const LatestVersion latest = TRY(context_.transaction().latest(object_key(object), row));
-    return latest.exists() ? Status() : no_object(object);
+    if (!latest.exists()) return no_object(object);
+    if (StorageMeter* meter = context_.transaction().session().storage_meter) {
+        const Oid owner = TRY(decode_large_object(row.view())).owner;
+        for (const IndexId index : {kLargeObjectIndex, kLargeObjectPageIndex})
+            meter->assign(index, owner);
+    }
+    return {};
 }
 
 Status LargeObjectStore::write(Oid object, std::int64_t offset, std::string_view bytes) {

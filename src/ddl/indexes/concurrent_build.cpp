@@ -11,6 +11,7 @@
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
+#include "executor/rows/assign_storages.h"
 #include "executor/rows/ordered_writer.h"
 #include "jobs/durable_job.h"
 #include "runtime/failpoint.h"
@@ -119,6 +120,7 @@ class ConcurrentBuild {
         TRY(context_.transaction().lock_relation(task_.table,
                                                  RelationLockMode::kShareUpdateExclusive));
         TRY(find_index());
+        assign_storage(index_, *table_, context_.transaction());
         TRY(context_.transaction().begin_statement());
         return {};
     }

@@ -11,6 +11,7 @@
 #include "ddl/indexes/packed_entries.h"
 #include "ddl/indexes/sorted_entries.h"
 #include "ddl/sharding/replica_placement.h"
+#include "executor/rows/assign_storages.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/integer_entries.h"
 #include "executor/rows/ordered_writer.h"
@@ -194,6 +195,7 @@ Error as_index_build_error(Error failure, const RelationDescriptor& table,
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_table_replicas(*table, context));
+    assign_storage(index, *table, context.transaction());
     const ScopedRoleSwitch owner(table->owner, context);
     return run_as_table_job("index build", index.name, *table, context, [&](Job& job) {
         const IndexKind& kind = kind_of(index);

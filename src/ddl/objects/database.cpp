@@ -1,6 +1,7 @@
 #include "ddl/objects/database.h"
 
 #include "catalog/incremental_view.h"
+#include "catalog/storage_quotas.h"
 #include "catalog/system_domains.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/resource_group_access.h"
@@ -146,6 +147,9 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
     DatabasePtr model = TRY(find_template(source, context));
     database.locale = TRY(choose_database_locale(statement.options, *model, is_superuser(context)));
     if (context.catalog().find_database(database.name)) return database_exists(database.name);
+    set_shared_quotas(
+        database.settings, context.catalog(),
+        creator_quotas(context.catalog(), context.current_role(), context.session_role()));
     return NewDatabase{std::move(database), std::move(model)};
 }
 

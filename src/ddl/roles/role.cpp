@@ -3,6 +3,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "catalog/built_in_access.h"
+#include "catalog/storage_quotas.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
@@ -338,6 +339,10 @@ Result<std::string> execute_create_role(const ast::CreateRoleStatement& statemen
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid))) {
         return duplicate_object("role", role.name);
     }
+    if (const QuotaSet quotas =
+            creator_quotas(context.catalog(), context.current_role(), context.session_role());
+        !quotas.empty())
+        set_shared_quotas(role.settings.emplace_back().settings, context.catalog(), quotas);
     TRY(context.save(role));
     TRY(grant_to_creator(role.name, context));
     TRY(change_members(role.name, statement.options, true, context));

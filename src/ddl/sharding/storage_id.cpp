@@ -1,5 +1,6 @@
 #include "ddl/sharding/storage_id.h"
 
+#include "executor/rows/assign_storages.h"
 #include "storage/mvcc/spare_index_ids.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
@@ -30,6 +31,7 @@ Result<IndexId> new_storage_id(const RelationDescriptor& table, StatementContext
 
 void drop_storage(const RelationDescriptor& table, StatementContext& context) {
     Transaction& transaction = context.transaction();
+    assign_storages(table, transaction);
     for (const IndexId storage : table.storages()) transaction.drop_index_on_commit(storage);
     if (!table.copy) return;
     transaction.drop_index_on_commit(table.copy->journal);

@@ -1,6 +1,8 @@
 #include "executor/rows/ledger_capture.h"
 
 #include "security/secure_random.h"
+#include "txn/session_slot.h"
+#include "txn/writes/storage_meter.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -73,7 +75,12 @@ Status record_ledger_change(LedgerTableId id, const TableFormat& format, const I
         fields.clear();
         append_ledger_row(format.table(), loaded ? *loaded : row.rows, loaded ? 0 : row.row,
                           fields);
-        return record_in_ledger(kind, id, fields, context);
+        TRY(record_in_ledger(kind, id, fields, context));
+        constexpr std::size_t kSealingBytes = 200;  // more than sealing adds to an entry
+        StorageMeter* meter = context.transaction.session().storage_meter;
+        return meter && meter->is_active ? meter->add(context.transaction, format.table().storage,
+                                                      fields.size() + kSealingBytes)
+                                         : Status();
     };
     if (!before) return record(LedgerKind::kInsert, *after, {});
     if (is_append_only(format.table()))

@@ -4,6 +4,7 @@
 #include "common/clip_text.h"
 #include "executor/counts/transaction_counts.h"
 #include "executor/foreign_keys/foreign_keys.h"
+#include "executor/rows/assign_storages.h"
 #include "executor/rows/change_capture.h"
 #include "executor/rows/current_layout.h"
 #include "executor/rows/error_places.h"
@@ -88,6 +89,7 @@ TableWriter::TableWriter(const RelationPtr& table, ExecContext& context)
       index_keys_(table, context),
       claims_(*format_, context.transaction),
       overflow_(*format_, context) {
+    assign_storages(*table, context.transaction);
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (index.storage == table->storage) continue;
         indexes_.push_back(make_index_writer(indexed(), index));
@@ -429,6 +431,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     const bool fresh = are_free || format_->has_hidden_key();
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row], are_free};
+        assign_storages(format_->table(), transaction);
         if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);
         TRY(check_composite_columns(*format_, after));
         const bool is_encoded = TRY(capture(nullptr, &after));
@@ -471,8 +474,10 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     bool moved = key_ != old_key;
     if (moved && TRY(claims_.is_duplicate_row(key_))) return duplicate_row(after);
     TRY(check_composite_columns(*format_, after));
+    StorageMeter* meter = assign_storages(format_->table(), transaction);
     const bool is_encoded = TRY(capture(&before, &after));
     {
+        const MeterScope replacing(meter, &StorageMeter::is_replacing);
         const TemporaryWrites allowed(context_.transaction, format_->table());
         TRY(overflow_.encode_row(&before, after, row_bytes_, is_encoded));
         if (moved) TRY(transaction.erase(old_key, key_));
@@ -488,6 +493,8 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
 Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row,
                           std::string_view moved_to) {
     const IndexedRow before{rows, row, key};
+    const MeterScope deleting(assign_storages(format_->table(), context_.transaction),
+                              &StorageMeter::is_deleting);
     TRY(capture(&before, nullptr));
     {
         const TemporaryWrites allowed(context_.transaction, format_->table());

@@ -8,6 +8,7 @@
 #include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "txn/writes/storage_meter.h"
 
 namespace aerolith {
 
@@ -16,7 +17,8 @@ namespace {
 /// The template of CREATE DATABASE: a database of this cluster, read at one snapshot and without locks.
 class TemplateSource final : public DatabaseSource {
   public:
-    explicit TemplateSource(DatabasePtr database) : database_(std::move(database)) {}
+    TemplateSource(DatabasePtr database, DatabaseDescriptor copy)
+        : database_(std::move(database)), copy_(std::move(copy)) {}
 
     Result<DatabaseImage> read_image(SessionContext& session) override {
         Transaction& transaction = session.transaction();
@@ -36,6 +38,8 @@ class TemplateSource final : public DatabaseSource {
                              return true;
                          }));
         TRY(read_sequences(image, session));
+        if (StorageMeter* meter = transaction.session().storage_meter)
+            TRY(meter->charge_copy(transaction, copy_, database_->oid, snapshot_.timestamp));
         return image;
     }
 
@@ -85,6 +89,7 @@ class TemplateSource final : public DatabaseSource {
     }
 
     const DatabasePtr database_;
+    const DatabaseDescriptor copy_;
     Snapshot snapshot_;  // pinned until the session's transaction ends
 };
 
@@ -109,7 +114,7 @@ Result<std::string> execute_create_database(const ast::Statement& syntax, Sessio
             }));
     };
     TRY(await_unused(*checked.source, "source database", count_clients, session));
-    TemplateSource source(checked.source);
+    TemplateSource source(checked.source, checked.database);
     TRY(copy_database(source, std::move(checked.database), command, session));
     return command;
 }

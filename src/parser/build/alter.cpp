@@ -20,7 +20,25 @@ namespace aerolith::build {
 
 namespace {
 
+/// Translates STORAGE QUOTA into SET or RESET of the setting that stores the quota.
+const ast::SetStatement* storage_quota_clause(BuildContext& b, Cursor& c) {
+    auto* set = b.make<ast::SetStatement>(b.place(c.take_token()));
+    if (const std::uint32_t word = c.take_token(); identifier(b, word) != "quota")
+        b.syntax_error(word);
+    set->name = "aerolith.storage_quota";
+    if (c.is(sql::K_NONE)) {
+        set->set_kind = ast::SetKind::kReset;
+        return set;
+    }
+    auto* size = b.make<ast::Constant>(b.place(c.token()));
+    size->type = ast::Constant::Type::kString;
+    size->text = string_value(b, c.token());
+    set->values = b.one(ast::SettingValue{size, false, nullptr, size->location});
+    return set;
+}
+
 const ast::SetStatement* set_or_reset(BuildContext& b, Cursor& c) {
+    if (c.is(sql::K_STORAGE)) return storage_quota_clause(b, c);
     if (c.is_rule(sql::RuleResetStatement)) return reset(b, c.enter());
     auto* set = b.make<ast::SetStatement>(b.place(c.token()));
     c.accept(sql::K_SET);
@@ -93,8 +111,8 @@ const ast::Statement* alter_database(BuildContext& b, Cursor c) {
         return alter_object(b, ast::ObjectType::kDatabase, database, c, location);
     auto* alter = b.make<ast::AlterDatabaseStatement>(location);
     alter->name = database.name.base();
-    if (c.is_rule(sql::RuleResetStatement)) {
-        alter->set = reset(b, c.enter());
+    if (c.is_rule(sql::RuleResetStatement) || c.is(sql::K_STORAGE)) {
+        alter->set = set_or_reset(b, c);
         return alter;
     }
     if (c.accept(sql::K_REFRESH)) {
@@ -125,7 +143,8 @@ const ast::Statement* alter_role(BuildContext& b, Cursor c) {
     ast::RoleSpec role;
     if (!all) role = role_spec(b, c.enter());
     if (c.is(sql::K_RENAME)) return rename_role(b, role, c, location);
-    if (c.is(sql::K_IN) || c.is(sql::K_SET) || c.is_rule(sql::RuleResetStatement)) {
+    if (c.is(sql::K_IN) || c.is(sql::K_SET) || c.is(sql::K_STORAGE) ||
+        c.is_rule(sql::RuleResetStatement)) {
         auto* alter = b.make<ast::AlterRoleSetStatement>(location);
         alter->all_roles = all;
         alter->role = role;

@@ -48,6 +48,7 @@ enum class SessionRequest : std::uint8_t {
     kEndPrepared = 18,
     kSenders = 19,
     kSign = 24,
+    kQuotaClaims = 30,
     kTenants = 30
 };
 

@@ -18,6 +18,7 @@
 #include "session/system_time.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
+#include "txn/writes/storage_meter.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/transient_key.h"
@@ -311,7 +312,11 @@ Status StatementRun::run(PushTarget& target) {
                                                          context_->snapshot);
     const auto execute = [&]() -> Status {
         TRY(run_with_restart(target));
-        return process_statement_events(*context_);
+        TRY(process_statement_events(*context_));
+        StorageMeter* meter = context_->transaction.session().storage_meter;
+        return meter && meter->is_active
+                   ? meter->check(context_->transaction, StorageMeter::Point::kStatementEnd)
+                   : Status();
     };
     if (!plan_->changes_stored_rows) return execute();
     return runner_.concealment_.run_change(*plan_, execute);

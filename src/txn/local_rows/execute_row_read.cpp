@@ -122,6 +122,59 @@ Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question
     return answer;
 }
 
+// The limits of one answer about logical sizes.
+constexpr std::size_t kSizedRows = 16384, kSizedBytes = 8u << 20;
+
+/// All replicas end the answer at the same key.
+Result<RowReadResponse> logical_bytes_page(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    const auto cursor = store.scan(question.span, question.at, Direction::kForward);
+    std::size_t count = 0;
+    for (KeyValueBatch batch;;) {
+        TRY(cursor->next(batch, 256));
+        if (batch.empty()) break;
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            if (++count > kSizedRows || answer.size > kSizedBytes) {
+                answer.row = batch.key(i);
+                return answer;
+            }
+            answer.size += batch.key(i).size() + batch.value(i).size();
+        }
+    }
+    answer.row = question.span.end;
+    return answer;
+}
+
+Result<RowReadResponse> logical_growth_page(MvccStore& store, const RowReadRequest& question) {
+    constexpr std::size_t kStepsPerRead = 8;
+    RowReadResponse answer;
+    const KeySpan& span = question.span;
+    const auto rows = store.engine().iterate_newer(span.start, span.end, question.at.value);
+    RowBuffer row;
+    std::size_t steps = 0, bytes = 0;
+    for (rows->seek(span.start); rows->valid() && steps < kSizedRows && bytes < kSizedBytes;
+         rows->next(), ++steps) {
+        const std::string_view key = rows->key();
+        const VersionHead head = TRY(read_version_head(rows->value()));
+        bytes += rows->value().size();
+        if (head.timestamp <= question.at) continue;
+        steps += kStepsPerRead;
+        if (head.timestamp > question.until) {
+            if (TRY(store.get(key, question.until, row)))
+                answer.size += key.size() + row.view().size();
+        } else if (!head.deleted) {
+            answer.size += key.size() + rows->value().size() - VersionHead::kBytes;
+        }
+        if (TRY(store.get(key, question.at, row))) answer.size -= key.size() + row.view().size();
+    }
+    TRY(rows->status());
+    // No snapshot protects the earlier versions.
+    if (store.horizon_of(span.start) > question.at)
+        return Error(SqlState::kSnapshotTooOld, "snapshot too old");
+    answer.row = rows->valid() ? rows->key() : std::string_view(span.end);
+    return answer;
+}
+
 Result<RowReadResponse> journal_rows(MvccStore& store, const RowReadRequest& question) {
     RowReadResponse answer;
     const KeySpan& span = question.span;
@@ -192,6 +245,10 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
             return changes(store, question);
         case RowReadKind::kJournal:
             return journal_rows(store, question);
+        case RowReadKind::kLogicalBytes:
+            return logical_bytes_page(store, question);
+        case RowReadKind::kLogicalGrowth:
+            return logical_growth_page(store, question);
     }
     return FieldReader::corrupt();
 }
@@ -224,7 +281,8 @@ Result<bool> has_newer_version(MvccStore& store, const RowReadRequest& question,
 bool reads_at_snapshot(RowReadKind kind) {
     return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
            kind == RowReadKind::kScan || kind == RowReadKind::kRows ||
-           kind == RowReadKind::kChanges || kind == RowReadKind::kFollow;
+           kind == RowReadKind::kChanges || kind == RowReadKind::kFollow ||
+           kind == RowReadKind::kLogicalBytes || kind == RowReadKind::kLogicalGrowth;
 }
 
 Timestamp newest_version_read(const RowReadRequest& read) {

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kFormat = 2;
+constexpr std::uint8_t kFormat = 3;
 
 std::string key_of(char kind, std::string_view id) {
     std::string key;
@@ -39,6 +39,10 @@ std::string PreparedTransaction::head_key(std::string_view id) {
     return key_of('h', id);
 }
 
+KeySpan PreparedTransaction::head_keys() {
+    return KeySpan::of_prefix(with_big_endian({}, kPreparedIndexId) + 'h');
+}
+
 std::string PreparedTransaction::piece_key(std::uint32_t number) const {
     std::string key = key_of('w', hold.id);
     append_big(key, number);
@@ -46,11 +50,8 @@ std::string PreparedTransaction::piece_key(std::uint32_t number) const {
 }
 
 Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store) {
-    std::string heads;
-    append_big(heads, kPreparedIndexId);
-    heads += 'h';
     const std::unique_ptr<ScanCursor> cursor =
-        store.scan(KeySpan::of_prefix(heads), Timestamp{UINT64_MAX}, Direction::kForward);
+        store.scan(PreparedTransaction::head_keys(), Timestamp{UINT64_MAX}, Direction::kForward);
     std::vector<PreparedTransaction> result;
     KeyValueBatch batch;
     do {

@@ -6,6 +6,7 @@
 
 #include "common/oid.h"
 #include "common/result.h"
+#include "storage/encoding/key_value.h"
 #include "txn/locks/lock_name.h"
 
 namespace aerolith {
@@ -32,6 +33,13 @@ struct PreparedHold {
     void fields(auto& archive) { archive(id, transaction_id, database, locks, reads, writes); }
 };
 
+/// The room that a prepared transaction keeps under the storage quota of a role or database.
+struct QuotaCharge {
+    Oid holder = kInvalidOid;
+    std::int64_t bytes = 0;
+    void fields(auto& archive) { archive(holder, bytes); }
+};
+
 /// A transaction between PREPARE TRANSACTION and COMMIT PREPARED or ROLLBACK PREPARED. It is stored as rows of a system
 /// index that is replicated to every node. On-disk format; do not change:
 ///   head   index 3: "h" id 00                  -> format(u8) and the fields
@@ -49,9 +57,8 @@ struct PreparedTransaction {
     std::int64_t prepared_at = 0;     ///< microseconds since 1970
     std::vector<Sequence> forgotten;  ///< sequences to delete when it commits
     std::uint32_t pieces = 0;         ///< number of stored rows that hold the transaction's writes
-    void fields(auto& archive) {
-        archive(hold, owner, prepared_at, forgotten, pieces);
-    }
+    std::vector<QuotaCharge> charges;
+    void fields(auto& archive) { archive(hold, owner, prepared_at, forgotten, pieces, charges); }
 
     static constexpr std::size_t kPieceBytes = 1u << 20;
 
@@ -59,6 +66,8 @@ struct PreparedTransaction {
     std::string head() const;
     static Result<PreparedTransaction> decode(std::string_view head);
     static std::string head_key(std::string_view id);
+    /// Returns the span of all header rows.
+    static KeySpan head_keys();
     std::string piece_key(std::uint32_t number) const;
 };
 

@@ -34,6 +34,10 @@ enum class RowReadKind : std::uint8_t {
         13,  ///< the fate of the row that had the key in the snapshot; see MvccStore::follow()
     /// The leading rows of a span within one journal. It is complete for the commits up to RowReadRequest::at.
     kJournal = 14,
+    /// The bytes of the keys and rows in the snapshot, for the keys below RowReadResponse::row.
+    kLogicalBytes = 15,
+    /// Like kLogicalBytes, but their growth from the snapshot to RowReadRequest::until, in two's complement.
+    kLogicalGrowth = 16,
 };
 
 inline constexpr std::uint8_t kRowsVersion = 5;
@@ -60,11 +64,13 @@ struct RowReadRequest {
     std::vector<std::string> keys{};
     std::vector<SpanRead> scans{};
     std::uint64_t ticket = 0;  ///< see ReadTime; only for kRow, kRows and kScan
+    Timestamp until{};         ///< only for kLogicalGrowth
 
     bool has_keys() const { return kind == RowReadKind::kRows || kind == RowReadKind::kNewestRows; }
     /// Returns the value of `seen` for a sender that has applied all commits up to `visible`.
     Timestamp must_have_applied(Timestamp visible) const {
         if (kind == RowReadKind::kChanges) return seen;
+        if (kind == RowReadKind::kLogicalGrowth) return std::min(until, visible);
         const bool reads_newest = kind == RowReadKind::kNewest || kind == RowReadKind::kFollow ||
                                   kind == RowReadKind::kNewestRows ||
                                   kind == RowReadKind::kKeysKept || kind == RowReadKind::kUntouched;
@@ -74,6 +80,7 @@ struct RowReadRequest {
     void fields(auto& archive) {
         archive(kind, at, seen, span.start, span.end, reverse, count, ticket);
         if (has_keys()) archive(keys, scans);
+        if (kind == RowReadKind::kLogicalGrowth) archive(until);
     }
 };
 

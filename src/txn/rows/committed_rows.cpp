@@ -2,6 +2,7 @@
 
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
+#include "storage/spill/spill_space.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/local_rows/execute_row_read.h"
@@ -259,6 +260,30 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span, Timestamp at
         rest.start = piece.end;
     }
     return bytes;
+}
+
+Result<std::int64_t> CommittedRows::logical_bytes(const KeySpan& span,
+                                                  std::optional<Timestamp> since, Timestamp at,
+                                                  CancelToken& cancel) {
+    if (since == at) return 0;
+    // The answers of replicas depend on their files, so a quorum cannot confirm them.
+    if (since && is_in_group(span.start) && groups()->host().byzantine)
+        return Error(SqlState::kSnapshotTooOld, "snapshot too old");
+    RowReadRequest question{since ? RowReadKind::kLogicalGrowth : RowReadKind::kLogicalBytes,
+                            since.value_or(at),
+                            {},
+                            span};
+    question.until = at;
+    const Pause pause = yielding_pause(&cancel);
+    std::uint64_t bytes = 0;
+    while (question.span.start < span.end) {
+        TRY(pause());
+        RowReadResponse answer = TRY(ask(question, cancel));
+        if (answer.row <= question.span.start) return FieldReader::corrupt();
+        bytes += answer.size;
+        question.span.start = std::move(answer.row);
+    }
+    return static_cast<std::int64_t>(bytes);
 }
 
 /// Scans a span one group at a time, locally or remotely. `rest_` is the part not yet read.

@@ -84,6 +84,11 @@ class CommittedRows {
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
     /// Waits briefly for local replicas that lack the commits up to `at`, if that is given.
     std::uint64_t approximate_bytes(const KeySpan& span, Timestamp at = {});
+    /// Returns the exact bytes of the keys and rows in `span` at the snapshot `at`, which the nodes that store them add
+    /// up. With `since`, returns the growth since then and reads only the changes, or fails with 72000 if it cannot.
+    /// REQUIRES: `span` is within one index.
+    Result<std::int64_t> logical_bytes(const KeySpan& span, std::optional<Timestamp> since,
+                                       Timestamp at, CancelToken& cancel);
     /// Returns nullptr on a standalone node.
     CommitGroups* groups() const { return sources_ ? sources_->groups : nullptr; }
     /// Returns whether a commit group owns the key.
