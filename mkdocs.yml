@@ -72,6 +72,7 @@ nav:
       - operations/repair.md
       - operations/destructive-commands.md
       - operations/access.md
+      - operations/resource-groups.md
       - operations/security.md
       - operations/encryption.md
       - operations/*.md

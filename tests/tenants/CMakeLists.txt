@@ -4,3 +4,4 @@ function(tenant_suite name)
 endfunction()
 
 tenant_suite(log)
+tenant_suite(resource_groups)

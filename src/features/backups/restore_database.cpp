@@ -4,6 +4,7 @@
 #include "backup/incomplete_rows.h"
 #include "backup/point_catalog.h"
 #include "catalog/incremental_view.h"
+#include "catalog/resource_groups.h"
 #include "ddl/catalog/system_sequences.h"
 #include "ddl/objects/database.h"
 #include "features/backups/repository_jobs.h"
@@ -198,6 +199,13 @@ Result<RestorePoint> restore_databases(const RestoreTask& task, const std::strin
         TRY(map_roles(database.owner, database.acl, [&](Oid role) {
             return role < kFirstUserOid ? Result<Oid>(role) : source.map_role(role);
         }));
+        if (const std::string_view group = resource_group_in(database.settings);
+            !group.empty() && group != kDefaultResourceGroup &&
+            !present->objects<ResourceGroupDescriptor>().find(kInvalidOid, group))
+            session.notice(Severity::kWarning,
+                           fmt::format("resource group \"{}\" of database \"{}\" does not exist: "
+                                       "the assignment has no effect until it is created",
+                                       group, database.name));
         TRY(copy_database(source, std::move(database), "RESTORE DATABASE", session));
     }
     return point;
