@@ -24,7 +24,8 @@ std::uint64_t descriptors_for_connections() {
 
 int affordable_connections(int wanted) {
     constexpr std::uint64_t kBufferBytesPerConnection =
-        256 * 1024;  // outside the BufferCharge budget
+        256 *
+        1024;  // TLS and a stack, outside the BufferCharge budgets, take less than a third of it
     const auto memory = static_cast<std::uint64_t>(process_memory::limit_bytes());
     return static_cast<int>(
         std::min({static_cast<std::uint64_t>(wanted), descriptors_for_connections(),

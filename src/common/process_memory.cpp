@@ -4,8 +4,9 @@
 #include <unistd.h>
 
 #include <atomic>
-#include <chrono>
 #include <cstdio>
+
+#include "common/share_budget.h"
 
 // Provided by jemalloc. Null in sanitizer builds and in some tests.
 extern "C" int mallctl(const char*, void*, std::size_t*, void*, std::size_t) __attribute__((weak));
@@ -15,8 +16,6 @@ namespace {
 
 std::atomic<std::int64_t> limit{INT64_MAX};
 std::atomic<bool> was_short{false};
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): the initializer is a constant
-std::atomic<std::chrono::steady_clock::time_point> last_with_room;
 
 void purge_allocator() {
     constexpr const char* kAllArenas = "arena.4096.purge";  // MALLCTL_ARENAS_ALL
@@ -56,18 +55,15 @@ bool has_room_for(std::int64_t bytes) {
 }
 
 bool is_short() {
-    return was_short.load(std::memory_order_relaxed);
+    return was_short.load(std::memory_order_relaxed) || share_budget::is_half_used();
 }
 
 void update_memory_pressure() {
-    if (room() >= 0) last_with_room.store(std::chrono::steady_clock::now());
     was_short.store(!has_room_for(limit_bytes() / 5), std::memory_order_relaxed);
 }
 
 bool is_exhausted() {
-    constexpr std::chrono::seconds kTimeout{1};
-    const bool has_waited = std::chrono::steady_clock::now() - last_with_room.load() > kTimeout;
-    return !has_room_for(has_waited ? 0 : -limit_bytes() / 8);
+    return !has_room_for(limit_bytes() / 32);
 }
 
 }  // namespace aerolith::process_memory

@@ -17,13 +17,12 @@ std::int64_t room();
 /// the operating system and checks again.
 bool has_room_for(std::int64_t bytes);
 
-/// Returns whether less than a fifth of the limit was free at the last update_memory_pressure(). Components that can work
-/// with less memory should then do so.
+/// Returns whether less than a fifth of the limit was free at the last update_memory_pressure(), or the running
+/// statement's share has used half of its budget. Components that can work with less memory should then do so.
 bool is_short();
 /// Measures memory usage and updates the result of is_short().
 void update_memory_pressure();
-/// Returns whether the process exceeds the limit by more than an eighth, or has exceeded it for over a second, which is
-/// long enough for components to have reacted to is_short().
+/// Returns whether the process has practically reached the limit.
 bool is_exhausted();
 
 }  // namespace aerolith::process_memory

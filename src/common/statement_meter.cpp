@@ -1,10 +1,14 @@
 #include "common/statement_meter.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
-#include <new>
+#include <utility>
 
+#include "common/memory_samples.h"
 #include "common/process_memory.h"
+#include "common/running_meter.h"
+#include "common/share_budget.h"
 #include "common/stack_depth.h"
 #include "common/statement_boundary.h"
 #include "common/stop_point.h"
@@ -14,8 +18,6 @@ extern "C" int mallctl(const char*, void*, std::size_t*, void*, std::size_t) __a
 
 namespace aerolith {
 namespace {
-
-constinit thread_local StatementMeter* running_meter = nullptr;
 
 /// Pointers to jemalloc's per-thread allocation counters.
 struct ThreadCounters {
@@ -103,11 +105,13 @@ void StatementMeter::look(std::size_t size) {
     if (!armed_) return;
     if (has_counted_down && fails_now() && can_end_statement())
         throw StatementFailure{out_of_memory(size)};
+    if (std::exchange(has_deferred_request_, false)) request_memory(0);
     const bool is_cancelled = use_.stop.is_cancelled();
-    // Small requests are never rejected here. When memory runs out, Instance cancels the statement that uses the most.
+    // request_memory() decides about the memory that is charged to the statement.
     constexpr std::size_t kLarge = 32 << 20;
     if (!is_cancelled && !overflows_ &&
-        (size < kLarge || process_memory::has_room_for(static_cast<std::int64_t>(size))))
+        (size < kLarge || (owns_allocations() && memory_samples::is_enabled()) ||
+         process_memory::has_room_for(static_cast<std::int64_t>(size))))
         return;
     // Vital code may allocate many times before it returns, so the stack is only walked occasionally.
     constexpr std::uint32_t kTimeout = 64;
@@ -115,6 +119,20 @@ void StatementMeter::look(std::size_t size) {
     armed_ = false;
     if (overflows_) throw StatementFailure{stack_depth_exceeded()};
     throw StatementFailure{is_cancelled ? use_.stop.error() : out_of_memory(size)};
+}
+
+void StatementMeter::request_memory(std::int64_t bytes) {
+    if (!armed_ || share_budget::is_granted(use_, bytes)) return;
+    if (!can_end_statement()) {
+        constexpr std::int64_t kBytesUntilRetry = 4096;
+        has_deferred_request_ = true;
+        credit_ = std::min(credit_, kBytesUntilRetry);
+        return;
+    }
+    armed_ = false;  // building an error allocates
+    if (Status granted = share_budget::request(use_, bytes); !granted.ok())
+        throw StatementFailure{granted.take_error()};
+    armed_ = true;
 }
 
 void StatementMeter::fail_allocation(std::size_t size) {
@@ -136,24 +154,3 @@ void stop_point() {
 }
 
 }  // namespace aerolith
-
-[[gnu::noinline]] void* operator new(std::size_t size) {
-    aerolith::StatementMeter* meter = aerolith::running_meter;
-    if (meter && meter->needs_check(size)) [[unlikely]]
-        meter->look(size);
-#if defined(__SANITIZE_ADDRESS__)
-    // The sanitizer's own operator, so that it still matches each delete with its new.
-    void* block = operator new(size, std::nothrow);
-#else
-    void* block = std::malloc(size);
-#endif
-    if (block) [[likely]]
-        return block;
-    if (meter) meter->fail_allocation(size);
-    throw std::bad_alloc();
-}
-#if !defined(__SANITIZE_ADDRESS__)
-[[gnu::noinline]] void* operator new[](std::size_t size) {
-    return operator new(size);
-}
-#endif

@@ -5,11 +5,13 @@
 #include <cstdint>
 #include <string_view>
 
+#include "common/memory_owner.h"
 #include "common/stop_request.h"
 #include "common/wait_event.h"
 
 namespace aerolith {
 
+class CacheFill;
 struct DraftTypes;
 struct Tenant;
 
@@ -17,8 +19,10 @@ struct Tenant;
 /// that work for the statement.
 struct StatementUse {
     const StopRequest& stop;
-    /// Bytes allocated minus bytes freed since the statement began. May lag by up to 1 MB.
+    /// Bytes allocated minus bytes freed since the statement began. May lag by up to 1 MB. Includes C libraries and
+    /// the caches that the statement fills, so limits apply to `memory` instead.
     std::atomic<std::int64_t> bytes{0};
+    MemoryOwner memory{};
     std::string_view text{};  // SQL text, while the statement runs
     /// Row types that the statement's transaction has changed but not committed, or nullptr if there are none.
     std::atomic<const DraftTypes*> draft_types{nullptr};
@@ -58,6 +62,7 @@ class StatementMeter {
         StatementMeter& meter_;
         StatementMeter* outer_;
     };
+    StatementUse& use() const { return use_; }
     /// Makes `meter` the calling thread's meter and returns the previous one, which is initially nullptr. Called when
     /// switching fibers.
     static StatementMeter* exchange(StatementMeter* meter);
@@ -93,12 +98,19 @@ class StatementMeter {
     /// Called before allocating `size` bytes. Throws StatementFailure if the statement must be aborted (cancellation,
     /// stack overflow or lack of memory) and can_end_statement() allows it.
     void look(std::size_t size);
+    /// Returns whether the fiber's allocations belong to the statement, and not to the node (see NodeOwned).
+    bool owns_allocations() const { return node_scopes_ == 0; }
+    /// Called before `bytes` more are charged to the statement. May wait until the node has made room. Throws
+    /// StatementFailure if they are refused (see share_budget.h) and can_end_statement() allows it.
+    void request_memory(std::int64_t bytes);
     /// Handles a failure of malloc: aborts the statement if possible, and otherwise the process.
     [[noreturn]] void fail_allocation(std::size_t size);
     /// Adds the net allocations since the previous call to StatementUse::bytes.
     void settle();
 
   private:
+    friend class CacheFill;
+    friend class NodeOwned;
     static constexpr std::int64_t kBytesBetweenChecks = 1 << 20;
 
     bool fails_now();
@@ -110,7 +122,10 @@ class StatementMeter {
     std::uint32_t refusals_ = 0;
     bool armed_ = false;
     bool overflows_ = false;
-    std::int64_t fails_every_ = 0;  // in bytes; see fail_every()
+    bool has_deferred_request_ = false;  // request_memory() was called in vital code
+    int node_scopes_ = 0;
+    CacheFill* cache_fill_ = nullptr;  // the innermost one
+    std::int64_t fails_every_ = 0;     // in bytes; see fail_every()
     std::uint64_t random_ = 88172645463325252;
 };
 

@@ -49,6 +49,15 @@ struct TenantId {
     void fields(auto& archive) { archive(role, database); }
 };
 
+struct Tenant;
+
+/// The memory that is charged to a tenant now. Only MemoryCharge changes it.
+struct TenantMemory {
+    std::atomic<std::int64_t> bytes{0};
+    std::atomic<bool> is_listed{false};  ///< in MemoryCharge::tenants()
+    Tenant* next = nullptr;
+};
+
 /// One role in one database on this node, which is the unit of billing. Lives as long as the node. Thread-safe.
 /// When the role gets another share, its sessions get another Tenant, even within a statement. Code that takes a
 /// resource must therefore remember the share to which it returns it.
@@ -57,6 +66,7 @@ struct Tenant {
     const Oid database;
     ResourceShare& share;
     TenantUsage usage{};
+    TenantMemory memory{};
 };
 
 }  // namespace aerolith

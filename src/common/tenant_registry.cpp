@@ -1,5 +1,6 @@
 #include "common/tenant_registry.h"
 
+#include "common/memory_charge.h"
 #include "common/unmetered.h"
 
 namespace aerolith {
@@ -11,6 +12,10 @@ Oid TenantPolicy::group_of(TenantId tenant) const {
     if (found == assignments.end() && !superusers.contains(tenant.role))
         found = assignments.find({kInvalidOid, tenant.database});
     return found == assignments.end() ? kInvalidOid : found->second;
+}
+
+TenantRegistry::~TenantRegistry() {
+    MemoryCharge::detach_tenants();
 }
 
 Tenant* TenantRegistry::find(TenantId id) {

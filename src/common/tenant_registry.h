@@ -30,6 +30,8 @@ struct TenantPolicy {
 /// Owns the Tenant and ResourceShare objects of a node, and keeps their limits current. Thread-safe.
 class TenantRegistry {
   public:
+    ~TenantRegistry();
+
     /// Returns the tenant with the share that it has now, or nullptr for an invalid role.
     Tenant* find(TenantId id);
     /// Applies `policy`, unless one with a later timestamp `read_at` has been applied. Returns whether the result of

@@ -1,6 +1,7 @@
 #include "monitoring/statement_table.h"
 
 #include "common/clip_text.h"
+#include "common/node_owned.h"
 #include "runtime/clock.h"
 
 namespace aerolith {
@@ -36,6 +37,7 @@ void StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
     const std::lock_guard lock(stripe.mutex);
     auto found = stripe.entries.find(key);
     if (found == stripe.entries.end()) {
+        const NodeOwned table;
         const std::size_t capacity = stripe_capacity_.load(std::memory_order_relaxed);
         if (stripe.entries.size() >= capacity) {
             make_room(stripe.entries, capacity);
@@ -45,9 +47,12 @@ void StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
     }
     ++found->second.usage;
     StatementRecord& record = found->second.record;
-    if (record.executions.count == 0)
-        record.text =
+    if (record.executions.count == 0) {
+        const std::string shown =
             std::string(clip_text(run.prefix, StatementShape::kShownBytes)) + shape.normalize(text);
+        const NodeOwned table;
+        record.text = shown;  // a copy has no spare capacity
+    }
     record.rows += run.rows;
     (run.is_planning ? record.plans : record.executions).add(run.nanos);
 }

@@ -1,8 +1,8 @@
 #include "portal/cursor_run.h"
 
-#include <atomic>
+#include "common/fair_share.h"
+#include "common/memory_charge.h"
 #include "common/metered.h"
-
 #include "common/scoped_value.h"
 #include "runtime/fiber.h"
 #include "types/user_defined/class_calls.h"
@@ -11,8 +11,10 @@ namespace aerolith {
 namespace {
 
 /// A fiber's stack takes two memory mappings, of which Linux allows a process 65,530 by default.
-constexpr int kMaxStartedCursors = 16000;
-std::atomic<int> started_cursors;
+constexpr std::uint64_t kMaxStartedCursors = 16000;
+SharedResource started_cursors;
+/// The part of a suspended plan's stack that is resident, unless it is so deep that Fiber charges it.
+constexpr std::int64_t kCursorStackBytes = 64 * 1024;
 
 }  // namespace
 
@@ -29,6 +31,8 @@ struct CursorRun::Shared {
     FiberExecutor* executor = nullptr;
     std::function<Status(PushTarget&)> body;
     StatementMeter meter;
+    FairShare place{started_cursors};
+    MemoryCharge stack;
 
     explicit Shared(StatementUse& use) : meter(use) {
         set_class_calls(meter, running_class_calls());
@@ -77,15 +81,16 @@ Status CursorRun::resume() {
         std::function<void()> run_plan = [shared = shared_] {
             Target target(*shared);
             shared->status = metered(shared->meter, [&] { return shared->body(target); });
-            --started_cursors;
+            shared->place.release();
+            shared->stack = {};
             shared->finished = true;
             shared->produced.set();
         };
-        if (started_cursors.fetch_add(1) >= kMaxStartedCursors) {
-            --started_cursors;
-            return error(SqlState::kInsufficientResources,
-                         "this node cannot run more than {} cursors at a time", kMaxStartedCursors);
-        }
+        if (!shared_->place.claim(running_holder(), 1, kMaxStartedCursors))
+            return Error(SqlState::kInsufficientResources,
+                         "too many cursors of this role or its group are open on this node")
+                .hint("Close cursors that are no longer needed.");
+        shared_->stack = MemoryCharge(shared_->meter.use(), kCursorStackBytes);
         shared_->started = true;
         Fiber::start(*shared_->executor, std::move(run_plan));
     } else {

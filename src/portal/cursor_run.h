@@ -26,7 +26,7 @@ class CursorRun {
     CursorRun& operator=(const CursorRun&) = delete;
 
     /// Returns up to `max_rows` rows, or an empty chunk at the end. Fails with 55000 if the plan has failed earlier or
-    /// if the plan itself calls fetch(), and with 53000 if the node runs too many cursors.
+    /// if the plan itself calls fetch(), and with 53000 if the role has its share of the node's cursors.
     Result<Chunk> fetch(std::uint64_t max_rows);
     /// Fails with 55000 if the plan has failed or is running.
     Status check_runnable() const;

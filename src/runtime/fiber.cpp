@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/assert.h"
+#include "common/memory_charge.h"
 #include "common/statement_meter.h"
 #include "runtime/fault_report.h"
 #include "runtime/yielding.h"
@@ -106,6 +107,7 @@ struct Fiber::Context {
     bool reserve_is_open = false;
     ExceptionState exceptions;
     StatementMeter* meter = nullptr;
+    MemoryCharge deep_stack;
 #if defined(__SANITIZE_ADDRESS__)
     const void* outside_stack = nullptr;
     std::size_t outside_size = 0;
@@ -138,7 +140,30 @@ struct Fiber::Context {
         __sanitizer_finish_switch_fiber(fake_stack, nullptr, nullptr);
 #endif
     }
+    /// Charges a deep stack to its statement, and releases the pages that deeper calls have left behind. Called on the
+    /// fiber before it is suspended or ends, because its stack then stays resident for any length of time.
+    void account_for_stack() {
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+        constexpr std::size_t kShallowBytes = 128 * 1024, kProbeWords = 128, kPageBytes = 4096;
+        char* const bottom = stack_base + kGuardBytes;
+        const auto depth = static_cast<std::size_t>(bottom + kStackBytes -
+                                                    static_cast<char*>(__builtin_frame_address(0)));
+        const StatementUse* use = depth > kShallowBytes ? StatementMeter::running_use() : nullptr;
+        if (use || deep_stack.bytes() > 0)
+            deep_stack =
+                use ? MemoryCharge(*use, static_cast<std::int64_t>(depth)) : MemoryCharge();
+        // A page that was never written reads as zeros, and does not become resident by that.
+        const std::size_t kept = std::max(kShallowBytes, (depth / kPageBytes + 3) * kPageBytes);
+        if (kept >= kStackBytes) return;
+        const auto* probe = reinterpret_cast<const std::uint64_t*>(bottom + kStackBytes - kept);
+        std::uint64_t written = 0;
+        for (const std::uint64_t* word = probe - kProbeWords; word < probe; ++word)
+            written |= *word;
+        if (written) madvise(bottom, kStackBytes - kept, MADV_DONTNEED);
+#endif
+    }
     void switch_out() {
+        account_for_stack();
 #if defined(__SANITIZE_ADDRESS__)
         void* fake_stack = nullptr;
         __sanitizer_start_switch_fiber(&fake_stack, outside_stack, outside_size);
@@ -157,6 +182,7 @@ struct Fiber::Context {
 #endif
     }
     void leaving_for_good() {
+        account_for_stack();
         done = true;
 #if defined(__SANITIZE_ADDRESS__)
         __sanitizer_start_switch_fiber(nullptr, outside_stack, outside_size);

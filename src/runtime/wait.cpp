@@ -173,6 +173,14 @@ Error CancelToken::error() const {
                 .detail("The cluster's leader no longer has the locks of this session.")
                 .hint("Reconnect and acquire the locks again.")
                 .severity(Severity::kFatal);
+        case CancelReason::kRetainsMemory:
+            return Error(SqlState::kOutOfMemory,
+                         "terminating connection because the session holds too much memory")
+                .detail("Memory is short, and this was the largest session of its role or group.")
+                .hint(
+                    "Keep fewer cursors, prepared statements, settings and unread notifications. "
+                    "The view aerolith.session_memory shows what each session holds.")
+                .severity(Severity::kFatal);
         case CancelReason::kAdministrator:
         case CancelReason::kShutdown:
             return Error(SqlState::kAdminShutdown,
@@ -184,7 +192,8 @@ Error CancelToken::error() const {
     }
     if (is_cancelled_for_memory())
         return Error(SqlState::kOutOfMemory, "out of memory")
-            .detail("The server is low on memory, and this statement was the largest consumer.");
+            .detail("The server is low on memory, and this statement was the largest consumer.")
+            .hint("Process less data at a time, or run fewer statements at once.");
     return Error(SqlState::kQueryCanceled, "canceling statement due to user request");
 }
 

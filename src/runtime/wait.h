@@ -43,6 +43,7 @@ enum class CancelReason : std::uint8_t {
     kIdleInTransactionTimeout,
     kTransactionTimeout,
     kAdvisoryLocksLost,
+    kRetainsMemory,  ///< the node needs the memory that the session keeps between statements
     kAdministrator,
     kShutdown
 };

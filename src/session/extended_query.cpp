@@ -187,7 +187,7 @@ Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
             empty->parameters.push_back(type == kInvalidOid ? type_oid::kText : type);
         return empty;
     }
-    TRY(check_failed_block(*parsed.front().statement));
+    TRY(check_may_run(*parsed.front().statement));
     if (transaction_.state() != TransactionState::kFailed) {
         TRY(transaction_.ensure());
         TRY(backend_.refresh_catalog());
@@ -282,7 +282,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
                 "bind message supplies {} parameters, but prepared statement \"{}\" requires {}",
                 parameters.size(), statement_name, prepared->parameters.size());
         }
-        if (prepared->raw) TRY(check_failed_block(*prepared->raw->statement));
+        if (prepared->raw) TRY(check_may_run(*prepared->raw->statement));
         if (!portal_name.empty() && backend_.portals().contains(portal_name))
             return error(SqlState::kDuplicateCursor, "cursor \"{}\" already exists", portal_name);
         PortalPtr portal = TRY(make_portal(prepared, parameters, result_formats));
@@ -320,7 +320,7 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
         TRY(client.empty_query());
         return false;
     }
-    TRY(check_failed_block(*prepared.raw->statement));
+    TRY(check_may_run(*prepared.raw->statement));
     TRY(transaction_.ensure());
     executed_in_ = transaction_.count();
     backend_.eval().set_statement_time(backend_.eval().clock_time());

@@ -1,6 +1,7 @@
 #include "common/scoped_value.h"
 #include "functions/registry.h"
 #include "portal/forwarding_client.h"
+#include "session/monitor/memory_watch.h"
 #include "session/session_impl.h"
 #include "session/timed_request.h"
 
@@ -71,6 +72,7 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
     const CancelTimer timer = begin_message("fastpath function call", "");
     auto run = [&]() -> Status {
         TRY(transaction_.check_not_failed());
+        TRY(check_retained_memory(process_.node, process_.use));
         TRY(transaction_.ensure());
         TRY(backend_.catalog_state().load());
         backend_.eval().set_statement_time(backend_.eval().clock_time());

@@ -7,8 +7,8 @@
 #include "catalog/class_order.h"
 #include "catalog/maintain_privilege.h"
 #include "catalog/published_types.h"
+#include "common/fair_share.h"
 #include "common/fast_paths.h"
-#include "common/process_memory.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/used_storages.h"
@@ -21,6 +21,7 @@
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
 #include "session/monitor/lock_wait_log.h"
+#include "session/monitor/memory_watch.h"
 #include "session/notification_reader.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
@@ -207,13 +208,14 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         const std::lock_guard lock(parts->sessions_mutex);
         return parts->sessions.empty() ? 5 * kWatchInterval : kWatchInterval;
     };
-    parts->watch = thread_scheduler().start_service({"watch", {}, kWatchInterval, watch_interval},
-                                                    [parts = parts.get()] {
-                                                        parts->watch_memory();
-                                                        parts->watch_statement_times();
-                                                        parts->workers->grow_if_stalled();
-                                                        return false;
-                                                    });
+    parts->watch = thread_scheduler().start_service(
+        {"watch", {}, kWatchInterval, watch_interval},
+        [parts = parts.get(), memory = std::make_shared<MemoryWatch>(*parts)] {
+            memory->run_round();
+            parts->watch_statement_times();
+            parts->workers->grow_if_stalled();
+            return false;
+        });
     parts->row_ids = std::make_unique<RowIdAllocator>(parts->storage->sequences());
     parts->table_sizes = std::make_unique<TableSizes>(*parts->storage, system_clock());
     parts->start_time = system_clock().wall_micros();
@@ -408,7 +410,8 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
     TRY(session->backend().settings().start(*database, *role, catalog.get()));
     parts_->enter(session->backend().process(), session->cancel_key());
     // Register before counting, so that two concurrent connections cannot both take the last slot.
-    if (Status counted = parts_->check_connection_limits(*role, *database); !counted.ok()) {
+    if (Status counted = parts_->check_connection_limits(*role, *database, session->meter().use());
+        !counted.ok()) {
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(counted.take_error());
     }
@@ -442,7 +445,8 @@ void Instance::Parts::enter(BackendProcess& process, std::int32_t cancel_key) {
 }
 
 Status Instance::Parts::check_connection_limits(const RoleDescriptor& role,
-                                                const DatabaseDescriptor& database) {
+                                                const DatabaseDescriptor& database,
+                                                const StatementUse& use) {
     if (role.superuser) return {};
     const std::int64_t reserved = std::min<std::int64_t>(
         setting_files->integer("superuser_reserved_connections"), options.max_connections - 1);
@@ -451,6 +455,22 @@ Status Instance::Parts::check_connection_limits(const RoleDescriptor& role,
         return Error(SqlState::kTooManyConnections,
                      "remaining connection slots are reserved for non-replication superuser "
                      "connections");
+    std::uint64_t own = 0, all = 0;
+    {
+        const std::lock_guard lock(sessions_mutex);
+        all = this->sessions.size() - 1;
+        for (const auto& [id, session] : this->sessions) {
+            const Tenant* tenant = session.use->tenant.load();
+            own += session.use != &use && tenant && use.tenant &&
+                   &tenant->share == &use.tenant.load()->share;
+        }
+    }
+    if (!is_below_fair_share(own, all, static_cast<std::uint64_t>(options.max_connections)))
+        return error(SqlState::kTooManyConnections, "too many connections for role \"{}\"",
+                     role.name)
+            .detail(
+                "A role or resource group can use three quarters of the slots that others leave.")
+            .hint("Close idle sessions, or raise --max-connections.");
     if (role.connection_limit < 0 && database.connection_limit < 0) return {};
     CancelToken never;
     const std::vector<ActivityRecord> sessions = cluster_sessions.list(never);
@@ -534,29 +554,6 @@ const InstanceOptions& Instance::options() const {
 }
 NodeStorage& Instance::storage() {
     return *parts_->storage;
-}
-
-void Instance::Parts::watch_memory() {
-    process_memory::update_memory_pressure();
-    if (!process_memory::is_short()) return;
-    if (const std::int64_t lack = process_memory::limit_bytes() / 10 - process_memory::room();
-        lack > 0)
-        storage->store().segments().evict_lru(static_cast<std::size_t>(lack));
-    if (!process_memory::has_room_for(process_memory::limit_bytes() / 20)) vectors->evict_one();
-    if (!process_memory::is_exhausted()) return;
-    constexpr std::int64_t kTooLittleToMatter = 8 << 20;
-    std::lock_guard lock(sessions_mutex);
-    const SessionEntry* chosen = nullptr;
-    std::int64_t most = kTooLittleToMatter;
-    for (const auto& [id, entry] : sessions) {
-        const std::int64_t bytes = entry.use->bytes.load(std::memory_order_relaxed);
-        if (bytes <= most) continue;
-        // Fail one statement at a time: it needs some time to release its memory.
-        if (entry.cancel->is_cancelled_for_memory()) return;
-        most = bytes;
-        chosen = &entry;
-    }
-    if (chosen) chosen->cancel->cancel_for_memory();
 }
 
 }  // namespace aerolith

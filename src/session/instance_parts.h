@@ -156,9 +156,10 @@ struct Instance::Parts {
     Status check_member() const;
     /// Fails with 57P03 if this node is draining or quarantined and `role` is not a superuser.
     Status check_accepts_connections(const RoleDescriptor& role) const;
-    /// Fails with 53300 if a connection limit is exceeded: that of the role, that of the database, or the slots
-    /// reserved for superusers. The new session must already be registered.
-    Status check_connection_limits(const RoleDescriptor& role, const DatabaseDescriptor& database);
+    /// Fails with 53300 if a connection limit is exceeded: that of the role, that of the database, the slots
+    /// reserved for superusers, or the role's fair share. The new session, `use`, must already be registered.
+    Status check_connection_limits(const RoleDescriptor& role, const DatabaseDescriptor& database,
+                                   const StatementUse& use);
     Status bootstrap();
     /// Drops the table copies left by interrupted ALTER TABLE statements that will not be resumed.
     Status drop_abandoned_copies();
@@ -169,9 +170,6 @@ struct Instance::Parts {
     /// Registers a session. It stays registered until it ends.
     void enter(BackendProcess& process, std::int32_t cancel_key);
     void end_sessions(CancelReason reason);
-    /// Responds to memory pressure in stages: operators spill to disk, then cached columnar segments and vector indexes
-    /// are evicted, and finally the statement that uses the most memory fails.
-    void watch_memory();
 };
 
 }  // namespace aerolith

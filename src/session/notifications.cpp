@@ -2,29 +2,63 @@
 
 #include <algorithm>
 
+#include "common/process_memory.h"
+#include "common/unmetered.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
 namespace {
 
-std::size_t bytes_of(const Notification& notification) {
-    return sizeof(notification) + notification.channel.size() + notification.payload.size();
-}
+std::atomic<std::int64_t> queued_notification_bytes{0};
 
 }  // namespace
 
-void Mailbox::add(const Notification& notification) {
+struct QueuedNotification {
+    QueuedNotification(Notification sent, Tenant* tenant)
+        : content(std::move(sent)),
+          charge(nullptr, tenant,
+                 static_cast<std::int64_t>(sizeof(*this) + 32 + content.channel.size() +
+                                           content.payload.size())) {
+        queued_notification_bytes += charge.bytes();
+    }
+    ~QueuedNotification() { queued_notification_bytes -= charge.bytes(); }
+
+    const Notification content;
+    const MemoryCharge charge;
+};
+
+double Mailbox::usage() {
+    return static_cast<double>(queued_notification_bytes.load()) /
+           static_cast<double>(process_memory::limit_bytes());
+}
+
+void Mailbox::update_charges() {
+    const auto entries = static_cast<std::int64_t>(waiting_.size() * sizeof(waiting_[0]));
+    pinned_ = MemoryCharge(&use_.memory, nullptr, waiting_bytes_ + entries);
+    entries_ = MemoryCharge(nullptr, tenant(), entries);
+}
+
+void Mailbox::add(std::shared_ptr<const QueuedNotification> notification) {
     std::lock_guard lock(mutex_);
-    waiting_.push_back(notification);
-    all_bytes_ += bytes_of(notification);
+    waiting_bytes_ += notification->charge.bytes();
+    waiting_.push_back(std::move(notification));
+    update_charges();
     if (!filled_.exchange(true) && listener_) listener_();
 }
 
 std::vector<Notification> Mailbox::take() {
+    constexpr std::int64_t kBatchBytes = 64 * 1024;
+    const Unmetered unmetered;  // an aborted allocation would lose notifications
+    std::vector<Notification> taken;
     std::lock_guard lock(mutex_);
-    filled_.store(false);
-    for (const Notification& one : waiting_) all_bytes_ -= bytes_of(one);
-    return std::exchange(waiting_, {});
+    for (const std::int64_t rest = waiting_bytes_ - kBatchBytes;
+         !waiting_.empty() && waiting_bytes_ > rest; waiting_.pop_front()) {
+        taken.push_back(waiting_.front()->content);
+        waiting_bytes_ -= waiting_.front()->charge.bytes();
+    }
+    filled_.store(!waiting_.empty());
+    update_charges();
+    return taken;
 }
 
 void Mailbox::set_listener(std::function<void()> listener) {
@@ -34,9 +68,10 @@ void Mailbox::set_listener(std::function<void()> listener) {
 
 void Mailbox::discard_if(const std::function<bool(const Notification&)>& is_unwanted) {
     std::lock_guard lock(mutex_);
-    for (const Notification& one : waiting_)
-        if (is_unwanted(one)) all_bytes_ -= bytes_of(one);
-    std::erase_if(waiting_, is_unwanted);
+    for (const auto& one : waiting_)
+        if (is_unwanted(one->content)) waiting_bytes_ -= one->charge.bytes();
+    std::erase_if(waiting_, [&](const auto& one) { return is_unwanted(one->content); });
+    update_charges();
 }
 
 void Mailbox::discard(const std::string& channel) {
@@ -109,6 +144,7 @@ std::vector<std::string> NotificationHub::channels_of(const Mailbox& mailbox) {
 }
 
 void NotificationHub::publish(std::string_view bytes, Timestamp commit) {
+    const Unmetered unmetered;  // the listeners are charged, not the statement that delivers
     FieldReader reader(bytes);
     NotificationBatch batch;
     reader(batch);
@@ -117,8 +153,16 @@ void NotificationHub::publish(std::string_view bytes, Timestamp commit) {
     for (const NotificationBatch::Message& message : batch.messages) {
         auto found = channels_.find({batch.database, message.channel});
         if (found == channels_.end()) continue;
-        for (const auto& [mailbox, since] : found->second)
-            if (commit > since) mailbox->add({batch.process_id, message.channel, message.payload});
+        std::map<Tenant*, std::shared_ptr<const QueuedNotification>> copies;
+        for (const auto& [mailbox, since] : found->second) {
+            if (commit <= since) continue;
+            Tenant* const tenant = mailbox->tenant();
+            auto& copy = copies[tenant];
+            if (!copy)
+                copy = std::make_shared<QueuedNotification>(
+                    Notification{batch.process_id, message.channel, message.payload}, tenant);
+            mailbox->add(copy);
+        }
     }
 }
 

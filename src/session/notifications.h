@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -12,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "common/memory_charge.h"
 #include "common/oid.h"
 #include "runtime/scheduler.h"
 #include "storage/timestamp.h"
@@ -25,34 +27,41 @@ struct Notification {
     std::string payload;
 };
 
+/// A notification that waits in mailboxes. The listeners of one tenant share it, and the tenant is charged once.
+struct QueuedNotification;
+
 /// The queue of notifications that have not been sent to one session's client yet. Thread-safe.
 class Mailbox {
   public:
-    ~Mailbox() { take(); }
-    /// Returns the total size of all mailboxes in the process, as a fraction of the limit of 1 GiB.
-    static double usage() { return static_cast<double>(all_bytes_.load()) / kMaxBytes; }
+    /// `use` is the session that is charged for the queue. It must outlive the mailbox's subscriptions.
+    explicit Mailbox(const StatementUse& use) : use_(use) {}
+    /// Returns the size of all queued notifications in the process, as a fraction of the memory limit.
+    static double usage();
 
-    void add(const Notification& notification);
-    /// Removes and returns all queued notifications.
+    Tenant* tenant() const { return use_.tenant.load(); }
+    void add(std::shared_ptr<const QueuedNotification> notification);
+    /// Removes and returns the oldest notifications, about 64 kB of them.
     std::vector<Notification> take();
     /// Discards the queued notifications of `channel`.
     void discard(const std::string& channel);
     /// Discards the queued notifications of all channels except `channels`.
     void discard_all_except(const std::set<std::string>& channels);
     bool is_empty() const { return !filled_.load(std::memory_order_acquire); }
-    /// Sets the callback that add() invokes for the first notification after a take(). It runs on the sender's thread
-    /// with the mailbox's mutex held. nullptr removes it.
+    /// Sets the callback that add() invokes for the first notification after take() has emptied the mailbox. It runs on
+    /// the sender's thread with the mailbox's mutex held. nullptr removes it.
     void set_listener(std::function<void()> listener);
 
   private:
-    static constexpr double kMaxBytes = 1 << 30;
-    static inline std::atomic<std::size_t> all_bytes_{0};
-
     void discard_if(const std::function<bool(const Notification&)>& is_unwanted);
+    void update_charges();
 
+    const StatementUse& use_;
     std::mutex mutex_;
     std::atomic<bool> filled_{false};
-    std::vector<Notification> waiting_;
+    std::deque<std::shared_ptr<const QueuedNotification>> waiting_;
+    std::int64_t waiting_bytes_ = 0;
+    MemoryCharge pinned_;   // charges the session for what it keeps from being freed
+    MemoryCharge entries_;  // charges the tenant for `waiting_` itself
     std::function<void()> listener_;
 };
 

@@ -139,7 +139,7 @@ class Session {
     virtual std::chrono::milliseconds idle_timeout() const = 0;
     /// Returns the options that the caller applies to the client's socket.
     virtual TcpSettings tcp_settings() const { return {}; }
-    /// Removes and returns the pending LISTEN notifications. Returns none inside a transaction block.
+    /// Removes and returns the oldest pending LISTEN notifications. Returns none inside a transaction block.
     virtual std::vector<Notification> take_notifications() { return {}; }
     /// Sets a callback that is invoked from any thread when a notification arrives. nullptr removes it.
     // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides take ownership

@@ -2,15 +2,32 @@
 
 #include <openssl/rand.h>
 
+#include "parser/ast/setting.h"
 #include "parser/ast/transaction.h"
 #include "parser/backslash_quote.h"
 #include "portal/delaying_client.h"
 #include "runtime/fiber.h"
 #include "session/feature.h"
 #include "session/monitor/lock_wait_log.h"
+#include "session/monitor/memory_watch.h"
 #include "session/routines/routine_calls.h"
 
 namespace aerolith {
+namespace {
+
+/// Returns whether `statement` can free memory that the session keeps, and keeps none itself.
+bool releases_memory(const ast::Statement& statement) {
+    using enum ast::StatementKind;
+    if (statement.kind == kSet) {
+        const ast::SetKind kind = statement.as<ast::SetStatement>().set_kind;
+        return kind == ast::SetKind::kResetAll || kind == ast::SetKind::kReset ||
+               kind == ast::SetKind::kDefault;
+    }
+    return statement.kind == kDiscard || statement.kind == kDeallocate ||
+           statement.kind == kClosePortal || statement.kind == kUnlisten;
+}
+
+}  // namespace
 
 SessionImpl::SessionImpl(Instance& instance, SessionOptions options, Oid database, Oid role,
                          FiberExecutor& executor, std::int32_t process_id)
@@ -82,14 +99,16 @@ TransactionStatus SessionImpl::transaction_status() const {
                                                              : TransactionStatus::kIdle;
 }
 
-Status SessionImpl::check_failed_block(const ast::Statement& statement) const {
+Status SessionImpl::check_may_run(const ast::Statement& statement) const {
     if (statement.kind == ast::StatementKind::kTransaction) {
         auto kind = statement.as<ast::TransactionStatement>().transaction;
         if (kind == ast::TransactionKind::kCommit || kind == ast::TransactionKind::kRollback ||
             kind == ast::TransactionKind::kRollbackTo || kind == ast::TransactionKind::kPrepare)
             return {};
     }
-    return transaction_.check_not_failed();
+    TRY(transaction_.check_not_failed());
+    Status fits = check_retained_memory(process_.node, process_.use);
+    return fits.ok() || releases_memory(statement) ? Status() : std::move(fits);
 }
 
 Result<std::vector<RawStatement>> SessionImpl::parse_text(std::string_view sql) {

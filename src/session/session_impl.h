@@ -67,8 +67,9 @@ class SessionImpl final : public Session {
     /// Aborts the statement, which rolls back or fails the transaction, and returns `error`.
     Error fail(Error error);
     Result<std::vector<RawStatement>> parse_text(std::string_view sql);
-    /// Fails with 25P02 in an aborted block, unless the statement ends the block or rolls back to a savepoint.
-    Status check_failed_block(const ast::Statement& statement) const;
+    /// Fails with 25P02 in an aborted block, unless the statement ends the block or rolls back to a savepoint. Fails
+    /// with 53200 if the session keeps too much memory, unless the statement can release some.
+    Status check_may_run(const ast::Statement& statement) const;
     /// Checks for cancellation after a statement's reads and writes, before success is reported. This matters because
     /// sessions are terminated when the node installs a Raft snapshot, and the statement may have read rows that were
     /// being replaced.

@@ -74,7 +74,7 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
 Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     const RawStatement& raw = part.raw;
     const std::string_view sql = part.sql;
-    TRY(check_failed_block(*raw.statement));
+    TRY(check_may_run(*raw.statement));
     TRY(cancel_token().check());
     const bool starts_transaction = transaction_.state() == TransactionState::kIdle;
     if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());

@@ -128,6 +128,7 @@ Result<std::optional<std::string_view>> ConnectionClient::read_copy_data() {
         }
         switch (static_cast<CopyMessage>(frame->type)) {
             case CopyMessage::kData:
+                if (frame->refusal) return frame->refusal->clone();
                 return std::optional(frame->body);
             case CopyMessage::kDone:
                 return std::optional<std::string_view>();

@@ -22,6 +22,7 @@ Status Conversation::call(const MessageKind& kind, MessageReader& body) {
                      kind.type == 'F' ? "fastpath function calls" : "extended query protocol");
     // An earlier cancellation would otherwise abort this message at its first allocation.
     session_.cancel_token().clear_statement();
+    const MemoryOwner::MessageScope message(session_.meter().use().memory);
     const StatementMeter::Scope statement(session_.meter());
     bool threw = false;
     Status status = guarded(threw, [&] { return kind.handle(*this, body); });
@@ -32,7 +33,10 @@ void Conversation::handle(const Frame& frame) {
     const MessageKind& kind = *find_message(frame.type);
     if (skipping_ && !kind.ends_skipping) return;
     MessageReader body(frame.body, &session_.client_encoding());
-    Status status = call(kind, body);
+    // Outside COPY, a CopyData message is ignored anyway.
+    Status status = frame.refusal && frame.type != 'd'
+                        ? Status(session_.recover(frame.refusal->clone()))
+                        : call(kind, body);
     channel_.return_to_io_thread();
     if (!status.ok() && !ended_) {
         report(status.error());
@@ -71,17 +75,29 @@ void Conversation::end_if_terminated() {
         end_with(token.error());
 }
 
-void Conversation::deliver_notifications() {
-    const Encoding& encoding = session_.client_encoding();
-    for (const Notification& notification : session_.take_notifications()) {
-        std::string channel, payload;
-        Status encoded = encode_text(encoding, notification.channel, channel);
-        if (encoded.ok()) encoded = encode_text(encoding, notification.payload, payload);
-        if (encoded.ok())
-            MessageWriter(output(), 'A').int32(notification.process_id).text(channel).text(payload);
-        else
-            append_diagnostic(output(), encoded.error().diagnostic(), encoding);
-        channel_.send_soon();
+bool Conversation::deliver_notifications() {
+    for (bool has_delivered = false;; has_delivered = true) {
+        const std::vector<Notification> some =
+            ended_ ? std::vector<Notification>() : session_.take_notifications();
+        if (some.empty()) return has_delivered;
+        const Encoding& encoding = session_.client_encoding();
+        for (const Notification& notification : some) {
+            std::string channel, payload;
+            Status encoded = encode_text(encoding, notification.channel, channel);
+            if (encoded.ok()) encoded = encode_text(encoding, notification.payload, payload);
+            if (encoded.ok())
+                MessageWriter(output(), 'A')
+                    .int32(notification.process_id)
+                    .text(channel)
+                    .text(payload);
+            else
+                append_diagnostic(output(), encoded.error().diagnostic(), encoding);
+        }
+        // For a client that does not read, the rest stays in the mailbox, where sessions share it.
+        CancelToken& token = session_.cancel_token();
+        if (token.reason() >= CancelReason::kIdleInTransactionTimeout ||
+            !channel_.send(nullptr).ok())
+            return true;
     }
 }
 

@@ -49,7 +49,8 @@ class Conversation {
     void report(const Error& error);
     void ready_for_query();
     /// Sends a NotificationResponse for each pending LISTEN notification. They are delivered only between transactions.
-    void deliver_notifications();
+    /// Parks the fiber while the client does not read them. Returns whether there were any.
+    bool deliver_notifications();
     void end() { ended_ = true; }
 
   private:

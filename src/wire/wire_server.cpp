@@ -5,6 +5,7 @@
 #include <boost/algorithm/string/split.hpp>
 #include <thread>
 
+#include "common/process_memory.h"
 #include "runtime/disk.h"
 #include "security/secure_random.h"
 #include "security/tls.h"
@@ -71,7 +72,14 @@ void WireServer::Parts::accept(IoThread& thread, Transport::Socket socket, PeerA
     int most = shared.options.max_connections + kExtraLoginConnections;
     if (shared.stopping.load()) return;
     // Clients that never finish logging in must not lock out other clients.
-    if (shared.connections.load() >= most && !Connection::evict_oldest_login(thread)) return;
+    // They also get at most a sixteenth of the memory, most of which is for TLS and a stack.
+    constexpr std::int64_t kLoginBytes = 64 * 1024;
+    const std::int64_t max_logins = std::max<std::int64_t>(
+        kExtraLoginConnections, process_memory::limit_bytes() / 16 / kLoginBytes);
+    const int connections = shared.connections.load();
+    if ((connections >= most || connections - shared.sessions.load() >= max_logins) &&
+        !Connection::evict_oldest_login(thread))
+        return;
     std::make_shared<Connection>(thread, shared, std::move(socket), std::move(address))->start();
 }
 

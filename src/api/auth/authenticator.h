@@ -7,7 +7,7 @@
 #include "api/auth/jwt_verifier.h"
 #include "api/auth/login.h"
 #include "api/auth/rate_limiter.h"
-#include "api/core/fair_share.h"
+#include "common/fair_share.h"
 
 namespace aerolith {
 class Catalog;

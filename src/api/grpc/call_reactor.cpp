@@ -146,8 +146,11 @@ class CallReactor final : public RawReactor, private Call {
     void run() {
         bool threw = false;
         Status status = guarded(threw, [&]() -> Status {
-            IdentityPtr identity = TRY(host_.gateway.authenticate(authorization_, client_));
-            TRY(admit(std::move(identity)));
+            host_.connections.count_login(client_, 1);
+            Result<IdentityPtr> identity = host_.gateway.authenticate(authorization_, client_);
+            Status admitted = identity.ok() ? admit(*std::move(identity)) : identity.take_error();
+            host_.connections.count_login(client_, -1);
+            TRY(std::move(admitted));
             return method_.handle(*this);
         });
         const Unmetered unmetered;

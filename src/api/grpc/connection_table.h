@@ -20,6 +20,13 @@ class ConnectionTable {
     /// Records that an authenticated call has begun (`change` is 1) or ended (-1).
     void count_call(const ClientAddress& client, int change);
 
+    /// Records that the verification of a call's credentials has begun (`change` is 1) or ended (-1).
+    void count_login(const ClientAddress& client, int change);
+    /// Disconnects the clients that have sent more than a few requests' worth of data without authenticating. The
+    /// library buffers a whole message before it checks the size, also for health checks and reflection, which need no
+    /// credentials. Returns the time until the next call.
+    std::chrono::milliseconds limit_unauthenticated();
+
   private:
     struct Entry {
         int socket = -1;
@@ -27,6 +34,9 @@ class ConnectionTable {
         std::uint64_t last_use = 0;
         bool is_authenticated = false;
         int calls = 0;
+        int logins = 0;  // in progress
+        bool has_ended_login = false;
+        std::int64_t accepted_nanos = system_clock().monotonic_nanos();
     };
 
     std::mutex mutex_;

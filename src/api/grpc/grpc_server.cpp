@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "api/grpc/call_reactor.h"
+#include "common/process_memory.h"
 #include "session/instance.h"
 
 namespace aerolith::api::rpc {
@@ -49,12 +50,17 @@ std::shared_ptr<grpc::ServerCredentials> server_credentials(const WireOptions& w
 }
 
 void set_transport_limits(const ApiOptions& options, grpc::ServerBuilder& builder) {
-    constexpr int kMaxMessageBytes = 64 << 20, kMaxReflectionThreads = 16, kMaxStreams = 1000;
-    constexpr std::size_t kMaxBufferedBytes = 512 << 20;
+    constexpr int kMaxReflectionThreads = 16, kMaxStreams = 1000;
+    const std::int64_t buffered_bytes =
+        std::min<std::int64_t>(process_memory::limit_bytes() / 8, 512 << 20);
     const int timeout_millis = std::min(options.timeout_seconds, 3600) * 1000;
     grpc::ResourceQuota quota;
-    builder.SetResourceQuota(quota.Resize(kMaxBufferedBytes).SetMaxThreads(kMaxReflectionThreads));
-    builder.SetMaxReceiveMessageSize(kMaxMessageBytes);
+    builder.SetResourceQuota(quota.Resize(static_cast<std::size_t>(buffered_bytes))
+                                 .SetMaxThreads(kMaxReflectionThreads));
+    builder.SetMaxReceiveMessageSize(
+        static_cast<int>(std::min<std::int64_t>(buffered_bytes / 2, 64 << 20)));
+    // Otherwise the library widens the window of calls that it does not read, such as those that await authentication.
+    builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 0);
     // The library would decompress a message before checking its size.
     for (const auto algorithm : {GRPC_COMPRESS_DEFLATE, GRPC_COMPRESS_GZIP})
         builder.SetCompressionAlgorithmSupportStatus(algorithm, false);
@@ -72,6 +78,7 @@ class LibraryServer final : public GrpcServer {
                 is_encrypted} {}
     ~LibraryServer() override {
         health_.reset();
+        guard_.reset();
         if (server_) server_->Shutdown(gpr_time_from_millis(500, GPR_TIMESPAN));
     }
 
@@ -89,6 +96,11 @@ class LibraryServer final : public GrpcServer {
                 report_health();
                 return false;
             });
+        guard_ = thread_scheduler().start_service(
+            {"grpc guard", {}, guard_pause_, [this] { return guard_pause_; }}, [this] {
+                guard_pause_ = host_.connections.limit_unauthenticated();
+                return false;
+            });
         return {};
     }
 
@@ -104,6 +116,7 @@ class LibraryServer final : public GrpcServer {
         grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
         connection.fd = socket;
         acceptor_->HandleNewConnection(&connection);
+        guard_->wake();
     }
     void disconnect_all() override { grpc_server_cancel_all_calls(server_->c_server()); }
 
@@ -121,6 +134,8 @@ class LibraryServer final : public GrpcServer {
     std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
     std::optional<bool> was_ready_;
     std::unique_ptr<Service> health_;
+    std::chrono::milliseconds guard_pause_{1000};
+    std::unique_ptr<Service> guard_;  // see ConnectionTable::limit_unauthenticated()
 };
 
 }  // namespace

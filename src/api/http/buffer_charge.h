@@ -1,6 +1,6 @@
 #pragma once
 
-#include "api/core/fair_share.h"
+#include "common/fair_share.h"
 #include "common/oid.h"
 #include "common/process_memory.h"
 #include "common/result.h"
@@ -8,37 +8,42 @@
 
 namespace aerolith::api {
 
-/// Charges a network buffer to a budget that the roles share: an eighth of the server's memory limit. Small
-/// buffers are exempt, so that slow clients with large bodies cannot lock out ordinary requests.
+/// Charges a network buffer to a budget that the roles share: an eighth of the server's memory limit. Small buffers
+/// have a budget of their own, half as large, so that slow clients with large bodies cannot lock out ordinary requests.
+/// Clients that have not authenticated count as one role.
 class BufferCharge {
   public:
     ~BufferCharge() { release(); }
 
     /// Records the size of the buffer. Fails with 53200 if it has grown while other buffers use up the role's share.
     Status resize(std::uint64_t bytes, Oid role) {
-        constexpr std::uint64_t kExemptBytes = 128 * 1024;
+        constexpr std::uint64_t kExemptBytes = 4096, kSmallBytes = 128 * 1024;
         if (bytes <= kExemptBytes) {
             release();
             return {};
         }
-        const std::uint64_t before = share_.amount();
-        if (!share_.claim(role, bytes,
-                          static_cast<std::uint64_t>(process_memory::limit_bytes()) / 8))
+        const auto limit = static_cast<std::uint64_t>(process_memory::limit_bytes());
+        const std::uint64_t before = large_.amount();
+        const bool is_small = bytes <= kSmallBytes;
+        if (!(is_small ? small_.claim(role, bytes, limit / 16)
+                       : large_.claim(role, bytes, limit / 8)))
             return Error(SqlState::kOutOfMemory, "too many large API requests are in progress")
                 .hint("Retry later.");
-        api_counters.buffered_bytes += bytes - before;
+        (is_small ? large_ : small_).release();
+        api_counters.buffered_bytes += large_.amount() - before;
         return {};
     }
     void release() {
-        const std::uint64_t bytes = share_.amount();
+        small_.release();
+        const std::uint64_t bytes = large_.amount();
         if (bytes == 0) return;
-        share_.release();
+        large_.release();
         api_counters.buffered_bytes -= bytes;
     }
 
   private:
-    static inline SharedResource budget_;
-    FairShare share_{budget_};
+    static inline SharedResource small_budget_, large_budget_;
+    FairShare small_{small_budget_}, large_{large_budget_};
 };
 
 }  // namespace aerolith::api

@@ -103,7 +103,7 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
     State state_ = State::kOpen;
     std::string input_, output_;
     std::size_t consumed_ = 0, sent_ = 0;
-    BufferCharge output_charge_;
+    BufferCharge input_charge_, output_charge_;
     bool expects_input_ = false, is_input_full_ = false, expects_writable_ = false;
     bool has_fiber_ = false;
     static inline SharedResource slots_;

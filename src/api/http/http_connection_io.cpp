@@ -16,6 +16,7 @@ void HttpConnection::consume(std::size_t bytes) {
         consumed_ = 0;
         input_.clear();
         if (input_.capacity() > kMaxIdleCapacity) input_.shrink_to_fit();
+        input_charge_.release();
     }
     // Does not wait for the socket, because the TLS session may have buffered input.
     if (input().size() <= RequestParser::kMaxHeadBytes && std::exchange(is_input_full_, false))
@@ -57,6 +58,10 @@ void HttpConnection::on_input() {
 
 /// Also waits during a request, in order to notice a disconnect.
 void HttpConnection::expect_input() {
+    // Only input that has to wait is charged. It is at most a head and one read, which count as a small buffer.
+    if (!input_charge_.resize(std::min(input_.capacity(), 2 * RequestParser::kMaxHeadBytes), role_)
+             .ok())
+        return abort();
     if (expects_input_ || is_input_full_ || is_closed()) return;
     // A client that has the thread to itself will probably send its next request soon.
     if (!has_fiber_ && !websocket_ && input().empty() && thread_.loop.has_one_client() &&

@@ -127,6 +127,7 @@ Status SqlSession::call(std::string_view statement, const std::function<Status()
     bool threw = false;
     const bool runs = status.ok();
     if (runs) {
+        const MemoryOwner::MessageScope message(session_->meter().use().memory);
         const StatementMeter::Scope metered(session_->meter());
         status = guarded(threw, [&]() -> Status {
             TRY(check_api_encoding(statement));

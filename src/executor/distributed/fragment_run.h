@@ -1,5 +1,6 @@
 #pragma once
 
+#include "common/tenant.h"
 #include "executor/context.h"
 #include "executor/distributed/exchange_rows.h"
 #include "executor/distributed/partition_source.h"
@@ -49,6 +50,13 @@ class FragmentRun {
     std::atomic<bool> has_one_part{false};
     /// Interrupts all running and waiting calls. Does not wait for them to return.
     void cancel();
+    /// Interrupts the calls like cancel(), but with 53200.
+    void cancel_for_memory() {
+        closing_.cancel_for_memory();
+        cancel();
+    }
+    /// The share that is charged for the fragment, or nullptr. Set before the service registers the fragment.
+    const ResourceShare* share = nullptr;
     /// Returns the trace span under which the fragment's work is traced, if any.
     TraceContext trace() {
         const std::lock_guard lock(mutex_);

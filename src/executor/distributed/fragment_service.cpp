@@ -1,5 +1,6 @@
 #include "executor/distributed/fragment_service.h"
 
+#include "common/fair_share.h"
 #include "common/metered.h"
 #include "executor/vectors/vector_search.h"
 #include "runtime/fiber.h"
@@ -12,6 +13,13 @@ constexpr std::size_t kMaxFragments = 4096;
 
 Error no_such_fragment() {
     return Error(SqlState::kProtocolViolation, "requested plan fragment is not open on this node");
+}
+
+Error fragment_closed_for_memory() {
+    return Error(SqlState::kOutOfMemory, "out of memory")
+        .detail(
+            "Another node is low on memory, and this role or its group was the largest consumer.")
+        .hint("Close cursors, or run fewer statements at once.");
 }
 
 template <class Request>
@@ -78,7 +86,9 @@ void FragmentService::stop() {
 
 void FragmentService::close(const std::function<bool(const Key&)>& which) {
     std::vector<RunPtr> closed;
+    const Unmetered unmetered;
     std::lock_guard lock(mutex_);
+    std::erase_if(closed_for_memory_, which);
     for (auto at = runs_.begin(); at != runs_.end();) {
         if (!which(at->first)) {
             ++at;
@@ -89,6 +99,26 @@ void FragmentService::close(const std::function<bool(const Key&)>& which) {
         at = runs_.erase(at);
     }
     // Freeing their resources can take long, so it is left to a worker.
+    if (!closed.empty()) host_->workers.post([closed = std::move(closed)] {});
+}
+
+std::set<const ResourceShare*> FragmentService::shares() const {
+    std::set<const ResourceShare*> all;
+    const std::lock_guard lock(mutex_);
+    for (const auto& [key, run] : runs_)
+        if (run->share) all.insert(run->share);
+    return all;
+}
+
+void FragmentService::close_for_memory(const ResourceShare& share) {
+    std::vector<RunPtr> closed;
+    const std::lock_guard lock(mutex_);
+    std::erase_if(runs_, [&](const auto& entry) {
+        if (entry.second->share != &share) return false;
+        closed_for_memory_.insert(entry.first);
+        closed.emplace_back(entry.second)->cancel_for_memory();
+        return true;
+    });
     if (!closed.empty()) host_->workers.post([closed = std::move(closed)] {});
 }
 
@@ -131,6 +161,7 @@ Result<std::shared_ptr<ExchangeRows>> FragmentService::exchange_rows(RaftNode ow
     const auto own = published_.find(Key(owner, number));
     if (own != published_.end()) return own->second;
     const auto run = runs_.find(Key(owner, number));
+    if (closed_for_memory_.contains(Key(owner, number))) return fragment_closed_for_memory();
     if (run == runs_.end()) return no_such_fragment();
     return run->second->exchange_rows();
 }
@@ -138,6 +169,7 @@ Result<std::shared_ptr<ExchangeRows>> FragmentService::exchange_rows(RaftNode ow
 Result<FragmentService::RunPtr> FragmentService::find(RaftNode from, std::uint64_t fragment) const {
     std::lock_guard lock(mutex_);
     auto found = runs_.find(Key(from, fragment));
+    if (closed_for_memory_.contains(Key(from, fragment))) return fragment_closed_for_memory();
     if (found == runs_.end()) return no_such_fragment();
     return found->second;
 }
@@ -146,7 +178,9 @@ Result<std::string> FragmentService::open(RaftNode from, OpenFragment request,
                                           CancelToken& cancel) {
     const Key key(from, request.fragment);
     RunPtr run = TRY(FragmentRun::create(from, std::move(request), *host_, *this));
+    if (const Tenant* tenant = running_tenant()) run->share = &tenant->share;
     {
+        const Unmetered unmetered;  // the memory watch needs this mutex in order to make room
         std::lock_guard lock(mutex_);
         // A coordinator that gives up sends its cancellation before the close message, so this check catches a close
         // that has already arrived.
@@ -155,6 +189,16 @@ Result<std::string> FragmentService::open(RaftNode from, OpenFragment request,
             return Error(
                 SqlState::kCannotConnectNow,
                 "cannot open plan fragment: the node is stopping or has too many open fragments");
+        // Fewer are always below the fair share.
+        if (runs_.size() >= kMaxFragments / 4 * 3) {
+            const auto own = std::ranges::count_if(
+                runs_, [&](const auto& other) { return other.second->share == run->share; });
+            if (!is_below_fair_share(static_cast<std::uint64_t>(own), runs_.size(), kMaxFragments))
+                return Error(SqlState::kInsufficientResources,
+                             "too many plan fragments of this role or its group are open on "
+                             "another node")
+                    .hint("Close cursors that are no longer needed.");
+        }
         if (!runs_.emplace(key, run).second) return no_such_fragment();
     }
     bool threw = false;

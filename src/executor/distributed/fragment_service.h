@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "executor/distributed/fragment_run.h"
 #include "runtime/wait.h"
 #include "txn/node/cluster_node.h"
@@ -14,6 +16,10 @@ class FragmentService final : public PeerHandler {
     void stop();
     /// Cancels and closes all open fragments and waits for running requests.
     void end_all();
+    /// Returns the shares that have open fragments.
+    std::set<const ResourceShare*> shares() const;
+    /// Cancels and closes the fragments of `share`. Their statements fail with 53200.
+    void close_for_memory(const ResourceShare& share);
 
     /// Lets other nodes fetch `rows`, the partitioned join input that this node has produced for its own plan fragment
     /// `number`, until withdraw().
@@ -47,6 +53,7 @@ class FragmentService final : public PeerHandler {
     mutable std::mutex mutex_;
     std::optional<FragmentHost> host_;
     std::map<Key, RunPtr> runs_;
+    std::set<Key> closed_for_memory_;  // until their coordinators close them
     std::map<Key, std::shared_ptr<ExchangeRows>> published_;
     std::size_t calls_ = 0;
     bool ending_ = false;

@@ -3,6 +3,8 @@
 #include <list>
 #include <numeric>
 
+#include "common/memory_samples.h"
+#include "common/node_owned.h"
 #include "common/process_memory.h"
 #include "planner/logical/comparisons.h"
 
@@ -37,7 +39,8 @@ class SystemRowsCache {
         return ++misses_[{table, version}];
     }
 
-    void add(Oid table, std::string version, SystemRowsPtr rows) {
+    /// Returns whether the rows fit into the cache.
+    bool add(Oid table, std::string version, SystemRowsPtr rows) {
         // The indexes take about as much again as the rows.
         const std::size_t bytes = 2 * rows->rows().bytes();
         const auto max_bytes = static_cast<std::size_t>(process_memory::limit_bytes() / 16);
@@ -54,6 +57,7 @@ class SystemRowsCache {
             kept_bytes += entry.bytes;
             return false;
         });
+        return bytes <= max_bytes;
     }
 
   private:
@@ -136,6 +140,7 @@ void SystemRows::Index::find(const std::vector<Vector>& values, std::size_t row,
 
 const SystemRows::Index& SystemRows::index(const std::vector<std::int16_t>& columns) const {
     const std::scoped_lock lock(mutex_);
+    const NodeOwned cached;
     return indexes_.try_emplace(columns, rows_, columns).first->second;
 }
 
@@ -161,9 +166,11 @@ Result<const SystemRows*> SystemTableReader::read(const ObjectFilter& filter) {
     }
     if (source_) all_ = cache.find(table_.oid, version_);
     if (all_) return all_.get();
+    CacheFill fill;
     all_ = TRY(build({}));
-    if (table_.version && version_ == table_.version(*context_.session.views))
-        cache.add(table_.oid, version_, all_);
+    if (table_.version && version_ == table_.version(*context_.session.views) &&
+        cache.add(table_.oid, version_, all_))
+        fill.give_to_node();
     return all_.get();
 }
 

@@ -1,7 +1,9 @@
 #include "features/changefeeds/feed_job.h"
 
+#include "common/fair_share.h"
 #include "common/statement_boundary.h"
 #include "common/unmetered.h"
+#include "ddl/access/authorize.h"
 #include "features/changefeeds/feed_run.h"
 #include "features/support/stream_jobs.h"
 #include "session/state/session_transaction.h"
@@ -44,11 +46,12 @@ Status submit_changefeed(const JobRecord& record, const FeedDefinition& feed,
     // No job has the number 0. Its lock serializes the checks below.
     TRY(JobTable::hold(session.transaction(), 0, RowLockMode::kUpdate));
     TRY(session.transaction().begin_statement());
-    std::size_t feeds = 0;
+    std::size_t feeds = 0, own = 0;
     for (const StoredJob& other : TRY(JobTable(session.storage().transactions()).list())) {
         if (other.record.kind != kChangefeedJob || other.record.has_ended() ||
             other.record.state == JobState::kCancelling)
             continue;
+        own += other.origin.role == session.current_role();
         if (++feeds == kMaxStreamJobs)
             return error(SqlState::kConfigurationLimitExceeded,
                          "a cluster cannot have more than {} changefeed jobs", kMaxStreamJobs);
@@ -56,6 +59,12 @@ Status submit_changefeed(const JobRecord& record, const FeedDefinition& feed,
             other.origin.database == session.database())
             return error(SqlState::kDuplicateObject, "changefeed \"{}\" already exists", feed.name);
     }
+    if (!is_below_fair_share(own, feeds, kMaxStreamJobs) &&
+        !authority_of(session).is_superuser(session.current_role()))
+        return Error(SqlState::kConfigurationLimitExceeded,
+                     "this role has too many changefeed jobs")
+            .detail("A role can use three quarters of the jobs that other roles leave.")
+            .hint("Cancel a job that aerolith.changefeeds shows.");
     StoredJob job;
     job.record = record;
     // The statement's text is not kept, because it contains the secrets of the sink.

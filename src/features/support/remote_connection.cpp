@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "common/fair_share.h"
 #include "common/unmetered.h"
 #include "ddl/access/authorize.h"
 #include "ddl/statement_context.h"
@@ -21,12 +22,7 @@ namespace {
 
 constexpr int kRemotePollMilliseconds = 50;
 
-struct RemoteSlot {
-    ~RemoteSlot() { --in_use; }
-
-    static inline std::atomic<long> in_use{0};
-    const long number = ++in_use;
-};
+SharedResource remote_slots;
 
 struct ConnectionAttempt {
     ~ConnectionAttempt() { PQfinish(connection); }
@@ -71,10 +67,12 @@ PGconn* connect_remote(const ForeignOptions& options, const std::atomic<bool>& c
 /// 53300. The limit leaves file descriptors for storage and clients, and bounds the helper threads.
 Result<std::shared_ptr<void>> reserve_remote_slot() {
     const long limit = std::min(sysconf(_SC_OPEN_MAX) / 8, 1024L);
-    const auto slot = std::make_shared<RemoteSlot>();
-    if (slot->number <= limit) return std::shared_ptr<void>(slot);
+    const auto slot = std::make_shared<FairShare>(remote_slots);
+    if (slot->claim(running_holder(), 1, static_cast<std::uint64_t>(limit)))
+        return std::shared_ptr<void>(slot);
     return error(SqlState::kTooManyConnections,
-                 "a node can have at most {} connections to other servers", limit);
+                 "a node can have at most {} connections to other servers", limit)
+        .detail("A role or resource group can use three quarters of those that others leave.");
 }
 
 /// Connects on a helper thread, which holds `slot`. The caller owns the result and must check its status. A

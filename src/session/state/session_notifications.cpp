@@ -13,11 +13,6 @@ Status SessionNotifications::send(std::string_view channel, std::string_view pay
         return Error(SqlState::kInvalidParameterValue, "channel name too long");
     if (payload.size() >= kPayloadLimit)
         return Error(SqlState::kInvalidParameterValue, "payload string too long");
-    if (Mailbox::usage() >= 1)
-        return Error(SqlState::kProgramLimitExceeded, "too many notifications in the NOTIFY queue")
-            .hint(
-                "Listening sessions must end their transactions and read their notifications to "
-                "free the queue.");
     add(Kind::kNotify, std::string(channel), std::string(payload));
     return {};
 }

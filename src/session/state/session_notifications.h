@@ -20,7 +20,7 @@ class SessionNotifications {
     SessionNotifications(const SessionNotifications&) = delete;
 
     /// Implements NOTIFY and pg_notify(). The notification is sent when the transaction commits. Fails with 22023 for
-    /// an invalid channel or payload, and with 54000 if the queue is full.
+    /// an invalid channel or payload.
     Status send(std::string_view channel, std::string_view payload);
     void add(Kind kind, std::string channel = {}, std::string payload = {});
     /// Returns the number of commands, to pass to drop_after() when rolling back to a savepoint.
@@ -52,7 +52,7 @@ class SessionNotifications {
     std::vector<Action> actions_;
     std::set<std::pair<std::string, std::string>> sent_;  // suppresses duplicates
     std::vector<std::string> listened_;  // channels subscribed to by begin_commit()
-    const std::shared_ptr<Mailbox> mailbox_ = std::make_shared<Mailbox>();
+    const std::shared_ptr<Mailbox> mailbox_ = std::make_shared<Mailbox>(process_.use);
 };
 
 }  // namespace aerolith

@@ -7,6 +7,7 @@
 #include "common/byte_numbers.h"
 #include "common/fast_paths.h"
 #include "common/mutex_held.h"
+#include "common/node_owned.h"
 
 namespace aerolith {
 
@@ -84,6 +85,7 @@ void ShortScanCache::catch_up(Slot& slot, const KeySpan& region) {
 }
 
 std::optional<std::string> ShortScanCache::first_key(const KeySpan& span) {
+    const NodeOwned cached;
     constexpr std::size_t kScansBeforeLearning = 256, kMaxGaps = 1 << 16, kLongestKey = 128;
     const std::optional<KeySpan> region = region_of(span);
     if (!region || span.start.size() > kLongestKey) return std::nullopt;
@@ -137,6 +139,7 @@ std::shared_ptr<const ShortScanCache::Entries> ShortScanCache::find(const KeySpa
 }
 
 std::shared_ptr<const ShortScanCache::Entries> ShortScanCache::read(const KeySpan& region) {
+    const NodeOwned cached;
     constexpr std::size_t kMaxEntries = 32, kMaxBytes = 4096;
     auto entries = std::make_shared<Entries>();
     std::size_t bytes = 0;

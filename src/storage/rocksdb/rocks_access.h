@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "common/assert.h"
+#include "common/node_owned.h"
 #include "storage/rocksdb/rocks_watcher.h"
 
 namespace aerolith {
@@ -82,18 +83,28 @@ class RocksIterator final : public StoreIterator {
         if (std::exchange(has_lent_, true)) {
             const auto before = iterator_;
             iterator_.reset(db_.NewIterator(options_, family_));
-            iterator_->Seek(before->key());
+            seek(view(before->key()));
         }
         return iterator_;
     }
     bool valid() const override { return iterator_->Valid(); }
-    void seek(std::string_view target) override { iterator_->Seek(slice(target)); }
+    void seek(std::string_view target) override {
+        const NodeOwned block_cache;
+        iterator_->Seek(slice(target));
+    }
     void seek_before(std::string_view target) override {
+        const NodeOwned block_cache;
         iterator_->SeekForPrev(slice(target));
         if (iterator_->Valid() && view(iterator_->key()) == target) iterator_->Prev();
     }
-    void next() override { iterator_->Next(); }
-    void previous() override { iterator_->Prev(); }
+    void next() override {
+        const NodeOwned block_cache;
+        iterator_->Next();
+    }
+    void previous() override {
+        const NodeOwned block_cache;
+        iterator_->Prev();
+    }
     std::string_view key() const override { return view(iterator_->key()); }
     std::string_view value() const override {
         const std::string_view stored = view(iterator_->value());

@@ -10,6 +10,7 @@
 
 #include "common/machine.h"
 #include "runtime/background_work.h"
+#include "storage/rocksdb/block_cache_pressure.h"
 #include "storage/rocksdb/rocks_memtable.h"
 
 namespace aerolith {
@@ -57,8 +58,45 @@ std::size_t block_cache_bytes(std::size_t asked) {
     return asked > 0 ? asked : machine_memory_bytes() / 4;
 }
 
+namespace {
+
+struct ResizableCache {
+    std::weak_ptr<rocksdb::Cache> cache;
+    std::size_t configured_bytes = 0;
+};
+std::mutex block_caches_mutex;
+std::vector<ResizableCache> block_caches;
+
+}  // namespace
+
 std::shared_ptr<rocksdb::Cache> new_block_cache(const RocksStoreOptions& options) {
-    return rocksdb::NewLRUCache(block_cache_bytes(options.block_cache_bytes));
+    auto cache = rocksdb::NewLRUCache(block_cache_bytes(options.block_cache_bytes));
+    const std::lock_guard lock(block_caches_mutex);
+    std::erase_if(block_caches, [](const ResizableCache& each) { return each.cache.expired(); });
+    block_caches.push_back({cache, cache->GetCapacity()});
+    return cache;
+}
+
+bool shrink_block_caches(std::size_t bytes) {
+    bool has_evicted = false;
+    const std::lock_guard lock(block_caches_mutex);
+    for (const auto& [weak, configured] : block_caches) {
+        const auto cache = weak.lock();
+        if (!cache) continue;
+        const std::size_t used = cache->GetUsage();
+        const std::size_t capacity = std::max(configured / 4, used - std::min(used, bytes));
+        if (capacity >= cache->GetCapacity()) continue;
+        cache->SetCapacity(capacity);
+        has_evicted |= cache->GetUsage() < used;
+    }
+    return has_evicted;
+}
+
+void regrow_block_caches(std::size_t bytes) {
+    const std::lock_guard lock(block_caches_mutex);
+    for (const auto& [weak, configured] : block_caches)
+        if (const auto cache = weak.lock(); cache && cache->GetCapacity() < configured)
+            cache->SetCapacity(std::min(configured, cache->GetCapacity() + bytes));
 }
 
 rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,

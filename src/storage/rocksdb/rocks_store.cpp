@@ -90,6 +90,7 @@ class RocksStore final : public OrderedStore {
     Status write(StoreBatch& batch) override {
         auto& rocks = static_cast<RocksBatch&>(batch);
         TRY(from_rocks(rocks.status));
+        const NodeOwned memtables;
         TRY(resume_if_failed());
         TRY(from_rocks(db_->Write(no_log_, &rocks.batch)));
         watcher_->sample.add(std::exchange(rocks.sampled, {}), db_->GetLatestSequenceNumber());
@@ -104,6 +105,7 @@ class RocksStore final : public OrderedStore {
     StoreStaging new_staging() override { return staging_->begin(); }
     Status ingest(StagingId id, std::uint64_t stamp) override {
         TRY(resume_if_failed());
+        const NodeOwned table_readers;
         return staging_->ingest(id, stamp);
     }
     void discard_staging(StagingId id) override { staging_->discard(id); }
@@ -262,6 +264,7 @@ class RocksStore final : public OrderedStore {
     }
     std::uint64_t bytes_in_files(Family family, std::string_view lower, std::string_view upper) {
         if (upper <= lower) return 0;  // RocksDB would assert
+        const NodeOwned block_cache;
         rocksdb::Range range(slice(lower), slice(upper));
         const rocksdb::SizeApproximationOptions options;
         std::uint64_t bytes = 0;
@@ -280,6 +283,7 @@ class RocksStore final : public OrderedStore {
     }
     Result<bool> get_with(const rocksdb::ReadOptions& options, Family family, std::string_view key,
                           std::string& value) {
+        const NodeOwned block_cache;
         rocksdb::Status status = db_->Get(options, families_[number(family)], slice(key), &value);
         if (status.ok() && stamps_of(family)) watcher_->stamps.resolve(value);
         if (status.ok()) return true;

@@ -1,5 +1,6 @@
 #include "storage/segments/segment_store.h"
 
+#include "common/node_owned.h"
 #include "common/process_memory.h"
 
 namespace aerolith {
@@ -128,6 +129,7 @@ SegmentPtr SegmentStore::load(const Entry& entry, const SegmentRequest& request,
     const SegmentKeys& keys = *entry.segment->keys;
     const std::size_t rows = keys.find(span.end).row - keys.find(span.start).row;
     if (!request.reads_files || rows * kLoadedRowsPerWanted < keys.rows()) return nullptr;
+    const NodeOwned cached;
     Result<SegmentPtr> loaded = entry.file->load(*entry.segment, request.columns);
     if (loaded.ok()) return *std::move(loaded);
     options_.report(loaded.error());

@@ -6,6 +6,7 @@
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
 #include "common/mutex_held.h"
+#include "common/node_owned.h"
 #include "runtime/failpoint.h"
 #include "runtime/statement_cancel.h"
 #include "storage/spill/spill_space.h"
@@ -104,6 +105,7 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
     if (request.prepares) prepares = request.prepares->key();
     if (!request.ends_prepared.empty()) ends = request.ends_prepared;
     if (prepares) TRY(prepared_.keep(*request.prepares));
+    const NodeOwned log_and_recent_commits;
     ProposedXids ids;
     Result<Proposed> proposed = order_and_propose(owner, request, ids);
     if (proposed.ok() && request.lends_thread) replica_.lend_thread();

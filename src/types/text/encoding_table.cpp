@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "common/assert.h"
+#include "common/node_owned.h"
 
 namespace aerolith {
 namespace {
@@ -97,6 +98,7 @@ const EncodingTable& encoding_table(const Encoding& encoding) {
     // Not std::call_once, which under TSan stays locked after an allocation has failed in it.
     static std::mutex mutex;
     const std::lock_guard lock(mutex);
+    const NodeOwned permanent;
     if (!tables[at]) tables[at] = new EncodingTable(encoding);
     return *tables[at];
 }

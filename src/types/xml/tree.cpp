@@ -8,37 +8,16 @@
 #include <cstring>
 #include <unordered_map>
 
+#include "common/memory_samples.h"
 #include "common/stop_point.h"
-#include "common/unmetered.h"
 #include "types/text/unicode_text.h"
 #include "types/xml/xml.h"
 
 namespace aerolith {
 namespace {
 
-/// The meter reads the allocator's counters only in operator new and when it is exchanged. Without this, the server
-/// would cancel another statement when libxml2 has used up the memory.
-[[gnu::noinline]] void count_libxml_bytes(std::size_t size) {
-    constexpr std::size_t kBytesBetweenUpdates = 1 << 20;
-    static thread_local std::size_t uncounted = 0;
-    uncounted += size;
-    if (uncounted < kBytesBetweenUpdates) return;
-    uncounted = 0;
-    const Unmetered settles_the_meter;
-}
-void* libxml_malloc(std::size_t size) {
-    count_libxml_bytes(size);
-    return std::malloc(size);
-}
-void* libxml_realloc(void* block, std::size_t size) {
-    count_libxml_bytes(size);
-    return std::realloc(block, size);
-}
 char* libxml_strdup(const char* text) {
     return strdup(text);
-}
-void libxml_free(void* block) {
-    std::free(block);
 }
 
 /// Adds up the text that replaces the entity references of a document. libxml2 rejects exponential growth, but not many
@@ -101,7 +80,8 @@ Status append_indented(xmlDoc& document, xmlNode* node, std::string& out) {
 
 void initialize_libxml() {
     [[maybe_unused]] static const bool is_ready = [] {
-        xmlMemSetup(libxml_free, libxml_malloc, libxml_realloc, libxml_strdup);
+        xmlMemSetup(memory_samples::deallocate, memory_samples::allocate,
+                    memory_samples::reallocate, libxml_strdup);
         xmlInitParser();
         return true;
     }();

@@ -11,6 +11,8 @@ namespace {
 
 /// The number of messages that a fiber handles before it yields to the other fibers of its thread.
 constexpr int kMessagesPerTurn = 64;
+/// About what a new session and its connection allocate before the first message.
+constexpr std::int64_t kSessionBytes = 128 * 1024;
 
 Error idle_timeout_error(TransactionStatus status) {
     if (status == TransactionStatus::kIdle) {
@@ -79,7 +81,7 @@ void Connection::close_hard() {
 }
 
 bool Connection::has_buffered_input() const {
-    return taken_ < current_.size() || !incoming_.empty();
+    return !current_.rest().empty() || !incoming_.empty();
 }
 
 void Connection::start_tls() {
@@ -96,12 +98,15 @@ void Connection::start_fiber() {
 
 void Connection::run_fiber() {
     auto self = std::move(keep_alive_);
-    if (conversation_ || open_session()) handle_messages();
+    if (conversation_ || open_session()) {
+        // Delivering may wait for the client, and messages may arrive meanwhile.
+        do handle_messages();
+        while (!conversation_->ended() && !closed_ && conversation_->deliver_notifications());
+    }
     if (!conversation_ || conversation_->ended() || closed_) {
         finish();
     } else {
         transport_.configure(session_->tcp_settings());
-        conversation_->deliver_notifications();
         write_some();
         release_buffers();
         arm_idle_timer();
@@ -114,6 +119,7 @@ bool Connection::open_session() {
     session_ = std::move(started.session);
     if (!session_) return false;
     shared_.sessions.fetch_add(1);
+    session_charge_ = MemoryCharge(*session_use(), kSessionBytes);
     disarm_timer();
     session_->cancel_token().set_listener([weak = weak_from_this(), &thread = thread_] {
         thread.post([weak] {
@@ -147,7 +153,7 @@ void Connection::handle_messages() {
         }
         if (!*frame) return;
         conversation_->handle(**frame);
-        if (unsent() > kOutputLimit) {
+        if (unsent() + output_.size() > kOutputLimit) {
             (void)send(nullptr);
             conversation_->end_if_terminated();
         }
@@ -164,6 +170,7 @@ void Connection::finish() {
         session->cancel_token().set_listener(nullptr);
         session->set_notification_listener(nullptr);
         session.reset();
+        session_charge_ = {};
         return_to_io_thread();
     }
     // A peer that does not read may miss its last error.

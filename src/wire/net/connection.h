@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "common/memory_charge.h"
 #include "wire/channel.h"
 #include "wire/conversation.h"
+#include "wire/net/frame_buffer.h"
 #include "wire/net/io_thread.h"
 #include "wire/net/transport.h"
 #include "wire/peer.h"
@@ -41,8 +43,8 @@ class Connection final : public Channel,
     void send_soon() override;
     Result<std::optional<Frame>> wait_frame(CancelToken* token) override;
     Result<std::optional<Frame>> buffered_frame() override;
-    std::string_view buffered_input() override { return current_input(); }
-    void keep_frame(bool keep) override;
+    std::string_view buffered_input() override { return current_.rest(); }
+    void keep_frame(bool keep) override { current_.keep(keep); }
     void return_to_io_thread() override;
     Result<bool> flush(CancelToken* token, Deadline deadline) override;
 
@@ -85,11 +87,8 @@ class Connection final : public Channel,
     void finish();
     Result<std::optional<Frame>> wait_for_input(CancelToken* token);
     bool merge_incoming();
-    Result<std::optional<Frame>> take_frame();
-    std::string_view current_input() const {
-        return {current_.data() + taken_, current_.size() - taken_};
-    }
     void release_buffers();
+    StatementUse* session_use() const { return session_ ? &session_->meter().use() : nullptr; }
 
     void on_token();
     void on_notification();
@@ -119,12 +118,11 @@ class Connection final : public Channel,
     Event* output_event_ = nullptr;
     TimerId timer_ = 0;
 
-    std::vector<char> current_;
-    std::vector<char> kept_;
-    std::size_t taken_ = 0;
+    FrameBuffer current_;
     std::string output_;
     std::unique_ptr<Session> session_;
     std::unique_ptr<Conversation> conversation_;
+    MemoryCharge session_charge_;  // for the memory that no message of the session allocates
     std::shared_ptr<Connection> keep_alive_;  // while the fiber runs
     bool fiber_running_ = false;
 };

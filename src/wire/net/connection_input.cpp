@@ -12,6 +12,8 @@ namespace {
 
 /// Buffers larger than this are freed when the connection becomes idle.
 constexpr std::size_t kIdleBuffer = 2048;
+/// Until it has logged in, a client's input is read in steps of this size.
+constexpr std::size_t kLoginInputLimit = 2048;
 /// The Terminate message. A stream that ends after it was closed deliberately.
 constexpr std::string_view kTerminateBytes("X\0\0\0\4", 5);
 
@@ -63,12 +65,16 @@ void Connection::resume_reading() {
 
 /// Returns true if it stopped because the input buffer is full.
 bool Connection::read_available() {
-    std::span<char> scratch = thread_.scratch();
-    while (incoming_.size() < kInputLimit) {
+    const std::size_t limit = conversation_ ? kInputLimit : kLoginInputLimit;
+    const std::span<char> scratch =
+        thread_.scratch().first(std::min(limit, thread_.scratch().size()));
+    while (incoming_.size() < limit) {
         IoResult result = transport_.read(scratch);
         if (result.status == IoStatus::kClosed) closed_ = true;
         if (result.status == IoStatus::kWantWrite) arm_write();
         if (result.status != IoStatus::kDone) return false;
+        const bool is_large = incoming_.size() + result.bytes > kIdleBuffer;
+        const ChargedTo charged(is_large && conversation_ ? session_use() : nullptr);
         incoming_.insert(incoming_.end(), scratch.data(), scratch.data() + result.bytes);
         sent_terminate_ = std::string_view(scratch.data(), result.bytes).ends_with(kTerminateBytes);
         if (!transport_.tls() && result.bytes < scratch.size()) return false;
@@ -87,9 +93,7 @@ void Connection::dispatch_input() {
         return;
     }
     merge_incoming();
-    auto size = frame_size(current_input(), stage_);
-    bool complete = size.ok() && *size && **size <= current_input().size();
-    if (complete || closed_ || !size.ok()) start_fiber();
+    if (closed_ || current_.is_ready(stage_)) start_fiber();
 }
 
 /// Cancels the running statement, because the client that would receive its result has disconnected.
@@ -100,30 +104,14 @@ void Connection::notice_closed() {
 
 bool Connection::merge_incoming() {
     if (incoming_.empty()) return false;
-    if (taken_ == current_.size()) {
-        current_.swap(incoming_);
-    } else {
-        current_.erase(current_.begin(), current_.begin() + static_cast<std::ptrdiff_t>(taken_));
-        current_.insert(current_.end(), incoming_.begin(), incoming_.end());
-    }
-    incoming_.clear();
-    taken_ = 0;
+    current_.append(incoming_, stage_, session_use());
     if (read_paused_) resume_reading();
     return true;
 }
 
-/// Uses only input that the fiber already owns, so it is safe on any thread.
-Result<std::optional<Frame>> Connection::take_frame() {
-    auto size = TRY(frame_size(current_input(), stage_));
-    if (!size || *size > current_input().size()) return std::optional<Frame>();
-    Frame frame = frame_at(current_input(), stage_);
-    taken_ += *size;
-    return std::optional(frame);
-}
-
 Result<std::optional<Frame>> Connection::buffered_frame() {
     do {
-        if (auto frame = TRY(take_frame())) return frame;
+        if (auto frame = TRY(current_.take(stage_))) return frame;
     } while (merge_incoming());
     return std::optional<Frame>();
 }
@@ -134,7 +122,8 @@ Result<std::optional<Frame>> Connection::wait_frame(CancelToken* token) {
 }
 
 Result<std::optional<Frame>> Connection::wait_for_input(CancelToken* token) {
-    if (auto frame = TRY(take_frame())) return frame;
+    // The fiber already owns this input, so it can take it on any thread.
+    if (auto frame = TRY(current_.take(stage_))) return frame;
     return_to_io_thread();
     for (;;) {
         if (auto frame = TRY(buffered_frame())) return frame;
@@ -154,24 +143,8 @@ Result<std::optional<Frame>> Connection::wait_for_input(CancelToken* token) {
     }
 }
 
-void Connection::keep_frame(bool keep) {
-    if (!keep) {
-        if (!kept_.empty()) std::vector<char>().swap(kept_);
-    } else if (kept_.empty()) {
-        std::vector<char> rest(current_.begin() + static_cast<std::ptrdiff_t>(taken_),
-                               current_.end());
-        kept_ = std::move(current_);
-        current_ = std::move(rest);
-        taken_ = 0;
-    }
-}
-
 void Connection::release_buffers() {
-    if (taken_ == current_.size()) {
-        current_.clear();
-        taken_ = 0;
-    }
-    if (current_.empty() && current_.capacity() > kIdleBuffer) std::vector<char>().swap(current_);
+    current_.shrink(kIdleBuffer);
     if (incoming_.empty() && incoming_.capacity() > kIdleBuffer)
         std::vector<char>().swap(incoming_);
     if (output_.empty() && output_.capacity() > kIdleBuffer) std::string().swap(output_);

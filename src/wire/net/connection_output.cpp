@@ -9,6 +9,7 @@ void Connection::hand_over() {
     if (sending_.empty()) {
         sending_.swap(output_);
     } else {
+        const ChargedTo charged(sending_.size() > kOutputLimit ? session_use() : nullptr);
         sending_.append(output_);
         output_.clear();
     }

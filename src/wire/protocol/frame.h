@@ -12,6 +12,8 @@ namespace aerolith {
 struct Frame {
     char type = 0;
     std::string_view body;
+    /// Set if the body was skipped because there is no memory for it.
+    const Error* refusal = nullptr;
 };
 
 /// The phase of a connection, which determines the valid message types and their maximum length.

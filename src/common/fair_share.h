@@ -4,12 +4,25 @@
 #include <mutex>
 #include <unordered_map>
 
+#include "common/tenant_registry.h"
 #include "common/unmetered.h"
 
-namespace aerolith::api {
+namespace aerolith {
 
-/// Divides a resource among holders. Each can use three quarters of what the others leave, so that some remains for
-/// the next one (dynamic thresholds, Choudhury and Hahne, 1998). Thread-safe.
+/// Returns whether a holder that has `own` of a resource, of which all holders have `all`, may take more. Each can use
+/// three quarters of what the others leave, so that some remains for the next one (dynamic thresholds, Choudhury and
+/// Hahne, 1998). A holder that has nothing always may, so the caller must enforce `capacity` if it is a hard limit.
+inline bool is_below_fair_share(std::uint64_t own, std::uint64_t all, std::uint64_t capacity) {
+    return own == 0 || own + 3 * all < 3 * capacity;
+}
+
+/// Returns the holder for which the running statement takes a resource: the id of its ResourceShare, or 0 for the node.
+inline std::uint64_t running_holder() {
+    const Tenant* tenant = running_tenant();
+    return tenant ? tenant->share.id : 0;
+}
+
+/// Divides a resource among holders by is_below_fair_share(). Thread-safe.
 class SharedResource {
   private:
     friend class FairShare;
@@ -35,7 +48,7 @@ class FairShare {
         const std::uint64_t held = holder == holder_ ? amount_ : 0;
         const std::uint64_t own = resource_.used_by_[holder] - held,
                             all = resource_.used_ - amount_;
-        if (amount > held && own > 0 && own + 3 * all >= 3 * capacity) return false;
+        if (amount > held && !is_below_fair_share(own, all, capacity)) return false;
         resource_.used_by_[holder] += amount;
         if ((resource_.used_by_[holder_] -= amount_) == 0) resource_.used_by_.erase(holder_);
         resource_.used_ = all + amount;
@@ -51,4 +64,4 @@ class FairShare {
     std::uint64_t holder_ = 0, amount_ = 0;
 };
 
-}  // namespace aerolith::api
+}  // namespace aerolith

@@ -1,0 +1,189 @@
+#include "session/monitor/memory_watch.h"
+
+#include <algorithm>
+#include <set>
+
+#include "common/memory_charge.h"
+#include "common/memory_samples.h"
+#include "common/process_memory.h"
+#include "common/share_budget.h"
+#include "common/tenant.h"
+#include "storage/rocksdb/block_cache_pressure.h"
+#include "storage/segments/segment_store.h"
+
+namespace aerolith {
+namespace {
+
+/// How long a consumer has to release its memory before the next one is chosen.
+constexpr std::chrono::seconds kReleaseTime{2};
+
+const ResourceShare* memory_share_of(const StatementUse& use) {
+    const Tenant* tenant = use.tenant.load();
+    return tenant ? &tenant->share : nullptr;
+}
+
+/// Returns what the running statement has allocated without being charged, as in a C library, or 0. The allocator's
+/// count includes the caches that the statement has filled, so it is believed only beyond their size.
+std::int64_t uncharged_statement_bytes(const StatementUse& use) {
+    const std::int64_t bytes = use.bytes.load() - use.memory.bytes();
+    return bytes > (memory_samples::is_enabled() ? process_memory::limit_bytes() / 2 : 0) ? bytes
+                                                                                          : 0;
+}
+
+}  // namespace
+
+void MemoryWatch::run_round() {
+    const std::int64_t limit = process_memory::limit_bytes();
+    const share_budget::Demand demand = share_budget::demand();
+    process_memory::update_memory_pressure();
+    bool is_releasing = false;
+    if (process_memory::is_short() || demand.bytes > 0) {
+        is_releasing = evict_caches(demand.bytes);
+        const std::int64_t needed = std::max(demand.claimed_bytes, limit / 32);
+        if (!is_releasing && !process_memory::has_room_for(needed))
+            is_releasing = relieve(needed - process_memory::room(), nullptr);
+    } else {
+        regrow_block_caches(static_cast<std::size_t>(limit / 1024));
+    }
+    // The allowances of many sessions, and memory that cannot be refused, can take a group beyond its limit.
+    std::set<const ResourceShare*> groups;
+    for (const Tenant* tenant : MemoryCharge::tenants())
+        if (tenant->share.limits.memory_bytes > 0) groups.insert(&tenant->share);
+    for (const ResourceShare* group : groups) {
+        const std::int64_t allowed = group->limits.memory_bytes;
+        const std::int64_t excess =
+            group->memory_bytes - allowed - std::max<std::int64_t>(allowed / 4, 8 << 20);
+        if (allowed > 0 && excess > 0) relieve(excess, group);
+    }
+    share_budget::end_round(is_releasing);
+}
+
+/// Returns whether it has evicted enough to be worth measuring again.
+bool MemoryWatch::evict_caches(std::int64_t wanted_room) {
+    const std::int64_t limit = process_memory::limit_bytes();
+    const auto lack = [&](std::int64_t least_room) {
+        const std::int64_t needed = std::max(wanted_room, least_room);
+        return static_cast<std::size_t>(
+            process_memory::has_room_for(needed)
+                ? 0
+                : std::max<std::int64_t>(needed - process_memory::room(), 1));
+    };
+    SegmentStore& segments = node_.storage->store().segments();
+    const auto cached = [&] {
+        return static_cast<std::int64_t>(segments.bytes() + node_.vectors->bytes());
+    };
+    const std::int64_t before = cached();
+    bool has_shrunk = false;
+    if (const std::size_t bytes = lack(limit / 10)) segments.evict_lru(bytes);
+    if (const std::size_t bytes = lack(limit / 11)) has_shrunk = shrink_block_caches(bytes);
+    if (lack(limit / 16) > 0) node_.vectors->evict_one();
+    return has_shrunk || before - cached() > limit / 128;
+}
+
+/// Lists the consumers, those of the largest share first, and the largest first within a share.
+/// REQUIRES: the node's sessions_mutex is held.
+std::vector<MemoryWatch::Consumer> MemoryWatch::list_consumers(const ResourceShare* only) const {
+    std::vector<Consumer> consumers;
+    std::map<const ResourceShare*, std::int64_t> in_sessions;
+    for (const auto& [id, session] : node_.sessions) {
+        const ResourceShare* share = memory_share_of(*session.use);
+        if (only && share != only) continue;
+        const std::int64_t bytes =
+            session.use->memory.bytes() + uncharged_statement_bytes(*session.use);
+        consumers.push_back({share, &session, bytes});
+        in_sessions[share] += bytes;
+    }
+    for (const ResourceShare* share : node_.fragments.shares())
+        if (!only || share == only)
+            consumers.push_back({share, nullptr, share->memory_bytes - in_sessions[share]});
+    // Sessions can be charged for the same notifications, so their sum may exceed what the share holds.
+    for (Consumer& consumer : consumers)
+        consumer.share_bytes = consumer.share && memory_samples::is_enabled()
+                                   ? consumer.share->memory_bytes.load()
+                                   : in_sessions[consumer.share];
+    std::map<const ResourceShare*, std::int64_t> ranks;
+    for (const Consumer& consumer : consumers)
+        ranks[consumer.share] =
+            std::max({ranks[consumer.share], consumer.share_bytes, consumer.bytes});
+    for (Consumer& consumer : consumers) consumer.share_bytes = ranks[consumer.share];
+    std::ranges::sort(consumers, std::greater(), [](const Consumer& consumer) {
+        return std::pair(consumer.share_bytes, consumer.bytes);
+    });
+    return consumers;
+}
+
+/// Makes the largest share, or `only`, release `lack` bytes. Returns whether memory is about to be released.
+bool MemoryWatch::relieve(std::int64_t lack, const ResourceShare* only) {
+    std::unique_lock lock(node_.sessions_mutex);
+    std::erase_if(releasing_, [&](const auto& entry) {
+        const auto session = node_.sessions.find(entry.first);
+        return session == node_.sessions.end() || !session->second.cancel->is_cancelled();
+    });
+    const std::vector<Consumer> consumers = list_consumers(only);
+    // Otherwise the node itself has the memory, and ending sessions would harm them for nothing.
+    const std::int64_t least = only ? 0 : process_memory::limit_bytes() / 32;
+    if (consumers.empty() || consumers.front().share_bytes < least) return false;
+    const ResourceShare* const share = consumers.front().share;
+    // A share is relieved only until it is no longer the largest, but by one consumer at least.
+    if (const auto next = std::ranges::find_if(
+            consumers, [&](const Consumer& each) { return each.share != share; });
+        next != consumers.end())
+        lack = std::clamp<std::int64_t>(consumers.front().share_bytes - next->share_bytes, 1,
+                                        std::max<std::int64_t>(lack, 1));
+    // Memory that is on its way back counts, whichever share releases it.
+    bool is_releasing = !fragments_closed_until_.passed();
+    if (is_releasing && !only) return true;
+    for (const Consumer& consumer : consumers) {
+        const auto told =
+            consumer.session ? releasing_.find(consumer.session->process_id) : releasing_.end();
+        if (told == releasing_.end() || told->second.passed()) continue;
+        lack -= consumer.bytes;
+        is_releasing = true;
+    }
+    for (const Consumer& consumer : consumers) {
+        if (lack <= 0 || consumer.share != share || consumer.bytes <= 0) break;
+        if (!consumer.session) {
+            lock.unlock();
+            node_.fragments.close_for_memory(*share);
+            fragments_closed_until_ = Deadline::after(std::chrono::milliseconds(100));
+            return true;
+        }
+        const SessionEntry& session = *consumer.session;
+        const auto told = releasing_.find(session.process_id);
+        const bool is_ending = session.cancel->reason() >= CancelReason::kIdleInTransactionTimeout;
+        if (told != releasing_.end() && (is_ending || !told->second.passed())) continue;
+        const std::int64_t of_statement =
+            session.use->memory.growth() + uncharged_statement_bytes(*session.use);
+        if (told == releasing_.end() && of_statement > consumer.bytes / 2)
+            session.cancel->cancel_for_memory();
+        else if (!is_ending)
+            end_session(session, consumer.bytes);
+        releasing_[session.process_id] = Deadline::after(kReleaseTime);
+        lack -= consumer.bytes;
+        is_releasing = true;
+    }
+    return is_releasing;
+}
+
+void MemoryWatch::end_session(const SessionEntry& session, std::int64_t bytes) {
+    session.cancel->cancel(CancelReason::kRetainsMemory);
+    node_.report(Severity::kWarning,
+                 fmt::format("memory is short: terminating process {}, which holds {} kB",
+                             session.process_id, bytes / 1024));
+}
+
+Status check_retained_memory(Instance::Parts& node, const StatementUse& use) {
+    const ResourceShare* share = memory_share_of(use);
+    if (!share || use.memory.retained() <= share_budget::kSessionAllowance ||
+        share->memory_bytes.load() <= share_budget::retained_budget(*share))
+        return {};
+    std::int64_t retained = 0;
+    {
+        const std::lock_guard lock(node.sessions_mutex);
+        for (const auto& [id, session] : node.sessions)
+            if (memory_share_of(*session.use) == share) retained += session.use->memory.retained();
+    }
+    return share_budget::check_retained(*share, std::min(retained, share->memory_bytes.load()));
+}
+
+}  // namespace aerolith
