@@ -4,4 +4,7 @@ function(tenant_suite name)
 endfunction()
 
 tenant_suite(log)
+if(NOT AEROLITH_SANITIZE)  # It measures resident memory.
+  tenant_suite(memory)
+endif()
 tenant_suite(resource_groups)
