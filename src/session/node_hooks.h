@@ -20,6 +20,8 @@ class NodeHooks {
     }
     /// Must be thread-safe, like the two hooks for logins.
     virtual void add_metrics(MetricList&) {}
+    /// Adds gauges whose labels name a role or database, and which are therefore not public.
+    virtual void add_tenant_metrics(MetricList&) {}
     /// Returns the outcome that a check of a credential has for the client.
     virtual Status admit_login(const SessionOptions&, Status authenticated) {
         return authenticated;

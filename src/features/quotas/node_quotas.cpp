@@ -10,7 +10,6 @@ namespace {
 
 /// Bounds the overshoot while a node is unreachable, and the error from changes that no meter sees.
 constexpr std::int64_t kMaxQuotaCredit = 16 << 20;
-constexpr std::int64_t kQuotaCreditNanos = 60'000'000'000;
 
 std::string quota_size_text(std::int64_t bytes) {
     constexpr std::string_view kUnits[] = {"bytes", "kB", "MB", "GB", "TB"};
@@ -34,10 +33,8 @@ Error quota_exceeded(const Catalog& catalog, Oid holder, std::int64_t limit, std
 }  // namespace
 
 bool QuotaAccount::take(std::int64_t bytes, Timestamp version) {
-    const std::int64_t now = system_clock().monotonic_nanos();
     const std::lock_guard lock(mutex_);
-    if (version != version_ || claim_.credit < bytes || now - renewed_at_ > kQuotaCreditNanos)
-        return false;
+    if (version != version_ || claim_.credit < bytes) return false;
     claim_.credit -= bytes;
     claim_.open += bytes;
     return true;
@@ -95,14 +92,15 @@ QuotaAccountPtr NodeQuotas::account(Oid holder) {
 }
 
 // The claims are read first, so that a commit to a temporary table is in at least one of the two.
-Result<std::vector<QuotaClaim>> NodeQuotas::own_claims(const Request& request,
+Result<std::vector<QuotaClaim>> NodeQuotas::own_claims(const Request& request, bool is_for_peer,
                                                        CancelToken& cancel) {
     std::vector<QuotaClaim> claims;
     for (const Oid holder : request.holders) {
         const QuotaAccountPtr own = account(holder);
         const std::lock_guard lock(own->mutex_);
-        if (request.revokes_credit) own->claim_.credit = own->wanted_ = 0;
-        claims.emplace_back(own->claim_).credit += own->wanted_;
+        if (request.revokes_credit) own->claim_.credit = 0;
+        if (request.revokes_credit && is_for_peer) own->wanted_ = 0;
+        claims.emplace_back(own->claim_).credit += is_for_peer ? own->wanted_ : 0;
     }
     const std::vector<std::int64_t> sizes = TRY(usage_.temporary_bytes(request.holders, cancel));
     for (std::size_t i = 0; i < claims.size(); ++i) claims[i].temporary = sizes[i];
@@ -119,12 +117,12 @@ Result<std::string> NodeQuotas::serve(std::string_view request, Instance::Parts&
     const std::unique_ptr<std::atomic<int>, decltype(end)> serving(&self.serving_, end);
     ++self.serving_;
     lock.unlock();
-    return encode_fields(TRY(self.own_claims(decoded, self.stop_)));
+    return encode_fields(TRY(self.own_claims(decoded, true, self.stop_)));
 }
 
 Result<std::vector<QuotaClaim>> NodeQuotas::all_claims(const Request& request,
                                                        CancelToken& cancel) {
-    std::vector<QuotaClaim> sums = TRY(own_claims(request, cancel));
+    std::vector<QuotaClaim> sums = TRY(own_claims(request, false, cancel));
     ClusterNode* cluster = node_.storage->cluster();
     if (!cluster) return sums;
     const std::string message =
@@ -170,13 +168,13 @@ Result<std::int64_t> NodeQuotas::verify_claim(QuotaAccount& account, std::int64_
         if (!limit) return 0;  // it has been removed, or is not committed yet
         const std::int64_t used = measured.front() + claims.temporary;
         const std::int64_t room = *limit - used - claims.open - claims.committing;
-        if (room >= claims.credit) return room;
+        if (room >= claims.credit) return room - claims.credit;
         if (bytes == 0) return 0;
         // Credit can be revoked, and a commit may have been counted twice. The transactions that are still open after
         // the measurement have been counted once.
         if (used + bytes <= *limit) claims = TRY(all_claims(request, cancel)).front();
         if (used + claims.open > *limit || attempt == kMaxAttempts) {
-            ++account.rejections_;
+            ++rejections_;
             return quota_exceeded(inventory->shared, account.holder(), *limit, used, claims.open);
         }
         if (attempt > 0) TRY(pause_for(std::chrono::milliseconds(2 * attempt), &cancel));
@@ -191,13 +189,13 @@ Status NodeQuotas::reserve(QuotaAccount& account, std::int64_t bytes, Timestamp 
     ++renewals_;
     ClusterNode* cluster = node_.storage->cluster();
     const std::int64_t shares = 2 * (1 + (cluster ? std::ssize(cluster->connected_members()) : 0));
-    const std::optional<std::int64_t> limit =
-        storage_quota(*TRY(node_.catalog(kPostgresDatabase)), account.holder());
     {
         const std::lock_guard lock(account.mutex_);
         account.claim_.open += bytes;
         account.claim_.credit = 0;
-        account.wanted_ = std::min(kMaxQuotaCredit, limit.value_or(0) / (2 * shares));
+        account.wanted_ = version == account.version_
+                              ? std::min(kMaxQuotaCredit, account.room_ / shares)
+                              : kMaxQuotaCredit;
     }
     const auto withdraw = [bytes](QuotaAccount* of) {
         const std::lock_guard lock(of->mutex_);
@@ -209,6 +207,7 @@ Status NodeQuotas::reserve(QuotaAccount& account, std::int64_t bytes, Timestamp 
     std::ignore = announced.release();
     const std::lock_guard lock(account.mutex_);
     account.claim_.credit = std::min(std::exchange(account.wanted_, 0), room / shares);
+    account.room_ = room;
     account.version_ = version;
     account.renewed_at_ = system_clock().monotonic_nanos();
     return {};
@@ -249,6 +248,12 @@ Status NodeQuotas::sample() {
     for (std::size_t i = 0; i < holders.size(); ++i) {
         const std::optional<std::int64_t> limit = storage_quota(shared, holders[i]);
         if (!limit) continue;
+        // The credit does not follow the growth that no meter has seen, such as that of a RESTORE.
+        if (const auto own = accounts_.find(holders[i]); own != accounts_.end()) {
+            const std::lock_guard claim(own->second->mutex_);
+            std::int64_t& credit = own->second->claim_.credit;
+            credit = std::clamp<std::int64_t>(*limit - measured->bytes[i], 0, credit);
+        }
         const RoleDescriptor* role = shared.role(holders[i]);
         samples_[holders[i]] = {
             role ? "role " + role->name : "database " + shared.databases().at(holders[i])->name,
@@ -260,21 +265,19 @@ Status NodeQuotas::sample() {
 void NodeQuotas::add_metrics(MetricList& list) {
     list.count("storage_quota_renewals", renewals_, "",
                "Number of times that a write waited for a measurement of the usage of a quota.");
+    list.count("storage_quota_rejections", rejections_, "",
+               "Number of writes that a storage quota has rejected.");
+}
+
+void NodeQuotas::add_tenant_metrics(MetricList& list) {
     const std::lock_guard lock(mutex_);
-    for (const auto& [holder, sample] : samples_)
-        list.add("storage_quota", static_cast<std::uint64_t>(sample.limit), "bytes",
-                 "Storage quota of a role or database.", sample.label);
-    for (const auto& [holder, sample] : samples_)
-        list.add(
-            "storage_quota_used", static_cast<std::uint64_t>(sample.used), "bytes",
-            "Logical size of the data under a storage quota, at the last periodic measurement.",
-            sample.label);
     for (const auto& [holder, sample] : samples_) {
-        const auto own = accounts_.find(holder);
-        list.count("storage_quota_rejections",
-                   own == accounts_.end() ? 0 : own->second->rejections_.load(), "",
-                   "Number of writes on this node that a storage quota has rejected.",
-                   sample.label);
+        list.add("storage_quota_bytes", static_cast<std::uint64_t>(sample.limit), "B",
+                 "Storage quota of the role or database.", sample.label);
+        list.add(
+            "storage_quota_used_bytes", static_cast<std::uint64_t>(sample.used), "B",
+            "Logical size of the data under the storage quota, at the last periodic measurement.",
+            sample.label);
     }
 }
 

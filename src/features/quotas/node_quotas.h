@@ -41,9 +41,9 @@ class QuotaAccount {
     std::mutex mutex_;
     QuotaClaim claim_;
     std::int64_t wanted_ = 0;  // the credit that the running renewal has announced
+    std::int64_t room_ = 0;    // at the last renewal
     Timestamp version_;
     std::int64_t renewed_at_ = 0;  // monotonic nanoseconds
-    std::atomic<std::uint64_t> rejections_{0};
 };
 using QuotaAccountPtr = std::shared_ptr<QuotaAccount>;
 
@@ -69,6 +69,7 @@ class NodeQuotas final : public NodeHooks {
     /// Serves SessionRequest::kQuotaClaims.
     static Result<std::string> serve(std::string_view request, Instance::Parts& node);
     void add_metrics(MetricList& list) override;
+    void add_tenant_metrics(MetricList& list) override;
     void stop() override;
 
   private:
@@ -79,7 +80,8 @@ class NodeQuotas final : public NodeHooks {
         std::int64_t limit = 0, used = 0;
     };
 
-    Result<std::vector<QuotaClaim>> own_claims(const Request& request, CancelToken& cancel);
+    Result<std::vector<QuotaClaim>> own_claims(const Request& request, bool is_for_peer,
+                                               CancelToken& cancel);
     /// Returns the sums over all reachable nodes.
     Result<std::vector<QuotaClaim>> all_claims(const Request& request, CancelToken& cancel);
     /// Returns the room that the announced claim leaves.
@@ -92,7 +94,7 @@ class NodeQuotas final : public NodeHooks {
     StorageUsage usage_;
     CancelToken stop_;
     std::atomic<int> serving_{0};
-    std::atomic<std::uint64_t> renewals_{0};
+    std::atomic<std::uint64_t> renewals_{0}, rejections_{0};
 
     std::mutex mutex_;
     std::map<Oid, QuotaAccountPtr> accounts_;

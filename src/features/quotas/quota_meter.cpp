@@ -100,6 +100,12 @@ Status QuotaMeter::add(Transaction& transaction, std::uint32_t index, std::size_
     return charge(transaction, *found->second, static_cast<std::int64_t>(bytes));
 }
 
+Status QuotaMeter::charge_owner(Transaction& transaction, Oid owner, std::int64_t bytes) {
+    is_deleting = false;
+    const QuotaSet quotas = quotas_for(owner);
+    return quotas.empty() ? Status() : charge(transaction, payer_of(quotas), bytes);
+}
+
 void QuotaMeter::drop(std::uint32_t index) {
     const auto found = assigned_.find(index);
     if (found == assigned_.end()) return;
@@ -255,7 +261,7 @@ Status QuotaMeter::charge_copy(Transaction& transaction, const DatabaseDescripto
         if (item.database != source || item.is_temporary) continue;
         const QuotaSet quotas = quotas_covering(catalog, copy, item.owner);
         if (quotas.empty()) continue;
-        const std::int64_t bytes = TRY(usage.bytes_at(item.span, at, cancel));
+        const std::int64_t bytes = TRY(usage.bytes_at(item, at, cancel));
         TRY(charge(transaction, payer_of(quotas), bytes));
     }
     return check(transaction, Point::kStatementEnd);

@@ -31,6 +31,9 @@ class QuotaMeter final : public StorageMeter {
     void roll_back_to(std::uint32_t savepoint) override;
     void end_transaction() override;
 
+    /// Charges growth that is not in an assigned index.
+    Status charge_owner(Transaction& transaction, Oid owner, std::int64_t bytes);
+
   private:
     /// The transaction's use of one quota.
     struct Reservation {

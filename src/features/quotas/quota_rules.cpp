@@ -5,16 +5,16 @@
 #include "catalog/authority.h"
 #include "catalog/ledger_options.h"
 #include "catalog/storage_quotas.h"
+#include "features/quotas/quota_meter.h"
 #include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
-#include "txn/writes/storage_meter.h"
 
 namespace aerolith {
 namespace {
 
 class QuotaRules {
   public:
-    QuotaRules(StorageMeter& meter, SessionContext& session)
+    QuotaRules(QuotaMeter& meter, SessionContext& session)
         : meter_(meter),
           session_(session),
           catalog_(session.catalog_state().current()),
@@ -52,24 +52,33 @@ class QuotaRules {
         return denied(fmt::format("drop database \"{}\", which has a storage quota", before.name));
     }
 
-    Status check_table(const RelationDescriptor* before, const RelationDescriptor& after) {
-        const std::string_view retention = after.option("retention");
-        if (!is_superuser_ && !retention.empty() && meter_.covers(after.owner) &&
-            (!before || before->option("retention") != retention))
-            return denied("set the retention of a table under a storage quota")
-                .detail("The retained row versions would not count toward the quota.");
-        if (!before || before->owner == after.owner) return {};
+    /// Charges the change of a catalog row of the database. An empty row stands for a missing one.
+    Status check_definition(const std::string& key, std::string_view old_row,
+                            std::string_view new_row) {
+        // Such statements as REVOKE, TRUNCATE and DROP COLUMN can add a few bytes, and must work above the quota.
+        constexpr std::int64_t kFreeBytes = 256;
         Transaction& transaction = session_.transaction();
-        for (const IndexId storage : after.storages()) {
-            TRY(meter_.transfer(transaction, KeySpan::of_prefix(with_big_endian({}, storage)),
-                                before->owner, after.owner));
+        StoredDefinition before, after;
+        if (!old_row.empty()) before = TRY(StoredDefinition::decode(key, old_row));
+        if (!new_row.empty()) after = TRY(StoredDefinition::decode(key, new_row));
+        if (!after.storages.empty()) TRY(check_retention(old_row, new_row));
+        if (new_row.empty()) return meter_.charge_owner(transaction, before.owner, -before.bytes);
+        const std::int64_t growth = after.bytes - before.bytes;
+        if (old_row.empty() || before.owner == after.owner)
+            return !old_row.empty() && growth > 0 && growth <= kFreeBytes
+                       ? Status()
+                       : meter_.charge_owner(transaction, after.owner, growth);
+        std::vector<std::string> prefixes{key};
+        for (const IndexId storage : after.storages) {
+            prefixes.push_back(with_big_endian({}, storage));
             meter_.assign(storage, after.owner);
         }
-        const LedgerTableId id = ledger_table_id(after);
-        if (id == 0) return {};
-        return meter_.transfer(
-            transaction, KeySpan::of_prefix(ledger_key(session_.database(), LedgerRow::kBlock, id)),
-            before->owner, after.owner);
+        if (after.ledger != 0)
+            prefixes.push_back(ledger_key(session_.database(), LedgerRow::kBlock, after.ledger));
+        for (const std::string& prefix : prefixes)
+            TRY(meter_.transfer(transaction, KeySpan::of_prefix(prefix), before.owner,
+                                after.owner));
+        return {};
     }
 
     /// Rewrites the shared quotas that name one of the holders which were renamed or dropped.
@@ -127,6 +136,17 @@ class QuotaRules {
         return error(SqlState::kInsufficientPrivilege, "must be superuser to {}", action);
     }
 
+    Status check_retention(std::string_view old_row, std::string_view new_row) const {
+        if (is_superuser_) return {};
+        const RelationDescriptor table = TRY(decode_relation(new_row));
+        const std::string_view retention = table.option("retention");
+        if (retention.empty() || !meter_.covers(table.owner) ||
+            (!old_row.empty() && TRY(decode_relation(old_row)).option("retention") == retention))
+            return {};
+        return denied("set the retention of a table under a storage quota")
+            .detail("The retained row versions would not count toward the quota.");
+    }
+
     static Status check_scope(const RoleDescriptor& role) {
         for (const auto& [database, settings] : role.settings)
             if (database != kInvalidOid &&
@@ -179,7 +199,7 @@ class QuotaRules {
         return {};
     }
 
-    StorageMeter& meter_;
+    QuotaMeter& meter_;
     SessionContext& session_;
     const CatalogPtr catalog_;
     const bool is_superuser_;
@@ -189,7 +209,7 @@ class QuotaRules {
 
 }  // namespace
 
-Status enforce_quota_rules(const FinishedDefinition& finished, StorageMeter& meter,
+Status enforce_quota_rules(const FinishedDefinition& finished, QuotaMeter& meter,
                            SessionContext& session) {
     meter.assigned_table = 0;
     const std::span<const std::string> changes = session.store().changes();
@@ -200,15 +220,16 @@ Status enforce_quota_rules(const FinishedDefinition& finished, StorageMeter& met
     const auto has_quota = [&](const auto& each) {
         return storage_quota(*catalog, each.first).has_value();
     };
-    const bool checks_tables = std::ranges::any_of(catalog->roles(), has_quota) ||
-                               std::ranges::any_of(catalog->databases(), has_quota);
+    const bool has_quotas = std::ranges::any_of(catalog->roles(), has_quota) ||
+                            std::ranges::any_of(catalog->databases(), has_quota);
     Transaction& transaction = session.transaction();
     // The statement has locked the descriptors that it has changed.
     const Snapshot before{transaction.visible(), finished.first_command};
     QuotaRules rules(meter, session);
     Catalog replaced;
-    RowBuffer row;
+    RowBuffer row, new_row;
     for (const std::string& key : keys) {
+        TRY(session.cancel_token().check());
         const auto [object_class, oid] = TRY(parse_descriptor_key(key));
         if (object_class == ObjectClass::kRole || object_class == ObjectClass::kDatabase) {
             if (TRY(transaction.get(before, key, row)))
@@ -219,12 +240,11 @@ Status enforce_quota_rules(const FinishedDefinition& finished, StorageMeter& met
             else if (old != replaced.databases().end())
                 TRY(rules.check_database(
                     *old->second, now == catalog->databases().end() ? nullptr : now->second.get()));
-        } else if (object_class == ObjectClass::kRelation && checks_tables) {
-            const RelationPtr table = catalog->relation(oid);
-            if (!table || !table->has_rows()) continue;
-            std::optional<RelationDescriptor> old;
-            if (TRY(transaction.get(before, key, row))) old = TRY(decode_relation(row.view()));
-            TRY(rules.check_table(old ? &*old : nullptr, *table));
+        } else if (has_quotas && StoredDefinition::is_counted(key)) {
+            const bool existed = TRY(transaction.get(before, key, row));
+            const bool exists = TRY(transaction.get({before.timestamp, UINT32_MAX}, key, new_row));
+            TRY(rules.check_definition(key, existed ? row.view() : "",
+                                       exists ? new_row.view() : ""));
         }
     }
     if (rules.has_moved_holder()) {

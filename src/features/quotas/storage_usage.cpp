@@ -2,133 +2,15 @@
 
 #include <set>
 
-#include "catalog/ledger_options.h"
-#include "catalog/predefined_roles.h"
-#include "cluster/shards/shard_map.h"
-#include "ddl/catalog/catalog_store.h"
-#include "ddl/catalog/large_object_store.h"
 #include "replication/ledger/ledger_sealer.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
-#include "storage/spill/spill_space.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {
-
-KeySpan system_index_span(auto... prefix) {
-    return KeySpan::of_prefix(with_big_endian({}, prefix...));
-}
-
-/// Visits rows that every node stores.
-Status scan_system_rows(
-    MvccStore& store, const KeySpan& span, Timestamp at, CancelToken& cancel,
-    const std::function<Status(std::string_view key, std::string_view row)>& visit) {
-    const Pause pause = yielding_pause(&cancel);
-    const auto cursor = store.scan(span, at, Direction::kForward);
-    for (KeyValueBatch batch;;) {
-        TRY(cursor->next(batch, 64));
-        if (batch.empty()) return {};
-        for (std::size_t i = 0; i < batch.size(); ++i) TRY(visit(batch.key(i), batch.value(i)));
-        TRY(pause());
-    }
-}
-
-class InventoryReader {
-  public:
-    InventoryReader(MvccStore& store, Timestamp at, CancelToken& cancel)
-        : store_(store), at_(at), cancel_(cancel) {}
-
-    Result<StorageInventoryPtr> read() {
-        TRY(scan_system_rows(store_, system_index_span(kDescriptorIndex), at_, cancel_,
-                             std::bind_front(&InventoryReader::add_descriptor, this)));
-        for (const auto& [oid, database] : result_->shared.databases()) {
-            add_ledger(oid);
-            TRY(add_large_objects(oid));
-        }
-        return StorageInventoryPtr(std::move(result_));
-    }
-
-  private:
-    /// The roles and databases sort before the relations.
-    Status add_descriptor(std::string_view key, std::string_view row) {
-        const ObjectClass object_class = TRY(parse_descriptor_key(key)).object_class;
-        if (object_class == ObjectClass::kRole || object_class == ObjectClass::kDatabase)
-            return decode_foreign_catalog_row(key, row, result_->shared);
-        if (object_class != ObjectClass::kRelation) return {};
-        const RelationDescriptor table = TRY(decode_relation(row));
-        if (!table.has_rows()) return {};
-        const auto database = load_big<Oid>(key.data() + sizeof(IndexId));
-        std::vector<IndexId> storages = table.storages();
-        if (table.copy)
-            storages.insert(storages.end(), table.copy->storages.begin(),
-                            table.copy->storages.end());
-        for (const IndexId storage : storages)
-            add({system_index_span(storage), database, table.owner, table.temporary});
-        if (const LedgerTableId id = ledger_table_id(table)) ledgers_[database][id] = table.owner;
-        return {};
-    }
-
-    /// The history of dropped tables lies between that of the others. The audit log is not counted.
-    void add_ledger(Oid database) {
-        RowBuffer row;
-        const Result<bool> is_sealed = store_.get(ledger_key(database, LedgerRow::kSize), at_, row);
-        // A database without a ledger must not depend on the commit group of the blocks.
-        if (!ledgers_.contains(database) && is_sealed.ok() && !*is_sealed) return;
-        std::string next = prefix_end(ledger_key(database, LedgerRow::kBlock, kAuditLedgerTable));
-        for (const auto& [id, owner] : ledgers_[database]) {
-            const KeySpan blocks = KeySpan::of_prefix(ledger_key(database, LedgerRow::kBlock, id));
-            add({{std::exchange(next, blocks.end), blocks.start}, database});
-            add({blocks, database, owner, false, true});
-        }
-        add({{next, prefix_end(ledger_key(database, LedgerRow::kBlock))}, database});
-    }
-
-    /// Consecutive objects of one owner form one item.
-    Status add_large_objects(Oid database) {
-        Oid first = 0, owner = kInvalidOid;
-        const auto end_run = [&](std::optional<Oid> next) {
-            for (const IndexId index : {kLargeObjectIndex, kLargeObjectPageIndex})
-                add({{with_big_endian({}, index, database, first),
-                      next ? with_big_endian({}, index, database, *next)
-                           : system_index_span(index, database).end},
-                     database,
-                     owner});
-        };
-        TRY(scan_system_rows(store_, system_index_span(kLargeObjectIndex, database), at_, cancel_,
-                             [&](std::string_view, std::string_view row) -> Status {
-                                 const LargeObjectDescriptor object = TRY(decode_large_object(row));
-                                 if (object.owner != owner && owner != kInvalidOid) {
-                                     end_run(object.oid);
-                                     first = object.oid;
-                                 }
-                                 owner = object.owner;
-                                 return {};
-                             }));
-        if (owner != kInvalidOid) end_run(std::nullopt);
-        return {};
-    }
-
-    void add(StorageInventory::Item item) {
-        const auto found = result_->shared.databases().find(item.database);
-        if (found == result_->shared.databases().end() || item.span.start >= item.span.end) return;
-        const DatabaseDescriptor& database = *found->second;
-        const QuotaSet quotas = quotas_covering(result_->shared, database, item.owner);
-        std::set<Oid> objects(quotas.begin(), quotas.end());
-        objects.insert(
-            {database.oid, item.owner == kDatabaseOwnerRole ? database.owner : item.owner});
-        for (const Oid object : objects) result_->charged[object].push_back(result_->items.size());
-        result_->items.push_back(std::move(item));
-    }
-
-    MvccStore& store_;
-    const Timestamp at_;
-    CancelToken& cancel_;
-    std::shared_ptr<StorageInventory> result_ = std::make_shared<StorageInventory>();
-    std::map<Oid, std::map<LedgerTableId, Oid>> ledgers_;  // the owners, by database
-};
 
 /// Holds a snapshot outside the transaction of any session.
 struct UsageReader {
@@ -142,33 +24,21 @@ struct UsageReader {
 
 }  // namespace
 
-std::span<const std::size_t> StorageInventory::items_of(Oid object) const {
-    const auto found = charged.find(object);
-    return found == charged.end() ? std::span<const std::size_t>() : found->second;
-}
-
-Result<bool> StorageUsage::is_unchanged(Timestamp since, Timestamp at) {
-    for (const IndexId index : {kDescriptorIndex, kLargeObjectIndex})
-        if (!TRY(storage_.store().scan_written(system_index_span(index), since, at,
-                                               [](std::string_view, auto) { return false; })))
-            return false;
-    return true;
-}
-
 Result<StorageInventoryPtr> StorageUsage::inventory(Timestamp at, CancelToken& cancel) {
     const std::uint64_t replacements = storage_.store().replacements();
     std::unique_lock lock(mutex_);
-    StorageInventoryPtr known = replacements == replacements_ ? inventory_ : nullptr;
-    const Timestamp known_at = inventory_at_;
+    const StorageInventoryPtr older =
+        replacements == replacements_ && inventory_at_ <= at ? inventory_ : nullptr;
+    const Timestamp since = inventory_at_;
     lock.unlock();
-    const bool is_valid = known && TRY(is_unchanged(std::min(known_at, at), at));
-    if (!is_valid) known = TRY(InventoryReader(storage_.store(), at, cancel).read());
+    const StorageInventoryPtr known =
+        TRY(read_storage_inventory(storage_.store(), at, older, since, cancel));
     lock.lock();
     if (at < inventory_at_) return known;
     inventory_ = known;
     inventory_at_ = at;
     replacements_ = replacements;
-    if (is_valid) return known;
+    if (known == older) return known;
     std::map<SpanKey, Size> kept;
     for (const StorageInventory::Item& item : known->items)
         kept.insert(sizes_.extract(SpanKey{item.span.start, item.span.end}));
@@ -247,7 +117,7 @@ Result<StorageUsage::Measurement> StorageUsage::measure(std::span<const Oid> obj
         std::int64_t bytes = prepared[object];
         for (const std::size_t position : result.inventory->items_of(object))
             if (const auto& item = result.inventory->items[position]; !item.is_temporary)
-                bytes += TRY(bytes_at(item.span, at, cancel));
+                bytes += TRY(bytes_at(item, at, cancel));
         result.bytes.push_back(bytes);
     }
     return result;

@@ -3,33 +3,11 @@
 #include <map>
 #include <mutex>
 
-#include "catalog/storage_quotas.h"
-#include "runtime/wait.h"
-#include "storage/encoding/key_value.h"
-#include "storage/timestamp.h"
+#include "features/quotas/storage_inventory.h"
 
 namespace aerolith {
 
 class NodeStorage;
-
-/// The key ranges that count as storage, with their owners, as of one snapshot.
-struct StorageInventory {
-    struct Item {
-        KeySpan span;
-        Oid database = kInvalidOid;
-        Oid owner = kInvalidOid;  ///< kInvalidOid if the item counts only for its database
-        bool is_temporary = false;
-        bool is_ledger = false;
-    };
-
-    Catalog shared;  ///< has only the roles and databases
-    std::vector<Item> items;
-    /// The positions in `items` for each role and database, including the items of those that share its quota.
-    std::map<Oid, std::vector<std::size_t>> charged;
-
-    std::span<const std::size_t> items_of(Oid object) const;
-};
-using StorageInventoryPtr = std::shared_ptr<const StorageInventory>;
 
 /// Measures the logical size of roles and databases: the bytes of the keys and rows that a snapshot sees. The result is
 /// exact, and so the same on all nodes. A range is read in full once; later calls read only its changes. Thread-safe.
@@ -40,6 +18,11 @@ class StorageUsage {
     /// REQUIRES: `at` is visible and protected from garbage collection, as for bytes_at().
     Result<StorageInventoryPtr> inventory(Timestamp at, CancelToken& cancel);
     Result<std::int64_t> bytes_at(const KeySpan& span, Timestamp at, CancelToken& cancel);
+    Result<std::int64_t> bytes_at(const StorageInventory::Item& item, Timestamp at,
+                                  CancelToken& cancel) {
+        if (item.span.start.empty()) return item.definition_bytes;
+        return bytes_at(item.span, at, cancel);
+    }
 
     struct Measurement {
         StorageInventoryPtr inventory;
@@ -58,7 +41,6 @@ class StorageUsage {
     };
     using SpanKey = std::pair<std::string, std::string>;
 
-    Result<bool> is_unchanged(Timestamp since, Timestamp at);
     /// Seals the ledgers with history of the objects, because only a sealed entry is stored under its table.
     Status seal_ledgers(std::span<const Oid> objects, CancelToken& cancel);
 

@@ -57,6 +57,17 @@ Result<std::string> tenant_metrics_text(Instance::Parts& node) {
                   "Memory that the resource group uses.", memory);
     append_family(text, "resource_group_temp_bytes", "gauge",
                   "Size of the resource group's temporary files.", temp);
+    MetricList added;
+    for (const auto& feature : node.features) feature->add_tenant_metrics(added);
+    std::map<std::pair<std::string, std::string>, LabeledValues> gauges;  // by name and help
+    for (const NodeMetric& metric : added.take()) {
+        const std::string_view label = metric.label;
+        const std::size_t space = label.find(' ');
+        gauges[{metric.name, metric.help}][escaped_label(
+            label.substr(0, space), label.substr(space + 1))] = static_cast<double>(metric.value);
+    }
+    for (const auto& [family, values] : gauges)
+        append_family(text, family.first, "gauge", family.second, values);
     return text;
 }
 
