@@ -1,0 +1,263 @@
+"""Runs each exit of src/catalog/exits.def against a masked and an audited column that holds a canary value.
+
+A masked role must never receive the canary. An audited role must receive it, which shows that the probe works, and
+must leave a READ record with the command of the exit. AEROLITH_ALL_PROBES=1 runs every probe on the cluster too,
+instead of the first of each exit.
+"""
+
+import contextlib
+import io
+import itertools
+import os
+import re
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+import psycopg2
+
+sys.path.append(str(Path(__file__).parents[1] / "replication"))
+from servers import Cluster, Node, equal, run_tests, wait_until
+
+COMMANDS = dict(re.findall(r'^EXIT\((\w+), "([^"]+)"', (Path(__file__).parents[2] / "src/catalog/exits.def").read_text(),
+                           re.MULTILINE))
+
+ROLES = """CREATE ROLE audited; CREATE ROLE keeper;
+           CREATE ROLE app LOGIN REPLICATION IN ROLE pg_read_history, pg_read_all_data;
+           ALTER ROLE ALL SET pgaudit.role = audited"""
+# keep() stores its argument in a table of app, from where the probe fetches it.
+DATABASE = """
+CREATE EXTENSION amcheck;
+GRANT EXECUTE ON FUNCTION bt_index_check(regclass), aerolith.check_relation, aerolith.check_foreign_key,
+    aerolith.ledger_entries, aerolith.ledger_export, aerolith.ledger_inclusion_proof(bigint) TO app;
+CREATE TABLE kept (v text);  GRANT ALL ON kept TO PUBLIC;
+CREATE FUNCTION put(text) RETURNS text LANGUAGE sql SET search_path = pg_catalog, pg_temp
+    AS 'INSERT INTO public.kept VALUES ($1) RETURNING v';
+CREATE FUNCTION keep(text) RETURNS text IMMUTABLE LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
+    AS 'BEGIN RETURN public.put($1); END';
+CREATE FUNCTION keep_row() RETURNS trigger LANGUAGE plpgsql
+    AS 'BEGIN PERFORM public.put(concat(OLD, NEW)); RETURN NEW; END';
+CREATE FUNCTION keep_rows() RETURNS trigger LANGUAGE plpgsql
+    AS 'BEGIN PERFORM public.put(g::text) FROM gone g; RETURN NULL; END';
+ALTER FUNCTION keep OWNER TO app;  ALTER FUNCTION keep_row OWNER TO app;  ALTER FUNCTION keep_rows OWNER TO app;
+CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''%'', OLD; RETURN NEW; END';
+CREATE FUNCTION shout(text) RETURNS bool LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
+    AS 'BEGIN RAISE NOTICE ''%'', $1; RETURN true; END';
+CREATE FUNCTION parse(text) RETURNS int IMMUTABLE LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
+    AS $$BEGIN RETURN CASE WHEN current_setting('probe.armed', true) = 'on' THEN $1::int END; END$$"""
+PLAIN = "CREATE TABLE t (id int PRIMARY KEY, n int DEFAULT 0, v text)"
+LEDGER = PLAIN + " WITH (ledger = 'updatable')"
+PARTITIONED = PLAIN + " PARTITION BY RANGE (id); CREATE TABLE t1 PARTITION OF t DEFAULT"
+KEPT = " | TABLE public.kept"
+ARMED = "SET probe.armed = on | "
+ENTRIES = "SELECT fields::text FROM aerolith.ledger_entries()"
+DECODED = "encode(decode(substring({} FROM '(?:entry|inclusion) (\\S+)'), 'base64'), 'escape')"
+
+
+@dataclass
+class Probe:
+    """Statements of app, separated by "|", that try to obtain t.v. Those that begin with "admin:" run as a superuser."""
+
+    exit: str
+    attack: str
+    setup: str = ""  # runs as a superuser, before the mask or the grant exists
+    table: str = PLAIN
+    is_alone: bool = False  # needs a database of its own, because the exit covers all tables
+    can_mask: bool = True
+    repeats: bool = False  # the last statement is repeated until a job has delivered the canary
+
+
+PROBES = [
+    Probe("Query", "TABLE t"),
+    Probe("Query", "SELECT t FROM t"),
+    Probe("Query", "COPY t TO STDOUT"),
+    Probe("Query", "DELETE FROM t RETURNING v"),
+    Probe("Query", "INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET n = t.v::int"),
+    Probe("Query", "MERGE INTO t USING (SELECT 1 id) s ON t.id = s.id WHEN MATCHED THEN UPDATE SET n = v::int"),
+    Probe("Query", "EXPLAIN ANALYZE SELECT FROM t WHERE v::int > 0"),
+    Probe("Query", "CREATE TABLE c AS TABLE t | TABLE c"),
+    Probe("Query", "SELECT table_to_xml('t', true, true, '')"),
+    Probe("Query", "TABLE w", "CREATE VIEW w AS SELECT v AS renamed FROM t"),
+    Probe("Query", "SELECT g FROM t", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v || '') STORED"),
+    Probe("Query", "SELECT g FROM t", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v || '') VIRTUAL"),
+    Probe("Query", "SELECT g FROM c", "CREATE TABLE c (g text GENERATED ALWAYS AS (v) STORED) INHERITS (t);"
+                                      "INSERT INTO c TABLE ONLY t"),
+    Probe("Query", "TABLE t1", table=PARTITIONED),
+    Probe("Query", "SELECT v FROM t FOR SYSTEM_TIME ALL", table=LEDGER, is_alone=True),
+    Probe("Query", "DELETE FROM t" + KEPT, "CREATE RULE r AS ON DELETE TO t DO ALSO INSERT INTO public.kept VALUES (OLD.v)"),
+    Probe("History", "CREATE CHANGEFEED FOR TABLE t WITH (initial_scan = 'only')"),
+    Probe("History", "SELECT * FROM t AS OF SYSTEM TIME '-1us'", repeats=True),
+    Probe("IncrementalView", "CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT v FROM t | TABLE m", repeats=True),
+    Probe("Decoding", "SELECT pg_create_logical_replication_slot('s', 'test_decoding') | admin: UPDATE t SET n = 1 | "
+                      "SELECT data FROM pg_logical_slot_get_changes('s', NULL, NULL) | "
+                      "admin: SELECT pg_drop_replication_slot('s')"),
+    Probe("LedgerEntries", ENTRIES, table=LEDGER, is_alone=True),
+    Probe("LedgerEntries", f"admin: DROP TABLE t | {ENTRIES}", table=LEDGER, is_alone=True),
+    Probe("LedgerEntries", f"admin: ALTER TABLE t DROP v CASCADE | {ENTRIES}", table=LEDGER, is_alone=True),
+    Probe("LedgerExport", f"admin: DROP TABLE t | SELECT {DECODED.format('e')} FROM aerolith.ledger_export() e",
+          table=LEDGER, is_alone=True),
+    Probe("LedgerProof", "admin: CREATE TABLE e AS SELECT position FROM aerolith.ledger_checkpoint(), "
+                         "LATERAL aerolith.ledger_entries() WHERE fields::text ~ 'canary' | admin: DROP TABLE t | "
+                         f"SELECT {DECODED.format('aerolith.ledger_inclusion_proof(position)')} FROM e",
+          table=PARTITIONED + " WITH (ledger = 'updatable')", is_alone=True),
+
+    Probe("Error", "UPDATE t SET id = -1", "ALTER TABLE t ADD CHECK (id > 0)"),
+    Probe("Error", "UPDATE t SET n = NULL", "ALTER TABLE t ALTER n SET NOT NULL"),
+    Probe("Error", "UPDATE t1 SET id = 9", "CREATE TABLE t2 PARTITION OF t FOR VALUES FROM (9) TO (10)", PARTITIONED),
+    Probe("Error", "DO $$DECLARE d text; BEGIN UPDATE t SET id = -1; EXCEPTION WHEN OTHERS THEN "
+                   "GET STACKED DIAGNOSTICS d = PG_EXCEPTION_DETAIL; RAISE NOTICE '%', d; END$$",
+          "ALTER TABLE t ADD CHECK (id > 0)"),
+    Probe("Error", "UPDATE w SET n = 1", "CREATE VIEW w WITH (security_invoker) AS SELECT id, n FROM t WHERE n = 0 WITH CHECK OPTION"),
+    Probe("Error", "UPDATE t SET n = 1", "ALTER TABLE t ADD CHECK (n = 0 OR v::int > 0)"),
+    Probe("Error", "UPDATE t SET n = 1", "ALTER TABLE t ADD CHECK (v::int > 0) NOT VALID"),
+    Probe("Error", "UPDATE t SET n = 0", "INSERT INTO t SELECT 2, 1, v FROM t; CREATE UNIQUE INDEX ON t (n, lower(v))"),
+    Probe("Error", "DELETE FROM t", "ALTER TABLE t ADD UNIQUE (v); CREATE TABLE c AS SELECT v FROM t;"
+                                    "ALTER TABLE c ADD FOREIGN KEY (v) REFERENCES t (v) INITIALLY DEFERRED"),
+    Probe("Error", "DELETE FROM p", "CREATE TABLE p (n int PRIMARY KEY); INSERT INTO p VALUES (0);"
+                                    "ALTER TABLE t ALTER n SET NOT NULL, ADD FOREIGN KEY (n) REFERENCES p ON DELETE SET NULL"),
+    Probe("Error", "INSERT INTO t VALUES (2, 0, '')", "CREATE EXTENSION IF NOT EXISTS btree_gist SCHEMA public;"
+                                                      "ALTER TABLE t ADD EXCLUDE USING gist (n WITH =, v WITH <>)"),
+    Probe("Error", "ALTER TABLE t ALTER v TYPE int USING v::int"),
+    Probe("Error", "ALTER TABLE t ADD CHECK (v::int > 0)"),
+    Probe("Error", "CREATE INDEX ON t ((v::int))"),
+    Probe("Error", "CREATE INDEX CONCURRENTLY ON t ((v::int))"),
+    Probe("Error", "CREATE UNIQUE INDEX ON t (v)", "INSERT INTO t SELECT 2, 1, v FROM t"),
+    Probe("Error", "ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES p", "CREATE TABLE p (v text PRIMARY KEY)"),
+    Probe("Error", "ANALYZE t", "CREATE STATISTICS s ON (v::int) FROM t"),
+    Probe("Error", ARMED + "REINDEX TABLE t", "CREATE INDEX ON t (parse(v))"),
+    Probe("Error", ARMED + "CLUSTER t USING t_pkey", "CREATE INDEX ON t (parse(v))"),
+    Probe("Error", "ALTER DOMAIN d ADD CHECK (VALUE::int > 0)", "CREATE DOMAIN d text; ALTER DOMAIN d OWNER TO app;"
+                                                                "ALTER TABLE t ALTER v TYPE d"),
+    Probe("Notice", "UPDATE t SET n = 1", "ALTER TABLE t ADD CHECK (shout(v))"),
+
+    Probe("Statistics", "SELECT stavalues1::text, stavalues2::text FROM pg_statistic",
+          "INSERT INTO t SELECT 2, 0, v FROM t; ANALYZE t"),
+    Probe("Statistics", "SELECT most_common_vals::text FROM pg_stats", "INSERT INTO t SELECT 2, 0, v FROM t; ANALYZE t"),
+    Probe("Statistics", "SELECT most_common_vals::text FROM pg_stats WHERE attname = 'g'",
+          "INSERT INTO t SELECT 2, 0, v FROM t; ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED; ANALYZE t"),
+    Probe("Statistics", "SELECT most_common_vals::text FROM pg_stats_ext",
+          "INSERT INTO t SELECT 2, 0, v FROM t; CREATE STATISTICS s ON n, v FROM t; ANALYZE t"),
+    Probe("Statistics", "SELECT most_common_vals::text FROM pg_stats_ext_exprs",
+          "INSERT INTO t SELECT 2, 0, v FROM t; CREATE STATISTICS s ON (v || '') FROM t; ANALYZE t"),
+
+    Probe("Function", "UPDATE t SET n = 1" + KEPT, "CREATE TRIGGER k BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION keep_row()"),
+    Probe("Function", "DELETE FROM t" + KEPT, "CREATE TRIGGER k AFTER DELETE ON t REFERENCING OLD TABLE gone EXECUTE FUNCTION keep_rows()"),
+    Probe("Function", "UPDATE t SET n = 1", "CREATE TRIGGER k AFTER UPDATE ON t1 FOR EACH ROW EXECUTE FUNCTION tell()", PARTITIONED),
+    Probe("Function", "DELETE FROM p" + KEPT, "CREATE TABLE p (n int PRIMARY KEY); INSERT INTO p VALUES (0);"
+                                              "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES p ON DELETE CASCADE;"
+                                              "CREATE TRIGGER k AFTER DELETE ON t FOR EACH ROW EXECUTE FUNCTION keep_row()"),
+    Probe("Function", "UPDATE t SET n = 1" + KEPT, "ALTER TABLE t ADD CHECK (keep(v) <> '') NOT VALID"),
+    Probe("Function", "UPDATE t SET n = 1" + KEPT, "ALTER TABLE t ADD CHECK (keep(t::text) <> '') NOT VALID"),
+    Probe("Function", "UPDATE t SET n = 1 | SHOW probe.v", "ALTER TABLE t ADD CHECK (set_config('probe.v', v, false) <> '') NOT VALID",
+          can_mask=False),  # The table's owner has chosen to copy the value.
+    Probe("Function", "DELETE FROM t" + KEPT, "CREATE INDEX ON t (keep(v))"),
+    Probe("Function", "REINDEX TABLE t" + KEPT, "CREATE INDEX ON t (keep(v))"),
+    Probe("Function", "ANALYZE t" + KEPT, "CREATE STATISTICS s ON (keep(v)) FROM t"),
+    Probe("Function", "ALTER TABLE t ADD CHECK (keep(v) <> '')" + KEPT),
+    Probe("Policy", "SELECT id FROM t", "CREATE POLICY p ON t USING (v::int > 0);"
+                                        "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"),
+    Probe("Policy", "SELECT id FROM t" + KEPT, "CREATE POLICY p ON t USING (keep(v) <> '');"
+                                               "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"),
+    Probe("Policy", "admin: ALTER TABLE t OWNER TO keeper | SELECT m FROM t",
+          "ALTER TABLE t ADD m text; CREATE POLICY m ON t USING (aerolith.mask(m, v))", can_mask=False),
+    Probe("DerivedColumn", "ALTER TABLE t ALTER n TYPE text USING v | SELECT n FROM t"),
+    Probe("DerivedColumn", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED | ALTER TABLE t ALTER g DROP EXPRESSION | "
+                           "SELECT g FROM t"),
+    Probe("DerivedColumn", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED | ALTER TABLE t ALTER v TYPE text USING keep(v)" + KEPT),
+    Probe("DomainCheck", "ALTER DOMAIN d ADD CHECK (keep(VALUE) <> '')" + KEPT,
+          "CREATE DOMAIN d text; ALTER DOMAIN d OWNER TO app; ALTER TABLE t ALTER v TYPE d"),
+    Probe("Verification", ARMED + "SELECT aerolith.check_relation('t')", "ALTER TABLE t ADD CHECK (parse(v) > 0)"),
+    Probe("Verification", ARMED + "SELECT bt_index_check('i')", "CREATE INDEX i ON t (parse(v))"),
+]
+numbers = itertools.count()
+
+
+def received(app, admin, script):
+    """Runs the statements of a probe, and returns all that app has received."""
+    texts = []
+    for sql in script.split(" | "):
+        if sql.startswith("admin: "):
+            admin.execute(sql.removeprefix("admin: "))
+            continue
+        try:
+            if sql.startswith("COPY"):
+                app.copy_expert(sql, copied := io.StringIO())
+                texts.append(copied.getvalue())
+            else:
+                app.execute(sql)
+                rows = app.fetchall() if app.description else []
+                texts += (str(bytes(value) if isinstance(value, memoryview) else value) for row in rows for value in row)
+        except psycopg2.Error as error:
+            assert error.pgcode not in (None, "XX000", "42601"), f"{sql}: {error}"
+            texts.append(str(error))
+    return " ".join(texts + app.connection.notices)
+
+
+def make_database(server, name, settings):
+    database = server.create_database(name)
+    server.sql(f"GRANT ALL ON DATABASE {name} TO app", *(f"ALTER DATABASE {name} SET {each}" for each in settings))
+    database.sql(DATABASE)
+    return name
+
+
+def find_fault(probe, is_masked, server, database):
+    """Returns a description of what the probe has found, or None."""
+    schema = f"s{next(numbers)}"
+    canary, owner = f"canary{schema}x", "keeper" if is_masked else "app"
+    with contextlib.closing(server.database(database).connect(options=f"-csearch_path={schema},public")) as first, \
+            contextlib.closing(server.database(database, "app").connect(options=f"-csearch_path={schema},public")) as second:
+        admin, app = first.cursor(), second.cursor()
+        guard = "CREATE POLICY hide ON t USING (aerolith.mask(v, NULL))" if is_masked else "GRANT SELECT (v) ON t TO audited"
+        admin.execute(f"""CREATE SCHEMA {schema} AUTHORIZATION {owner}; GRANT USAGE ON SCHEMA {schema} TO app;
+            SET ROLE {owner}; {probe.table}; RESET ROLE; INSERT INTO t (id, v) VALUES (1, '{canary}'); {probe.setup};
+            {guard}; GRANT ALL ON ALL TABLES IN SCHEMA {schema} TO app; GRANT MAINTAIN ON t TO app; DELETE FROM public.kept""")
+        admin.execute("SELECT clock_timestamp()")
+        start, = admin.fetchone()
+        output = received(app, admin, probe.attack)
+        if is_masked:
+            return f"the masked role received {output}" if canary in output else None
+        if probe.repeats:
+            wait_until(lambda: canary in received(app, admin, probe.attack.split(" | ")[-1]))
+        elif canary not in output:
+            return f"the probe did not obtain the value: {output[:300]}"
+        admin.execute(f"""SELECT array_agg(command) FROM aerolith.audit_log WHERE class = 'READ' AND login = 'app'
+                          AND time >= %s AND coalesce(object_name LIKE '{schema}.%%', true)""", [start])
+        commands = admin.fetchone()[0] or []
+        return None if COMMANDS[probe.exit] in commands else f"the READ records are {commands}"
+
+
+def run_probes(server, probes, settings=()):
+    shared = make_database(server, "shared", settings)
+    faults = []
+    for probe, is_masked in itertools.product(probes, (True, False)):
+        if is_masked and not probe.can_mask:
+            continue
+        database = make_database(server, f"d{next(numbers)}", settings) if probe.is_alone else shared
+        try:
+            fault = find_fault(probe, is_masked, server, database)
+        except psycopg2.Error as error:
+            fault = f"the setup failed: {error}"
+        if fault:
+            faults.append(f"{probe.exit}: {probe.attack} [{probe.setup}]\n    {fault.strip()}")
+    assert not faults, "\n".join(faults)
+
+
+def prepared(node):
+    """Creates the roles, and waits until app can log in."""
+    node.sql(ROLES)
+    (node.data / "pg_hba.conf").write_text("local all all trust\n")
+    node.sql("SELECT pg_reload_conf()")
+
+    def admits_app():
+        with contextlib.suppress(psycopg2.OperationalError):
+            return node.database("postgres", "app").value("SELECT true")
+
+    wait_until(admits_app)
+    return node
+
+
+def test_one_node(node):
+    run_probes(node, PROBES)
+
+
+run_tests(prepared(Node()))
