@@ -3,10 +3,8 @@
 #include <cctype>
 
 #include "catalog/built_in_access.h"
-#include "catalog/column_masks.h"
 #include "catalog/languages.h"
 #include "catalog/maintain_privilege.h"
-#include "catalog/row_security.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
 
@@ -176,11 +174,6 @@ Privileges AccessChecker::on(Oid role, const SchemaDescriptor& schema,
     if (schema.name != temporary) return on(role, schema);
     const bool creates = on(role, *catalog_.databases().at(database_)) & privilege::kTemporary;
     return creates ? all_privileges(AclKind::kSchema) : privilege::kUsage;
-}
-
-bool AccessChecker::reads_all_of(Oid role, const RelationDescriptor& table) const {
-    return (on(role, table) & privilege::kSelect) && !has_row_security(table, role, *this) &&
-           !has_masks(table, role, *this) && require(role, AclKind::kSchema, table.schema).ok();
 }
 
 Privileges AccessChecker::on(Oid role, const DatabaseDescriptor& database) const {

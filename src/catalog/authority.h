@@ -51,8 +51,6 @@ class AccessChecker {
     /// USAGE on that schema, and CREATE if it has TEMPORARY on the database.
     Privileges on(Oid role, const SchemaDescriptor& schema, std::string_view temporary) const;
     Privileges on(Oid role, const DatabaseDescriptor& database) const;
-    /// Returns whether the role may select every column of every row of the table, without masks.
-    bool reads_all_of(Oid role, const RelationDescriptor& table) const;
 
     /// Formats an ACL item as PostgreSQL does in relacl, for example "=r/postgres".
     std::string item_text(const AclItem& item) const;

@@ -28,11 +28,11 @@ class MaskCollector {
         add_masks_of(table_, false);
         for (const RelationPtr& ancestor : all_ancestors(table_, catalog))
             add_masks_of(*ancestor, false);
-        const std::vector<RelationPtr> descendants = descendants_of(table_.oid, catalog);
-        for (const RelationPtr& descendant : descendants) add_masks_of(*descendant, true);
+        for (const RelationPtr& descendant : descendants_of(table_.oid, catalog))
+            add_masks_of(*descendant, true);
         if (masks_.empty()) return {};
-        add_generated_of(table_);
-        for (const RelationPtr& descendant : descendants) add_generated_of(*descendant);
+        for (const auto& [generated, input] : generation_inputs(table_, catalog))
+            if (masks_.contains(input)) masks_.try_emplace(generated);
         return std::move(masks_);
     }
 
@@ -76,16 +76,6 @@ class MaskCollector {
         }
     }
 
-    void add_generated_of(const RelationDescriptor& holder) {
-        for (const ColumnDescriptor& column : holder.columns) {
-            if (column.dropped || !column.generated) continue;
-            const std::int16_t number = own_number(holder, column.number);
-            for (const std::int16_t input : own_columns(column.default_value))
-                if (number != 0 && input > 0 && masks_.contains(own_number(holder, input)))
-                    masks_.try_emplace(number);
-        }
-    }
-
     const RelationDescriptor& table_;
     const std::span<const Oid> roles_;  // empty: every role
     const AccessChecker& authority_;
@@ -102,6 +92,25 @@ std::int16_t column_of_mask(const BoundTree& mask) {
     const auto column = std::ranges::find(columns, written.parts.back(), &BoundColumn::name);
     ASSERT(column != columns.end());
     return column->number;
+}
+
+std::vector<std::pair<std::int16_t, std::int16_t>> generation_inputs(
+    const RelationDescriptor& table, const Catalog& catalog) {
+    std::vector<std::pair<std::int16_t, std::int16_t>> pairs;
+    const auto add = [&](const RelationDescriptor& holder) {
+        for (const ColumnDescriptor& column : holder.columns) {
+            if (column.dropped || !column.generated) continue;
+            const ColumnDescriptor* generated = table.find_column(column.name);
+            for (const std::int16_t number : own_columns(column.default_value))
+                if (const ColumnDescriptor* input =
+                        number > 0 ? table.find_column(holder.column(number).name) : nullptr;
+                    generated && input)
+                    pairs.emplace_back(generated->number, input->number);
+        }
+    };
+    add(table);
+    for (const RelationPtr& descendant : descendants_of(table.oid, catalog)) add(*descendant);
+    return pairs;
 }
 
 MaskedColumns masked_columns(const RelationDescriptor& table, std::span<const Oid> roles,
@@ -157,14 +166,6 @@ Error mask_forbids(std::string_view action, const RelationDescriptor& table, std
     return error(SqlState::kInsufficientPrivilege,
                  "permission denied to {} table {}: column \"{}\" is masked", action, table.name,
                  table.column(column).name);
-}
-
-Status require_no_masks(std::string_view action, const RelationDescriptor& table, Oid role,
-                        const AccessChecker& authority) {
-    const MaskedColumns masks = masked_columns(table, role, authority);
-    if (masks.empty()) return {};
-    return mask_forbids(action, table, masks.begin()->first)
-        .hint("Masks do not apply to the table's owner, or to a role with BYPASSRLS.");
 }
 
 Status require_no_masked_locks(const RelationDescriptor& table, bool locks_key,

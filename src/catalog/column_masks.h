@@ -20,6 +20,11 @@ inline bool is_same_mask(const BoundTree& left, const BoundTree& right) {
     return left.nodes == right.nodes && left.objects == right.objects;
 }
 
+/// Returns the attnums of each generated column of `table` and of each of its inputs. Includes the columns that only a
+/// descendant generates.
+std::vector<std::pair<std::int16_t, std::int16_t>> generation_inputs(
+    const RelationDescriptor& table, const Catalog& catalog);
+
 /// Maps the attnum of each masked column to its mask. A null tree means that the column reads as NULL.
 using MaskedColumns = std::map<std::int16_t, StoredTree>;
 
@@ -51,10 +56,6 @@ std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedCol
 
 /// Returns the error 42501 for an `action`, such as "create a trigger on", that would reveal the masked `column`.
 Error mask_forbids(std::string_view action, const RelationDescriptor& table, std::int16_t column);
-
-/// Fails with mask_forbids() if any column of `table` is masked for `role`.
-Status require_no_masks(std::string_view action, const RelationDescriptor& table, Oid role,
-                        const AccessChecker& authority);
 
 /// Fails with mask_forbids() if a lock on a row of `table` can conflict with the lock of a foreign key check whose columns
 /// are masked for any of `roles`. The conflict would show which row another transaction references. The lock is FOR

@@ -20,6 +20,7 @@ class PushTarget;
 class RowIdSource;
 class TransactionCounts;
 class WorkerPool;
+struct Disclosure;
 struct ExecContext;
 struct ExtensionScript;
 struct JobOrigin;
@@ -135,6 +136,10 @@ class StatementContext : public CatalogView {
     /// Writes the audit records of accesses that are about to happen, or of their denial. `allowed` is the result of
     /// their privilege checks. Returns it, or the error that prevented the records.
     virtual Status report_access(std::span<const RelationAccess> accesses, Status allowed) = 0;
+    /// Writes the audit records of values that are about to leave. Call disclose(), which also applies the masks.
+    virtual Status report_disclosures(std::span<const Disclosure> disclosures) = 0;
+    /// Notes that the errors and notices of the rest of the statement can quote rows of `table`. Call expose_rows().
+    virtual void note_scanned(const RelationPtr& table) = 0;
     /// Records in this database's ledger that the transaction deletes the ledger of `database`.
     virtual Status before_drop_database(const DatabaseDescriptor& database) = 0;
 

@@ -41,11 +41,9 @@ bool precedes_secret_word(std::span<const SqlToken> tokens, std::string_view tex
     return has_equals && take(sql::LP, sql::COMMA) && names_credential(name);
 }
 
-}  // namespace
-
-std::string hide_constants(std::string_view text) {
+/// Sets `is_cut` if the result ends before `text` does.
+std::string hide_prefix_constants(std::string_view text, bool may_escape, bool& is_cut) {
     constexpr std::size_t kMaxBytes = 4096;
-    text = clip_text(text, kMaxScannedStatementBytes);
     std::vector<SqlToken> tokens;
     antlr_glue::Tokenizer(antlr_glue::sql_lexer_tables(), tokens).run(text);
     std::string shown;
@@ -59,11 +57,23 @@ std::string hide_constants(std::string_view text) {
         if (tokens[i].type != sql::COMMA) follows_secret = is_secret;
         shown += is_secret || is_constant_token(tokens[i].type, word) ? "?" : word;
         // The end of such a string depends on standard_conforming_strings.
-        const bool is_ambiguous = word.ends_with('\'') && word.find("\\'") != word.npos;
-        if (is_ambiguous || shown.size() > kMaxBytes)
-            return std::string(clip_text(shown, kMaxBytes)) + " ...";
+        const bool is_ambiguous = may_escape && word.ends_with('\'') && (word[0] | 0x20) != 'e' &&
+                                  word.find("\\'") != word.npos;
+        is_cut = is_ambiguous || shown.size() > kMaxBytes;
+        if (is_cut) return std::string(clip_text(shown, kMaxBytes)) + " ...";
     }
     return shown;
+}
+
+}  // namespace
+
+std::string hide_constants(std::string_view text, bool may_escape) {
+    // Scanning a growing prefix bounds the number of tokens, whatever the length of comments and constants.
+    for (std::size_t bytes = 64u << 10;; bytes *= 2) {
+        bool is_cut = false;
+        std::string shown = hide_prefix_constants(clip_text(text, bytes), may_escape, is_cut);
+        if (is_cut || bytes >= text.size()) return shown;
+    }
 }
 
 }  // namespace aerolith

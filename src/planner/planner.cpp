@@ -46,8 +46,7 @@ void note_changed_tables(std::span<const TableUse> tables, PhysicalPlan& plan) {
     plan.changes_stored_rows = true;
     for (const auto& [table, access] : tables) {
         if (access != TableAccess::kWrite) continue;
-        if (defines_masks(*table) || !table->parents.empty())
-            plan.maskable_targets.push_back(table->oid);
+        if (table->has_rows()) plan.written_tables.push_back(table->oid);
         if (!table->has_rows() || !table->rules.empty())
             plan.rewriting_roles.push_back(table->owner);
     }

@@ -341,7 +341,10 @@ Status SessionEval::check_domain(Oid domain, const Vector& values, std::size_t c
     return session_.routines().check_domain(domain, values, count);
 }
 bool SessionEval::may_show(Oid relation, std::span<const std::int16_t> columns) {
-    return session_.roles().may_show(relation, columns);
+    // Unless the statement changes stored rows, the values are its own.
+    Concealment& concealment = session_.concealment();
+    return concealment.changes_stored_rows() ? concealment.admits_detail(relation, columns)
+                                             : session_.roles().may_show(relation, columns);
 }
 
 Result<std::string> SessionEval::setting(std::string_view name, bool missing_ok) {

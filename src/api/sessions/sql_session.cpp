@@ -33,6 +33,7 @@ SqlSession::SqlSession(SessionPool& pool, std::unique_ptr<Session> session, cons
       key_(login.session_key),
       login_role_(login.role_id) {
     ++api_counters.sessions;
+    backend_.process().has_shared_role = !login.has_password();
     SessionSettings& settings = backend_.settings();
     // RESET would not restore a value that a login trigger has set.
     for (const SettingSpec* spec : settings.chosen())
@@ -113,6 +114,7 @@ bool SqlSession::end_request() {
     return_to(executor());
     catalog_.reset();
     if (is_discarded_ || is_terminated() || has_session_state()) return false;
+    backend_.settings().erase_unset_custom();
     backend_.eval().seed_random(seeds_.next());  // undoes setseed()
     backend_.sequence_cache().clear();
     backend_.process().transactions().lock_manager().release_all_advisory(

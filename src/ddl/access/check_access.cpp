@@ -1,11 +1,12 @@
 #include "ddl/access/check_access.h"
 
 #include "catalog/built_in_access.h"
-#include "catalog/column_masks.h"
+#include "catalog/exits.h"
 #include "catalog/row_security.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -89,6 +90,24 @@ Error history_denied(const RelationDescriptor& table, std::string reason) {
         .detail(std::move(reason));
 }
 
+bool contains_join(const LogicalOp& op) {
+    return op.kind == LogicalKind::kJoin ||
+           std::ranges::any_of(op.children,
+                               [](const LogicalPtr& child) { return contains_join(*child); });
+}
+
+/// Returns whether `view` belongs to another role and has a join. The changes of a join pair old rows with new ones,
+/// which the view has never shown together.
+Result<bool> hides_joined_rows(const RelationDescriptor& view, CatalogView& context) {
+    if (view.kind != RelationKind::kView ||
+        authority_of(context).owns(context.current_role(), view.owner))
+        return false;
+    BindEnvironment environment = context.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
+    const BoundStatement query = TRY(bind_stored_statement(*view.query, environment));
+    return deeper_than(*query.plan, kMaxPlanDepth) || contains_join(*query.plan);
+}
+
 }  // namespace
 
 Status check_privileges(std::span<const RelationAccess> relations,
@@ -128,7 +147,8 @@ Status check_history_access(std::span<const RelationAccess> relations, Oid reade
         if (!table->temporary) TRY(authority.require(reader, AclKind::kSchema, table->schema));
         if (has_row_security(*table, reader, authority))
             return history_denied(*table, "Row-level security applies to the role.");
-        TRY(require_no_masks("read the history of", *table, reader, authority));
+        Disclosure old_rows{ValueExit::kHistory, table};
+        TRY(apply_masks(old_rows, {&reader, 1}, authority));
     }
     return {};
 }
@@ -140,14 +160,32 @@ Status check_snapshot_access(std::span<const RelationAccess> relations, Timestam
     return {};
 }
 
-Status check_unmasked_sources(const BoundStatement& query, CatalogView& context) {
-    std::set<Oid> readers{context.current_role()};
-    for (const RelationAccess& access : query.accesses)
-        if (access.role != kInvalidOid) readers.insert(access.role);
-    for (const TableUse& use : query.tables)
-        for (const Oid reader : readers)
-            TRY(require_no_masks("maintain an incremental view of", *use.table, reader,
-                                 authority_of(context)));
+Status check_incremental_sources(const BoundStatement& query, CatalogView& context) {
+    const AccessChecker authority = authority_of(context);
+    std::vector<Oid> readers{context.current_role()};
+    bool has_hidden_table = false;
+    for (const RelationAccess& access : query.accesses) {
+        if (access.role == kInvalidOid) continue;
+        readers.push_back(access.role);
+        const RelationPtr table = context.catalog().relation(access.relation);
+        has_hidden_table |= table && (!is_allowed(readers[0], *table, access, authority) ||
+                                      has_row_security(*table, readers[0], authority));
+    }
+    for (const TableUse& use : query.tables) {
+        Disclosure changes{ValueExit::kIncrementalView, use.table};
+        TRY(apply_masks(changes, readers, authority));
+        const bool is_barrier = !use.table->option("security_barrier").empty();
+        if (has_hidden_table && (is_barrier || !query.routines.empty()) &&
+            TRY(hides_joined_rows(*use.table, context)))
+            return error(SqlState::kFeatureNotSupported,
+                         "an incremental materialized view cannot use view \"{}\"", use.table->name)
+                .detail(
+                    "The view joins tables that the materialized view's owner may not read, and "
+                    "the maintenance would evaluate rows that it hides.")
+                .hint(
+                    "Use a materialized view that is not incremental, or grant SELECT on the "
+                    "tables.");
+    }
     return {};
 }
 

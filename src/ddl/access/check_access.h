@@ -23,8 +23,8 @@ Status check_snapshot_access(std::span<const RelationAccess> relations, Timestam
 /// Runs all access checks for a statement that executes once, at its transaction's snapshot, and audits it.
 Status check_access(const BoundStatement& statement, StatementContext& context);
 
-/// Fails with 42501 if a mask applies to a table of an incremental view's `query`. The view's state could not follow
-/// the changes of masks and role memberships.
-Status check_unmasked_sources(const BoundStatement& query, CatalogView& context);
+/// Fails with 42501 if a mask applies to a table of an incremental view's `query`: the view's state could not follow the
+/// changes of masks and role memberships. Fails with 0A000 if the maintenance could pass a security barrier.
+Status check_incremental_sources(const BoundStatement& query, CatalogView& context);
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/generated_columns.h"
+#include "ddl/access/disclose.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/utility_binder.h"
 #include "executor/rows/error_places.h"
@@ -59,7 +60,38 @@ Result<std::unique_ptr<AlteredRows>> AlteredRows::make(const RelationPtr& before
     }
     TRY(rows->add_generated(*before));
     TRY(rows->add_checks(*before, values));
+    TRY(rows->expose(*before, values));
     return rows;
+}
+
+Status AlteredRows::expose(const RelationDescriptor& before, const NewValues& values) {
+    NamedRowExpressions evaluated;
+    for (const Check& check : checks_)
+        evaluated.emplace(check.constraint->name, check.constraint->check);
+    std::set<std::int16_t> copied;
+    const std::vector<ScanColumn> columns = numbered_row(*after_);
+    for (const Generated& generated : generated_) {
+        const ColumnDescriptor& column = after_->column(columns[generated.position].number);
+        evaluated.emplace(column.name, column.default_value);
+        for (const std::int16_t input : own_columns(column.default_value)) copied.insert(input);
+    }
+    for (const auto& [number, value] : values) {
+        if (value.is_old) continue;
+        // A function or a domain can keep the value that it converts.
+        const bool has_effects =
+            volatility_of(*value.value) == Volatility::kVolatile ||
+            any_node(*value.value, [](const Expr& node) {
+                return node.type.oid >= kFirstUserOid ||
+                       (node.kind == ExprKind::kFunction && node.call().function->routine);
+            });
+        const std::set<ColumnId> read = columns_read_by(*value.value);
+        for (const ScanColumn& input : numbered_row(before))
+            if (read.contains(input.id) && (input.number != number || has_effects))
+                copied.insert(input.number);
+    }
+    if (resolved_.empty()) return {};
+    TRY(disclose({ValueExit::kDerivedColumn, after_, std::move(copied)}, context_));
+    return expose_rows(after_, evaluated, context_);
 }
 
 EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& table) {

@@ -42,6 +42,8 @@ class AlteredRows {
                                           std::optional<Type> type = std::nullopt);
     Status add_generated(const RelationDescriptor& before);
     Status add_checks(const RelationDescriptor& before, const NewValues& values);
+    /// Discloses the values that the conversion and the checks pass on.
+    Status expose(const RelationDescriptor& before, const NewValues& values);
     Error null_in(std::int16_t column) const;
     Error violation_of(const ConstraintDescriptor& constraint) const;
 

@@ -2,6 +2,7 @@
 
 #include "catalog/incremental_view.h"
 #include "catalog/key_forms.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/bulk/table_job.h"
 #include "ddl/indexes/index_build.h"
@@ -54,6 +55,7 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
 
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk&)>& convert) {
+    TRY(expose_rows(to, written_row_expressions(*to, context.catalog()), context));
     const Oid caller = context.current_role();
     const ScopedRoleSwitch owner(to->owner, context);
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
@@ -83,6 +85,7 @@ Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementCo
 
 Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                         const RelationPtr& to, StatementContext& context) {
+    TRY(expose_rows(to, index_row_expressions(*to), context));
     Transaction& transaction = context.transaction();
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);

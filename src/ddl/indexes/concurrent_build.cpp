@@ -4,6 +4,7 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "catalog/index_methods.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/bulk/table_job.h"
@@ -39,6 +40,8 @@ class ConcurrentBuild {
                               task_.table, "waiting for writers before build", context_);
         shown.set("index_relid", task_.index);
         TRY(in_transaction([&] { return wait_for_writers(); }));
+        TRY(in_transaction(
+            [&] { return expose_rows(table_, index_row_expressions(index_), context_); }));
         shown.set_phase("building index");
         CommandProgress::follow(job_.shown(), *table_, context_);
         set_estimated_row_total(*table_, context_.catalog(), context_.storage(),

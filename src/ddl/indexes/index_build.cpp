@@ -4,6 +4,7 @@
 
 #include "catalog/index_methods.h"
 #include "catalog/key_equality.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/bulk/gather_rows.h"
@@ -196,6 +197,7 @@ Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_table_replicas(*table, context));
     assign_storage(index, *table, context.transaction());
+    TRY(expose_rows(table, index_row_expressions(index), context));
     const ScopedRoleSwitch owner(table->owner, context);
     return run_as_table_job("index build", index.name, *table, context, [&](Job& job) {
         const IndexKind& kind = kind_of(index);

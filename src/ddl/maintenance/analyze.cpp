@@ -1,5 +1,7 @@
 #include "ddl/maintenance/analyze.h"
 
+#include "catalog/statistics_descriptor.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/bulk/table_job.h"
@@ -37,6 +39,14 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     RowSample sample(table, context.catalog(), context.eval(), job);
     std::optional<ScopedRoleSwitch> owner;
     std::optional<SampledExpressions> expressions;
+    if (job) {
+        NamedRowExpressions evaluated;
+        for (const auto& [oid, object] : context.catalog().objects<StatisticsDescriptor>())
+            if (object->table == table->oid)
+                for (const StoredTree& tree : object->expressions)
+                    evaluated.emplace(object->name, tree);
+        TRY(expose_rows(table, evaluated, context));
+    }
     if (job && has_statistics_expressions(table->oid, context.catalog())) {
         owner.emplace(table->owner, context);
         TRY(expressions.emplace(context).bind(*table));

@@ -2,6 +2,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
@@ -327,6 +328,31 @@ bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) 
                         }));
 }
 
+/// Must be called before `domain` gets a constraint that tests the values of its columns, now if `scans` or else when
+/// they are written.
+Status expose_to_domain(const TypeDescriptor& domain, bool scans, StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    const Oid role = context.current_role();
+    const auto can_keep = [&](const DomainCheck& check) {
+        return can_keep_values(*check.condition, catalog);
+    };
+    std::vector<Disclosure> tested;
+    for (const auto& [oid, table] : catalog.relations()) {
+        std::set<std::int16_t> columns;
+        for (const ColumnDescriptor& column : table->columns)
+            if (!column.dropped && table->has_rows() &&
+                has_values_of(domain.oid, column.type.oid, true, catalog))
+                columns.insert(column.number);
+        if (columns.empty()) continue;
+        tested.push_back({ValueExit::kDomainCheck, table, std::move(columns)});
+        TRY(apply_masks(tested.back(), {&role, 1}, authority_of(context)));
+        if (scans) context.note_scanned(table);
+    }
+    // Without a function that keeps them, the values can only leave in an error or a notice.
+    return std::ranges::any_of(domain.checks, can_keep) ? context.report_disclosures(tested)
+                                                        : Status();
+}
+
 /// Checks the stored values for NULLs, or else against the validated constraints.
 Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementContext& context) {
     const auto value = std::make_shared<RelationDescriptor>(domain_row(domain));
@@ -436,6 +462,9 @@ Result<std::string> execute_alter_type(const ast::AlterTypeStatement& statement,
     auto validated = [](const TypeDescriptor& type) {
         return std::ranges::count(type.checks, true, &DomainCheck::validated);
     };
+    const bool scans = (after.not_null && !before.not_null) || validated(after) > validated(before);
+    if (scans || after.checks.size() > before.checks.size())
+        TRY(expose_to_domain(after, scans, context));
     if (after.not_null && !before.not_null) TRY(check_stored_values(after, true, context));
     if (validated(after) > validated(before)) TRY(check_stored_values(after, false, context));
     TRY(context.save(after));

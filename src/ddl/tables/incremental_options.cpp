@@ -16,7 +16,7 @@ Status check_incremental_view(RelationDescriptor& view, StatementContext& contex
     const ScopedRoleSwitch owner(view.owner, context);
     BindEnvironment environment = context.bind_environment();
     BoundStatement bound = TRY(bind_stored_statement(*view.query, environment));
-    TRY(check_unmasked_sources(bound, context));
+    TRY(check_incremental_sources(bound, context));
     if (TRY(analyze_incremental_query(bound)).uses_time_zone &&
         view.option(kViewTimeZoneOption).empty())
         view.options.push_back(

@@ -1,5 +1,8 @@
 #include "ddl/tables/ledger_tables.h"
 
+#include <fmt/ranges.h>
+
+#include "catalog/column_masks.h"
 #include "catalog/inheritance.h"
 #include "catalog/predefined_roles.h"
 #include "ddl/access/authorize.h"
@@ -102,7 +105,7 @@ class LedgerDefinitions {
         if (exists)
             table = std::make_shared<const RelationDescriptor>(TRY(decode_relation(after.view())));
         TRY(check_ledger_change(*old, table.get(), context_.catalog()));
-        if (!table) return record(LedgerKind::kDrop, *old);
+        if (!table) return record(LedgerKind::kDrop, *old, TRY(dropped_masks(*old, nullptr)));
         for (const Oid oid : table->parents)
             if (const RelationPtr parent = context_.catalog().relation(oid);
                 parent && ledger_table_id(*parent) && std::ranges::count(old->parents, oid) == 0)
@@ -111,8 +114,37 @@ class LedgerDefinitions {
             return {};  // see record_ledger_truncate()
         TRY(save_ledger_placement(*table, old->placement, context_));
         TRY(save_ledger_retention(*table, old.get(), context_));
-        TRY(record(LedgerKind::kDefine, *table));
+        TRY(record(LedgerKind::kDefine, *table, TRY(dropped_masks(*old, table.get()))));
         return record_rewritten_rows(old, statement_.first_command, table, context_);
+    }
+
+    /// Lists the columns that `old` or one of its ancestors masked, and that `table`, which may be null, no longer has.
+    /// The statement can have dropped the ancestors too.
+    Result<std::string> dropped_masks(const RelationDescriptor& old,
+                                      const RelationDescriptor* table) {
+        const LatestRowsSnapshot newest(context_);
+        std::set<std::string> names;
+        std::set<Oid> seen;
+        for (std::vector<Oid> open{old.oid}; !open.empty();) {
+            const Oid oid = open.back();
+            open.pop_back();
+            RowBuffer stored;
+            if (!seen.insert(oid).second ||
+                !TRY(context_.transaction().get(
+                    {newest.snapshot().timestamp, statement_.first_command},
+                    context_.store().descriptor_key(ObjectClass::kRelation, oid), stored)))
+                continue;
+            const RelationDescriptor holder = TRY(decode_relation(stored.view()));
+            open.insert(open.end(), holder.parents.begin(), holder.parents.end());
+            for (const PolicyDescriptor& policy : holder.policies) {
+                if (policy.command != kMaskCommand) continue;
+                const ColumnDescriptor* column =
+                    old.find_column(holder.column(column_of_mask(*policy.visible)).name);
+                if (column && (!table || table->column(column->number).dropped))
+                    names.insert(quoted_name(column->name));
+            }
+        }
+        return fmt::to_string(fmt::join(names, ", "));
     }
 
     /// Earlier versions in `table` or its descendants would appear in the past of `parent`. A ledger table without any
@@ -194,7 +226,8 @@ class LedgerDefinitions {
         return {};
     }
 
-    Status record(LedgerKind kind, const RelationDescriptor& table) {
+    Status record(LedgerKind kind, const RelationDescriptor& table,
+                  std::string_view dropped_masks = {}) {
         const SchemaDescriptor* schema = context_.catalog().schema(table.schema);
         std::string columns, fields;
         for (const ColumnDescriptor& column : table.columns)
@@ -211,6 +244,8 @@ class LedgerDefinitions {
                                 ? "CREATE TABLE AS"
                                 : statement_.text,
                             fields);
+        if (!dropped_masks.empty())
+            append_ledger_field(kLedgerDroppedMasksField, dropped_masks, fields);
         return record_in_ledger(kind, ledger_table_id(table), fields,
                                 *context_.make_exec_context());
     }

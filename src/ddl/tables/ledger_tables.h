@@ -8,6 +8,9 @@
 
 namespace aerolith {
 
+/// The field of an entry of kind kDefine or kDrop that names the masked columns which the statement has dropped.
+inline constexpr std::int16_t kLedgerDroppedMasksField = 5;
+
 /// Returns whether the ledger has a committed row version of one of the tables with these ledger IDs.
 using LedgerVersionProbe = std::function<Result<bool>(const std::set<std::uint64_t>&)>;
 

@@ -43,7 +43,11 @@ Result<BoundStatement> prepare_view_query(const RelationDescriptor& view,
         BindEnvironment environment = context.bind_environment();
         return bind_stored_statement(*view.query, environment);
     };
-    return prepare_query(bind, context);
+    BoundStatement query = TRY(prepare_query(bind, context));
+    // The query runs as the view's owner, but the caller receives its errors.
+    if (context.session_role() != view.owner)
+        for (const TableUse& use : query.tables) context.note_scanned(use.table);
+    return query;
 }
 
 /// Runs `query` into storage that is dropped at commit, and returns a query that reads the result.

@@ -5,6 +5,7 @@
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/value_bytes.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/sharding/key_value.h"
 #include "ddl/tables/parents.h"
@@ -242,6 +243,9 @@ class BoundReader {
 Result<RelationPtr> find_row_by_constraint(const RelationDescriptor& table,
                                            RelationDescriptor partition, bool is_within,
                                            StatementContext& context) {
+    if (const RelationPtr scanned = context.catalog().relation(table.oid))
+        TRY(expose_rows(scanned, partition_row_expressions(partition, *scanned, context.catalog()),
+                        context));
     EmbeddedExpressions embedded;
     const std::string sql = fmt::format(
         "SELECT tableoid FROM {} t WHERE {}{} LIMIT 1",

@@ -1,6 +1,6 @@
 #include "parser/ast/trigger.h"
 
-#include "catalog/column_masks.h"
+#include "catalog/exits.h"
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
@@ -166,8 +166,10 @@ Result<std::string> execute_create_trigger(const ast::CreateTriggerStatement& st
     if (table->partition_key && statement.each_row)
         for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
             TRY(require_privilege(*partition, privilege::kTrigger, context));
-    TRY(require_no_masks("create a trigger on", *table, context.current_role(),
-                         authority_of(context)));
+    // The statements that fire the trigger record the disclosure.
+    Disclosure rows{ValueExit::kFunction, table};
+    const Oid creator = context.current_role();
+    TRY(apply_masks(rows, {&creator, 1}, authority_of(context), "create a trigger on"));
     TriggerDescriptor trigger;
     trigger.name = statement.name;
     trigger.function = TRY(trigger_function(statement.function, context));

@@ -197,7 +197,7 @@ Error RowChecks::with_row_of(const RelationDescriptor& table, Error error, const
     };
     if (!context_.eval.may_show(table.oid, {})) return error;
     const Chunk labeled = with_virtual_labels(rows, table);
-    if (std::ranges::all_of(live, shows))
+    if (context_.eval.may_show(table.oid, live))
         return std::move(error).detail(fmt::format(
             "Failing row contains {}.", failing_row(labeled, row, context_.eval.format())));
     Chunk shown;

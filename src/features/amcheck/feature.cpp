@@ -4,6 +4,7 @@
 
 #include "catalog/system_columns.h"
 #include "catalog/toast_tables.h"
+#include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/altered_rows.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -90,6 +91,7 @@ Result<Value> bt_index_check(SessionContext& session, const std::vector<Value>& 
         TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kAccessShare));
         table = TRY(session.catalog_state().newest_relation(table->oid));
     }
+    if (table) TRY(disclose({ValueExit::kVerification, table}, session));
     if (table && ToastRelation{table, true}.oid() == oid) {
         // Decoding the rows looks up every chunk that they refer to.
         TRY(scan_rows(table, session,
@@ -108,9 +110,11 @@ Result<Value> bt_index_check(SessionContext& session, const std::vector<Value>& 
 Result<RelationPtr> table_to_check(Oid oid, SessionContext& session) {
     TRY(session.transaction().lock_relation(oid, RelationLockMode::kAccessShare));
     RelationPtr table = TRY(session.catalog_state().newest_relation(oid));
-    if (table && table->storage != 0) return table;
-    return error(SqlState::kWrongObjectType, "\"{}\" does not store rows",
-                 session.eval().relation_name(oid));
+    if (!table || table->storage == 0)
+        return error(SqlState::kWrongObjectType, "\"{}\" does not store rows",
+                     session.eval().relation_name(oid));
+    TRY(disclose({ValueExit::kVerification, table}, session));
+    return table;
 }
 
 /// Finds the rows of a table that lack a large value, or violate a NOT NULL or CHECK constraint.

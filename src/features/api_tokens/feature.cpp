@@ -11,9 +11,10 @@ namespace aerolith {
 namespace {
 
 /// Returns the role if the caller may change its password.
-Result<RoleDescriptor> role_for_token_change(StatementContext& session, std::string_view name,
+Result<RoleDescriptor> role_for_token_change(SessionContext& session, std::string_view name,
                                              std::string_view function) {
     TRY(require_writable(fmt::format("aerolith.{}()", function), session));
+    TRY(session.roles().check_not_shared(fmt::format("call aerolith.{}()", function)));
     const RoleDescriptor* role = session.catalog().find_role(name);
     if (!role) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
     TRY(check_may_alter(*role, {}, session));
@@ -34,7 +35,7 @@ Status check_api_token_name(std::string_view name) {
         .hint("Use 1 to 63 printable ASCII characters without spaces.");
 }
 
-Result<Value> create_api_token(StatementContext& session, SessionFeatures& features,
+Result<Value> create_api_token(SessionContext& session, SessionFeatures& features,
                                const std::vector<Value>& arguments) {
     constexpr std::size_t kMaxTokensPerRole = 100;
     RoleDescriptor role = TRY(
@@ -58,7 +59,7 @@ Result<Value> create_api_token(StatementContext& session, SessionFeatures& featu
     return Value::text(secret);
 }
 
-Result<Value> revoke_api_token(StatementContext& session, SessionFeatures& features,
+Result<Value> revoke_api_token(SessionContext& session, SessionFeatures& features,
                                const std::vector<Value>& arguments) {
     RoleDescriptor role = TRY(
         role_for_token_change(session, arguments[0].as<std::string_view>(), "revoke_api_token"));

@@ -21,15 +21,18 @@ struct AuditedUse {
     std::vector<std::string_view> columns = {};  ///< empty for the rows as a whole
 };
 
-/// Evaluates the grants to the role in pgaudit.role. Those to PUBLIC do not count.
+/// Evaluates the grants to the role in pgaudit.role. Those to PUBLIC do not count. If the role does not exist, every
+/// access is covered, so that its loss cannot end auditing.
 class AuditGrants {
   public:
     AuditGrants(const AuditSettings& settings, const Catalog& catalog)
-        : catalog_(catalog), role_(catalog.find_role(settings.role)) {}
+        : catalog_(catalog),
+          role_(catalog.find_role(settings.role)),
+          is_missing_(!role_ && !settings.role.empty()) {}
 
     bool exist() const { return role_ != nullptr; }
     bool cover(const RelationDescriptor& relation, const AuditedUse& use) const {
-        if (relation.acl && grant(*relation.acl, use)) return true;
+        if (is_missing_ || (relation.acl && grant(*relation.acl, use))) return true;
         for (const SystemColumnAcl& column : relation.system_column_acls)
             if (use.numbers.contains(column.number) && grant(column.acl, use)) return true;
         return std::ranges::any_of(relation.columns, [&](const ColumnDescriptor& column) {
@@ -59,26 +62,43 @@ class AuditGrants {
 
     const Catalog& catalog_;
     const RoleDescriptor* role_;
+    const bool is_missing_;
 };
 
 /// `relation` is null for a system table.
+AuditedUse audited_use(std::string_view command, Privileges privileges,
+                       std::set<std::int16_t> columns, const RelationDescriptor* relation) {
+    AuditedUse use{command, privileges, std::move(columns)};
+    for (const std::int16_t number : use.numbers)
+        if (relation && number > 0 && number < relation->next_column)
+            use.columns.push_back(relation->column(number).name);
+    return use;
+}
+
+/// Returns the read of `columns`, and of the columns from which they are derived. Without any, it reads the whole rows.
+AuditedUse audited_read(ValueExit exit, const std::set<std::int16_t>& columns,
+                        const RelationDescriptor* relation, const Catalog& catalog) {
+    return audited_use(exit_command(exit), privilege::kSelect,
+                       relation ? with_source_columns(*relation, columns, catalog) : columns,
+                       relation);
+}
+
 std::vector<AuditedUse> audited_uses(const RelationAccess& access,
-                                     const RelationDescriptor* relation) {
+                                     const RelationDescriptor* relation, const Catalog& catalog) {
     std::vector<AuditedUse> uses;
     const auto add = [&](std::string_view command, Privileges privileges,
                          const std::set<std::int16_t>& columns) {
-        uses.push_back({command, privileges, columns});
-        for (const std::int16_t number : columns)
-            if (relation && number > 0 && number < relation->next_column)
-                uses.back().columns.push_back(relation->column(number).name);
+        uses.push_back(audited_use(command, privileges, columns, relation));
     };
     if (access.needed & privilege::kInsert) add("INSERT", privilege::kInsert, access.inserted);
     if (!access.updated.empty()) add("UPDATE", privilege::kUpdate, access.updated);
     if (access.needed & privilege::kDelete) add("DELETE", privilege::kDelete, {});
     if (access.needed & privilege::kTruncate)
         add("TRUNCATE", privilege::kTruncate | privilege::kDelete, {});
-    if (uses.empty() || (access.needed & privilege::kSelect) || !access.selected.empty())
-        add("SELECT", privilege::kSelect, access.selected);
+    const bool only_discloses = access.needed == 0 && !access.disclosed.empty();
+    if ((uses.empty() && !only_discloses) || (access.needed & privilege::kSelect) ||
+        !access.selected.empty())
+        uses.push_back(audited_read(ValueExit::kQuery, access.selected, relation, catalog));
     return uses;
 }
 
@@ -111,6 +131,54 @@ AuditRecord audit_record_of(Oid oid, const RelationDescriptor* relation, const A
     return record;
 }
 
+/// Collects the records that the settings and the grants to the audit role ask for.
+class AccessRecords {
+  public:
+    AccessRecords(const AuditSettings& settings, const Catalog& catalog)
+        : settings_(settings), catalog_(catalog), grants_(settings, catalog) {}
+
+    /// `relation` is null for a system table.
+    void add(Oid oid, const RelationDescriptor* relation, const AuditedUse& use) {
+        if (settings_.classes.has(audit_class_of(use)) ||
+            (relation && grants_.cover_with_ancestors(*relation, use)))
+            records.push_back(audit_record_of(oid, relation, use, catalog_));
+        if (!relation || !grants_.exist()) return;
+        for (const RelationPtr& child : descendants_of(oid, catalog_))
+            if (grants_.cover(*child, use))
+                records.push_back(audit_record_of(child->oid, child.get(), use, catalog_));
+    }
+    /// Adds the disclosures of `access`, unless a READ record of the statement already accounts for their columns.
+    void add_disclosed(const RelationAccess& access, const RelationDescriptor& relation) {
+        for (const auto& [exit, columns] : access.disclosed) {
+            const auto is_read = [&](const AuditRecord& record) {
+                return record.kind == AuditClass::kRead && record.object == relation.oid;
+            };
+            std::set<std::int16_t> others = columns;
+            if (std::ranges::any_of(records, is_read))
+                std::erase_if(others, [&](std::int16_t column) {
+                    return access.selected.contains(column) || !is_singled_out(relation, column);
+                });
+            if (!others.empty())
+                add(relation.oid, &relation, audited_read(exit, others, &relation, catalog_));
+        }
+    }
+
+    std::vector<AuditRecord> records;
+
+  private:
+    /// Returns whether a grant covers the column, but not the whole table.
+    bool is_singled_out(const RelationDescriptor& relation, std::int16_t column) const {
+        const AuditedUse no_column{{}, privilege::kSelect, {}, {std::string_view()}};
+        return grants_.cover_with_ancestors(
+                   relation, audited_use({}, privilege::kSelect, {column}, &relation)) &&
+               !grants_.cover_with_ancestors(relation, no_column);
+    }
+
+    const AuditSettings& settings_;
+    const Catalog& catalog_;
+    const AuditGrants grants_;
+};
+
 /// Returns the writes of a generated statement that needs no privileges, such as one of a subscription.
 std::vector<RelationAccess> unchecked_writes(const Prepared& prepared) {
     std::vector<RelationAccess> accesses;
@@ -142,23 +210,18 @@ Status audit_relations(std::span<const RelationAccess> accesses, CatalogView& se
                        SessionAudit& audit, std::string_view nested) {
     const AuditSettings& settings = *TRY(audit.settings());
     const Catalog& catalog = session.catalog();
-    const AuditGrants grants(settings, catalog);
-    std::vector<AuditRecord> records;
+    AccessRecords found(settings, catalog);
     for (const RelationAccess& access : accesses) {
         const RelationPtr relation = catalog.relation(access.relation);
         if (!relation && !settings.logs_catalog) continue;
-        for (const AuditedUse& use : audited_uses(access, relation.get())) {
-            if (settings.classes.has(audit_class_of(use)) ||
-                (relation && grants.cover_with_ancestors(*relation, use)))
-                records.push_back(audit_record_of(access.relation, relation.get(), use, catalog));
-            if (!relation || !grants.exist()) continue;
-            for (const RelationPtr& child : descendants_of(relation->oid, catalog))
-                if (grants.cover(*child, use))
-                    records.push_back(audit_record_of(child->oid, child.get(), use, catalog));
-        }
+        for (const AuditedUse& use : audited_uses(access, relation.get(), catalog))
+            found.add(access.relation, relation.get(), use);
     }
-    for (AuditRecord& record : records) record.nested_statement = nested;
-    return audit.write(std::move(records));
+    for (const RelationAccess& access : accesses)
+        if (const RelationPtr relation = catalog.relation(access.relation))
+            found.add_disclosed(access, *relation);
+    for (AuditRecord& record : found.records) record.nested_statement = nested;
+    return audit.write(std::move(found.records));
 }
 
 Status audit_query(const Prepared& prepared, SessionContext& session, SessionAudit& audit) {
@@ -185,21 +248,24 @@ void audit_denied_access(const Error& denial, std::span<const RelationAccess> ac
     });
     if (denied == accesses.end()) return audit.write_denial(denial);
     const RelationPtr relation = session.catalog().relation(denied->relation);
+    const std::vector<AuditedUse> uses = audited_uses(*denied, relation.get(), session.catalog());
+    if (uses.empty()) return audit.write_denial(denial);
     audit.write_denial(
-        denial, audit_record_of(denied->relation, relation.get(),
-                                audited_uses(*denied, relation.get()).front(), session.catalog()));
+        denial, audit_record_of(denied->relation, relation.get(), uses.front(), session.catalog()));
 }
 
-Status audit_decoding(const RelationDescriptor& table, SessionAudit& audit) {
+Status audit_disclosures(std::span<const Disclosure> disclosures, SessionAudit& audit) {
     const AuditSettings& settings = *TRY(audit.settings());
     const CatalogPtr catalog = TRY(audit.catalog());
-    const RelationPtr current = catalog->relation(table.oid);
-    const RelationDescriptor& relation = current ? *current : table;
-    const AuditedUse use{"DECODE", privilege::kSelect};
-    if (!settings.classes.has(AuditClass::kRead) &&
-        !AuditGrants(settings, *catalog).cover_with_ancestors(relation, use))
-        return {};
-    return audit.write({audit_record_of(table.oid, &relation, use, *catalog)});
+    AccessRecords found(settings, *catalog);
+    for (const auto& [exit, table, columns] : disclosures) {
+        if (!table) return audit_bulk_access(AuditClass::kRead, exit_command(exit), audit);
+        if (columns && columns->empty()) continue;
+        found.add(
+            table->oid, table.get(),
+            audited_read(exit, columns.value_or(std::set<std::int16_t>()), table.get(), *catalog));
+    }
+    return audit.write(std::move(found.records));
 }
 
 Status audit_call(Oid oid, CatalogView& session, SessionAudit& audit) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/exits.h"
 #include "features/audit/session_audit.h"
 #include "portal/portal.h"
 
@@ -17,8 +18,8 @@ Status audit_relations(std::span<const RelationAccess> accesses, CatalogView& se
 /// Records a denial, with the first relation on which a privilege is missing.
 void audit_denied_access(const Error& denial, std::span<const RelationAccess> accesses,
                          CatalogView& session, SessionAudit& audit);
-/// Records that a replication slot is about to decode a change of `table`.
-Status audit_decoding(const RelationDescriptor& table, SessionAudit& audit);
+/// Records values that are about to leave outside a query plan. A disclosure without a table stands for all the others.
+Status audit_disclosures(std::span<const Disclosure> disclosures, SessionAudit& audit);
 /// Records a call of a user-defined routine.
 Status audit_call(Oid routine, CatalogView& session, SessionAudit& audit);
 /// Records a command that can access any table without a query plan, if the session is audited at all.

@@ -10,6 +10,7 @@
 #include "parser/hide_constants.h"
 #include "session/backend/utility.h"
 #include "session/routines/routine_calls.h"
+#include "session/settings/setting_files.h"
 #include "session/state/session_transaction.h"
 #include "session/statements/session_statements.h"
 
@@ -24,13 +25,29 @@ const ast::SetStatement* stored_setting_clause(const ast::Statement& statement) 
     return database ? database->set : nullptr;
 }
 
-bool has_stored_audit_settings(const Catalog& catalog) {
+/// Returns whether a "name=value" that is stored for any database or role satisfies `matches`.
+bool has_stored_setting(const Catalog& catalog,
+                        const std::function<bool(std::string_view)>& matches) {
     for (const auto& [oid, database] : catalog.databases())
-        if (std::ranges::any_of(database->settings, is_audit_setting)) return true;
+        if (std::ranges::any_of(database->settings, matches)) return true;
     for (const auto& [oid, role] : catalog.roles())
         for (const auto& [in, settings] : role->settings)
-            if (std::ranges::any_of(settings, is_audit_setting)) return true;
+            if (std::ranges::any_of(settings, matches)) return true;
     return false;
+}
+
+Status check_not_audit_role(std::string_view name, std::string_view action,
+                            SessionContext& session) {
+    const std::string stored = fmt::format("pgaudit.role={}", name);
+    if (name.empty() || (session.settings().value("pgaudit.role") != name &&
+                         session.parts().setting_files->value("pgaudit.role") != name &&
+                         !has_stored_setting(session.catalog(), [&](std::string_view each) {
+                             return each == stored;
+                         })))
+        return {};
+    return error(SqlState::kObjectInUse, "cannot {} role \"{}\" because it is the audit role",
+                 action, name)
+        .hint("A superuser must first change every value of pgaudit.role that names it.");
 }
 
 /// Any other string can be a secret.
@@ -165,9 +182,20 @@ class AuditedObjects {
 bool configures_audit(const ast::Statement& statement, CatalogView& session) {
     const ast::SetStatement* stored = stored_setting_clause(statement);
     if (stored && stored->set_kind == ast::SetKind::kResetAll)
-        return has_stored_audit_settings(session.catalog());
+        return has_stored_setting(session.catalog(), is_audit_setting);
     const SettingSpec* spec = stored ? find_setting(stored->name) : nullptr;
     return spec && is_audit_setting(spec->name);
+}
+
+Status check_keeps_audit_role(const ast::Statement& statement, SessionContext& session) {
+    if (const auto* rename = statement.try_as<ast::RenameStatement>();
+        rename && rename->object_type == ast::ObjectType::kRole)
+        return check_not_audit_role(rename->object.name.base(), "rename", session);
+    if (const auto* drop = statement.try_as<ast::DropRoleStatement>();
+        drop && !session.roles().is_superuser())
+        for (const ast::RoleSpec& role : drop->roles)
+            TRY(check_not_audit_role(role.name, "drop", session));
+    return {};
 }
 
 Result<std::string> with_audit(const ast::Statement& statement, std::string_view text,
@@ -201,7 +229,8 @@ Result<std::string> with_audit(const ast::Statement& statement, std::string_view
 
 Status audit_role_change(std::string_view command, const RoleDescriptor& role,
                          std::string_view detail, SessionAudit& audit) {
-    if (!TRY(audit.settings())->classes.has(AuditClass::kRole)) return {};
+    const AuditSettings& settings = *TRY(audit.settings());
+    if (!settings.classes.has(AuditClass::kRole) && settings.role.empty()) return {};
     const std::uint64_t change = audit.new_change();
     TRY(audit.write({{.kind = AuditClass::kRole,
                       .command = std::string(command),

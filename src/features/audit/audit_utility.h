@@ -27,5 +27,8 @@ Status audit_role_change(std::string_view command, const RoleDescriptor& role,
 
 /// Records that a statement or set_config() is about to change a setting of the session.
 Status audit_setting(const SettingSpec& spec, const std::string& value, SessionAudit& audit);
+/// Fails with 55006 if `statement` renames a role that pgaudit.role names, which would end object auditing. Only a
+/// superuser may drop such a role.
+Status check_keeps_audit_role(const ast::Statement& statement, SessionContext& session);
 
 }  // namespace aerolith

@@ -85,13 +85,11 @@ class AuditHooks final : public SessionHooks {
         return {};
     }
     Status before_bulk_access(BulkAccess kind, std::string_view command) override {
-        return audit_bulk_access(kind == BulkAccess::kRead    ? AuditClass::kRead
-                                 : kind == BulkAccess::kWrite ? AuditClass::kWrite
-                                                              : AuditClass::kMisc,
-                                 command, audit);
+        return audit_bulk_access(
+            kind == BulkAccess::kWrite ? AuditClass::kWrite : AuditClass::kMisc, command, audit);
     }
-    Status before_decoding(const RelationDescriptor& table) override {
-        return audit.is_on() ? audit_decoding(table, audit) : Status();
+    Status before_disclosures(std::span<const Disclosure> disclosures) override {
+        return audit.is_on() ? audit_disclosures(disclosures, audit) : Status();
     }
     Status before_call(Oid routine) override {
         return audit.is_on() ? audit_call(routine, session_, audit) : Status();
@@ -103,6 +101,14 @@ class AuditHooks final : public SessionHooks {
             is_audited ? with_audit(statement, text, session_, transaction_, audit, next) : next();
         // Records a change of the audit settings, even if no statement follows.
         if (tag.ok() && statement.kind == ast::StatementKind::kSet) TRY(audit.settings());
+        return tag;
+    }
+    Result<std::string> around_ddl(const ast::Statement& statement, std::string_view,
+                                   const Next& next) override {
+        // The statement's own errors, such as a missing privilege, come first.
+        Status kept = check_keeps_audit_role(statement, session_);
+        std::string tag = TRY(next());
+        TRY(std::move(kept));
         return tag;
     }
     Status before_role_change(std::string_view command, const RoleDescriptor& role,

@@ -1,7 +1,6 @@
 #include "features/audit/session_audit.h"
 
 #include "catalog/global_settings.h"
-#include "common/clip_text.h"
 #include "common/fast_paths.h"
 #include "executor/rows/ledger_capture.h"
 #include "features/audit/audit_notices.h"
@@ -125,8 +124,14 @@ Result<CatalogPtr> SessionAudit::catalog() {
 }
 
 void SessionAudit::begin_statement(std::string_view text) {
-    statement_ = clip_text(text, kMaxScannedStatementBytes);
-    has_constants_ = true;
+    // A short text is cheaper to copy than to scan, and most statements have no record.
+    constexpr std::size_t kMaxCopiedBytes = 64u << 10;
+    has_seen_escapes_ |= !session_.settings().boolean("standard_conforming_strings");
+    has_constants_ = text.size() <= kMaxCopiedBytes;
+    if (has_constants_)
+        statement_ = text;
+    else
+        statement_ = hide_constants(text, has_seen_escapes_);
     last_denial_.clear();
     written_.clear();
 }
@@ -142,11 +147,12 @@ Status SessionAudit::describe(AuditRecord& record) {
     record.client = process.options.client_address;
     record.application = session_.settings().value("application_name");
     record.process_id = process.id;
-    if (has_constants_) statement_ = hide_constants(statement_);
+    has_seen_escapes_ |= !session_.settings().boolean("standard_conforming_strings");
+    if (has_constants_) statement_ = hide_constants(statement_, has_seen_escapes_);
     has_constants_ = false;
     record.statement = settings_.logs_statement ? statement_ : "";
     record.nested_statement =
-        settings_.logs_statement ? hide_constants(record.nested_statement) : "";
+        settings_.logs_statement ? hide_constants(record.nested_statement, has_seen_escapes_) : "";
     return {};
 }
 

@@ -82,7 +82,8 @@ class SessionAudit {
     AuditSettings settings_;
     std::map<std::string_view, std::string> values_;  // from which `settings_` was made
     std::string statement_;
-    bool has_constants_ = false;  // whether `statement_` is still the client's text
+    bool has_constants_ = false;     // whether `statement_` is still the client's text
+    bool has_seen_escapes_ = false;  // whether standard_conforming_strings has ever been off
     std::string last_denial_;
     std::map<Digest, Written> written_;
     std::vector<Change> changes_;

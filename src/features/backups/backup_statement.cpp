@@ -4,6 +4,7 @@
 #include "backup/incomplete_rows.h"
 #include "backup/point_catalog.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/disclose.h"
 #include "ddl/names.h"
 #include "ddl/sharding/storage_id.h"
 #include "ddl/tables/storage_clauses.h"
@@ -375,6 +376,7 @@ Result<std::string> execute_backup(const ast::Statement& syntax, SessionContext&
                                    Client& client) {
     const auto& statement = syntax.as<ast::BackupStatement>();
     TRY(check_may_run(statement, session));
+    TRY(disclose({ValueExit::kCopy}, session));
     const Summaries summaries = TRY(carry_out(statement, session, transaction, utilities));
     const std::vector<ResultField> fields = backup_fields(syntax);
     session.eval().return_home();

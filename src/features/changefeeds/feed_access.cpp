@@ -32,9 +32,11 @@ Status check_feed_access(const FeedDefinition& feed, StatementContext& session) 
         access.selected.insert(entry.key.begin(), entry.key.end());
         // Pending changes can have columns that were dropped since, so column privileges do not suffice for all columns.
         const RelationPtr table = session.catalog().relation(entry.rows.table);
-        if (table && entry.rows.columns.empty() &&
-            !(authority_of(session).on(session.current_role(), *table) & privilege::kSelect))
+        if (!table || !entry.rows.columns.empty()) continue;
+        if (!(authority_of(session).on(session.current_role(), *table) & privilege::kSelect))
             return permission_denied(*table);
+        for (const ColumnDescriptor& column : table->columns)
+            if (!column.dropped) access.selected.insert(column.number);
     }
     TRY(check_privileges(accesses, {}, session));
     return session.report_access(accesses,

@@ -1,3 +1,4 @@
+#include "ddl/access/disclose.h"
 #include "executor/rows/table_format.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
@@ -108,12 +109,12 @@ Result<Value> last_commit(SessionTransaction& transaction) {
 /// An entry holds whole rows, also those that triggers wrote, so only a superuser gets its data. The
 /// others get its hash, which is all that verification needs.
 Result<Value> receipt(SessionContext& session, SessionTransaction& transaction,
-                      SessionFeatures& features, const std::vector<Value>& arguments) {
+                      const std::vector<Value>& arguments) {
     ClusterNode* cluster = session.storage().cluster();
     std::uint64_t index = transaction.last_log_index();
     if (!arguments.empty()) {
         cluster = TRY(cluster_for(session));
-        TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "RECEIPT"));
+        TRY(disclose({ValueExit::kReceipt}, session));
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     }
     if (!cluster || index == 0) return Value::null({type_oid::kJson});
@@ -162,8 +163,7 @@ Result<std::string> row_key(CatalogView& session, const RelationPtr& table,
 }
 
 /// The proof needs the transaction's whole entry, so EXECUTE alone is not enough.
-Result<Value> row_receipt(SessionContext& session, SessionFeatures& features,
-                          const std::vector<Value>& arguments) {
+Result<Value> row_receipt(SessionContext& session, const std::vector<Value>& arguments) {
     if (!session.roles().is_superuser())
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser to get the receipt of a row");
@@ -176,7 +176,7 @@ Result<Value> row_receipt(SessionContext& session, SessionFeatures& features,
     const std::string key = TRY(row_key(session, table, std::span(arguments).subspan(1)));
     const SchemaDescriptor* schema = session.catalog().schema(table->schema);
     const std::string name = (schema ? schema->name + "." : "") + table->name;
-    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "RECEIPT"));
+    TRY(disclose({ValueExit::kReceipt}, session));
     const Receipt receipt = TRY(cluster->row_receipt(key, name, session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }

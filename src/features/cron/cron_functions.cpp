@@ -53,6 +53,8 @@ Status check_cron_schedule(const Value& schedule) {
 Status check_cron_login(const Value& user, const Value& database, std::string_view action,
                         SessionContext& session) {
     TRY(require_existing_role(session));
+    // The session of a job could set any claims.
+    TRY(session.roles().check_not_shared("schedule a job"));
     const RoleDescriptor* role = session.catalog().role(session.current_role());
     if (!user.is_null()) {
         if (!role->superuser)

@@ -1,5 +1,6 @@
 #include "session/feature.h"
 #include "backup/cluster_contents.h"
+#include "ddl/access/disclose.h"
 #include "ddl/objects/database.h"
 #include "features/support/databases/copy_database.h"
 #include "features/support/databases/database_source.h"
@@ -93,6 +94,28 @@ class TemplateSource final : public DatabaseSource {
     Snapshot snapshot_;  // pinned until the session's transaction ends
 };
 
+/// Makes the copy as audited as its source, although PostgreSQL copies no settings. Fails with 42501 if the source has
+/// audit settings for single roles, unless a superuser copies it.
+Status keep_audit_settings(const DatabaseDescriptor& source, DatabaseDescriptor& copy,
+                           SessionContext& session) {
+    const auto is_of_audit = [](std::string_view setting) {
+        return setting.starts_with("pgaudit.");
+    };
+    std::ranges::copy_if(source.settings, std::back_inserter(copy.settings), is_of_audit);
+    if (session.roles().is_superuser()) return {};
+    for (const auto& [oid, role] : session.catalog().roles())
+        for (const auto& [database, settings] : role->settings)
+            if (database == source.oid && std::ranges::any_of(settings, is_of_audit))
+                return error(SqlState::kInsufficientPrivilege,
+                             "permission denied to copy database \"{}\"", source.name)
+                    .detail(fmt::format("The copy would lack the audit settings of role \"{}\".",
+                                        role->name))
+                    .hint(
+                        "A superuser can copy the database, or move the settings to it with ALTER "
+                        "DATABASE.");
+    return {};
+}
+
 Result<std::string> execute_create_database(const ast::Statement& syntax, SessionContext& session) {
     const std::string command = "CREATE DATABASE";
     TRY(require_writable(command, session));
@@ -102,6 +125,8 @@ Result<std::string> execute_create_database(const ast::Statement& syntax, Sessio
                      command);
     NewDatabase checked =
         TRY(check_create_database(syntax.as<ast::CreateDatabaseStatement>(), session));
+    TRY(keep_audit_settings(*checked.source, checked.database, session));
+    TRY(disclose({ValueExit::kCopy}, session));
     // Earlier statements of a pipeline, such as DROP DATABASE, may hold locks that the copy needs.
     if (session.transaction().has_writes()) TRY(session.next_transaction());
     // The sessions of background jobs have no client address, and do not prevent a copy.

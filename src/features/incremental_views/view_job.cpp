@@ -297,7 +297,7 @@ class ViewMaintenance {
         TRY(transaction.lock_row(header_key, RowLockMode::kUpdate));
         BoundStatement bound = TRY(bind_and_lock_query(*view));
         TRY(check_access(bound, session_));
-        TRY(check_unmasked_sources(bound, session_));
+        TRY(check_incremental_sources(bound, session_));
         ViewHeader header = TRY(read_view_header(*view, transaction, transaction.snapshot()));
         const Timestamp now = transaction.snapshot().timestamp;
         TRY(update_rows(view, bound, header));

@@ -6,6 +6,7 @@
 #include "ddl/tables/referencing.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/table_writer.h"
+#include "features/ledger/ledger_disclosure.h"
 #include "features/support/ledger_access.h"
 #include "functions/text/collation_key.h"
 #include "planner/bind/stored/key_rules.h"
@@ -275,6 +276,8 @@ Result<Value> erase_dropped_ledger_rows(SessionContext& session, SessionFeatures
         return error(SqlState::kWrongObjectType,
                      "column {} of ledger table \"{}\" has not been dropped", number, live->name)
             .hint("Use aerolith.ledger_erase().");
+    // The number of erased entries would confirm a guess.
+    TRY(check_no_dropped_masks({id}, session));
     TRY(prepare_erasure(session, features));
     if (live) TRY(check_versions_ended(*live, wanted, session));
     return Value::int8(

@@ -1,4 +1,5 @@
 #include "ddl/access/authorize.h"
+#include "features/ledger/ledger_disclosure.h"
 #include "features/ledger/ledger_erasure.h"
 #include "features/ledger/ledger_signing.h"
 #include "features/support/ledger_access.h"
@@ -225,11 +226,9 @@ struct ProofTarget {
     }
 };
 
-Result<Value> ledger_inclusion_call(SessionContext& session, SessionFeatures& features,
-                                    const std::vector<Value>& arguments) {
+Result<Value> ledger_inclusion_call(SessionContext& session, const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     const ProofTarget target = TRY(ProofTarget::of(arguments, session));
-    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "LEDGER PROOF"));
     const auto position = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     if (position >= target.size)
         return error(SqlState::kInvalidParameterValue, "the ledger checkpoint has no entry {}",
@@ -238,7 +237,7 @@ Result<Value> ledger_inclusion_call(SessionContext& session, SessionFeatures& fe
     const std::vector<Digest> hashes =
         TRY(prove_inclusion(position, target.size, ledger.subtrees()));
     const LedgerEntry entry = TRY(ledger.entry(position));
-    TRY(require_unmasked_ledger(session, entry.table));
+    TRY(disclose_ledger(ValueExit::kLedgerProof, {entry.table}, session));
     return target.with_proof("inclusion " + base64_encode(entry.encode()), hashes);
 }
 
@@ -262,10 +261,8 @@ Result<Value> ledger_table_id_call(CatalogView& session, const std::vector<Value
     return id ? Value::int8(id) : Value::null({type_oid::kInt8});
 }
 
-Status list_ledger_entries(std::span<const Value>, SessionContext& session,
-                           SessionFeatures& features, LedgerResult& result) {
-    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "LEDGER ENTRIES"));
-    TRY(require_unmasked_ledger(session));
+Status list_ledger_entries(std::span<const Value>, SessionContext& session, LedgerResult& result) {
+    TRY(disclose_ledger(ValueExit::kLedgerEntries, {}, session));
     return statement_ledger(session).scan({}, [&](const LedgerEntry& entry) -> Status {
         std::vector<Value> row;
         append_entry_columns(entry, row);
@@ -314,10 +311,8 @@ Status write_ledger_export(SessionContext& session, LedgerResult& result, Job& j
     }
 }
 
-Status export_ledger(std::span<const Value>, SessionContext& session, SessionFeatures& features,
-                     LedgerResult& result) {
-    TRY(features.check(&SessionHooks::before_bulk_access, BulkAccess::kRead, "LEDGER EXPORT"));
-    TRY(require_unmasked_ledger(session));
+Status export_ledger(std::span<const Value>, SessionContext& session, LedgerResult& result) {
+    TRY(disclose_ledger(ValueExit::kLedgerExport, {}, session));
     return run_as_job("ledger export", fmt::format("database {}", session.database()),
                       session.cancel_token(),
                       [&](Job& job) { return write_ledger_export(session, result, job); });

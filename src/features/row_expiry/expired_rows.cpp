@@ -1,11 +1,13 @@
 #include "features/row_expiry/expired_rows.h"
 
+#include "ddl/access/disclose.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operator.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/ctid.h"
 #include "executor/rows/table_format.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/masks/row_inputs.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/run/statement_run.h"
@@ -116,7 +118,12 @@ Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, cons
                                            SessionContext& session, StatementRunner& runner) {
     const TablesInUse::Hold scanned(runner.tables_in_use(), leaf->oid);
     ExpiryFilter filter(leaf, session);
-    TRY(filter.bind(*renumbered(table.expiry, table, *leaf)));
+    const StoredTree expiry = renumbered(table.expiry, table, *leaf);
+    const BindEnvironment environment = session.bind_environment();
+    TRY(pass_to_functions(leaf, *expiry, environment));
+    const RowInputs::Columns inputs = RowInputs(*leaf, environment).of(expiry);
+    TRY(disclose({ValueExit::kPolicy, leaf, std::set(inputs.begin(), inputs.end())}, session));
+    TRY(filter.bind(*expiry));
     const std::unique_ptr<ScanCursor> cursor = TRY(session.transaction().scan(
         filter.snapshot(), {start, prefix_end(index_prefix(leaf->storage))}));
     ExpiryCandidates found;

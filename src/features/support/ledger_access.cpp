@@ -1,6 +1,5 @@
 #include "features/support/ledger_access.h"
 
-#include "catalog/column_masks.h"
 #include "catalog/inheritance.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "replication/ledger/ledger_sealer.h"
@@ -57,16 +56,6 @@ Result<std::vector<RelationPtr>> ledger_family(Oid oid, bool only, const Catalog
                      tables[0] ? tables[0]->name : std::to_string(oid));
     if (!only) std::ranges::move(descendants_of(oid, catalog), std::back_inserter(tables));
     return tables;
-}
-
-Status require_unmasked_ledger(CatalogView& session, LedgerTableId only) {
-    const AccessChecker authority(session.catalog(), session.database());
-    if (authority.bypasses_row_security(session.current_role())) return {};
-    for (const auto& [oid, table] : session.catalog().relations())
-        if (const LedgerTableId id = ledger_table_id(*table); id != 0 && (only == 0 || id == only))
-            TRY(require_no_masks("access the ledger entries of", *table, session.current_role(),
-                                 authority));
-    return {};
 }
 
 Status LedgerResult::add(const std::vector<Value>& row, std::size_t bytes) {

@@ -57,7 +57,4 @@ Result<Value> parse_ledger_value(std::string_view text, Type type, const FormatS
 /// Appends the position, operation, transaction ID, role and time of an entry to `row`.
 void append_entry_columns(const LedgerEntry& entry, std::vector<Value>& row);
 
-/// Fails with 42501 if the current role is subject to a mask of the ledger table `only`, or of any if that is 0.
-Status require_unmasked_ledger(CatalogView& session, LedgerTableId only = 0);
-
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "session/feature.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/disclose.h"
 #include "features/support/past_tables/past_tables.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_transaction.h"
@@ -64,6 +65,7 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, SessionContext&
     TRY(require_writable("UNDROP TABLE", session));
     if (!asked.name.database.empty() && asked.name.database != session.database_name())
         return not_supported("UNDROP TABLE in another database", asked.name.location);
+    TRY(disclose({ValueExit::kCopy}, session));
     TRY(session.transaction().begin_statement());
     std::uint64_t generation = 0;
     const CatalogPtr committed = TRY(session.catalog_state().committed(generation));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,6 +21,8 @@ struct ResultField {
     std::string collation = {};  // empty for the type's default collation
 };
 
+enum class ValueExit : std::uint8_t;  // catalog/exits.h
+
 enum class TableAccess : std::uint8_t { kRead, kLockRows, kWrite };
 
 struct TableUse {
@@ -34,6 +37,8 @@ struct RelationAccess {
     Oid role = kInvalidOid;
     Privileges needed = 0;  // privileges needed besides those that the column sets below imply
     std::set<std::int16_t> selected, inserted, updated;  // attnums of the columns read and written
+    /// The columns whose values leave the statement otherwise than as `selected`. They need no privilege.
+    std::map<ValueExit, std::set<std::int16_t>> disclosed = {};
 };
 
 /// A function that a statement calls or a schema that it names. Privileges on it are checked for the current user, even

@@ -89,8 +89,8 @@ struct PhysicalPlan {
     std::optional<Error> constant_error;
     /// True if the plan can update or delete rows. Only then are the lists below filled; see Concealment.
     bool changes_stored_rows = false;
-    std::vector<Oid> maskable_targets;  // the written tables that have a mask or a parent
-    std::vector<Oid> rewriting_roles;   // the owners of the written views, and of tables with rules
+    std::vector<Oid> written_tables;
+    std::vector<Oid> rewriting_roles;  // the owners of the written views, and of tables with rules
 };
 
 }  // namespace aerolith

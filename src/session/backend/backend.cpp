@@ -139,7 +139,7 @@ void Backend::notice(Diagnostic diagnostic) {
     if (!process().client) return;
     log_.report(diagnostic, process().use.text);
     if (!settings().is_sent_to_client(diagnostic.severity)) return;
-    if (concealment_.is_silent()) return;
+    if (!concealment_.admits_notice(diagnostic)) return;
     eval_.return_home();
     process().client->notice(diagnostic);
 }

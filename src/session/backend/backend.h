@@ -87,6 +87,10 @@ class Backend final : public SessionContext {
     Status run_script(std::string_view sql) override { return runner_.run_script(sql); }
     bool claim_table_for_ddl(Oid table) override { return runner_.tables_in_use().take(table); }
     Status report_access(std::span<const RelationAccess> accesses, Status allowed) override;
+    Status report_disclosures(std::span<const Disclosure> disclosures) override {
+        return features_.check(&SessionHooks::before_disclosures, disclosures);
+    }
+    void note_scanned(const RelationPtr& table) override { concealment_.note_scanned(table); }
     Status before_drop_database(const DatabaseDescriptor& database) override;
 
   private:

@@ -5,7 +5,6 @@
 #include "ddl/command_tag.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
-#include "parser/ast/maintenance.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
@@ -40,6 +39,15 @@ bool can_run_user_code(ast::StatementKind kind) {
     using enum ast::StatementKind;
     return kind == kDo || kind == kCall || kind == kExecute || kind == kExplain || kind == kCopy ||
            kind == kDeclareCursor;
+}
+
+/// Returns whether the statement can change a role for all its sessions.
+bool can_change_own_role(ast::StatementKind kind) {
+    using enum ast::StatementKind;
+    constexpr ast::StatementKind kKinds[] = {
+        kAlterRole,     kAlterRoleSet,      kGrantRole,        kOwned,
+        kAlterDatabase, kCreateUserMapping, kAlterUserMapping, kDropUserMapping};
+    return std::ranges::count(kKinds, kind) > 0;
 }
 
 /// The parameters that a client has bound, for the query of CREATE TABLE AS.
@@ -88,7 +96,12 @@ Result<std::string> run_definition(
         const FinishedDefinition finished{statement.kind, own_utility_text(backend),
                                           backend.store().changes().size(),
                                           backend.frame().snapshot->visible_before};
-        Result<std::string> tag = handler(statement, backend);
+        Result<std::string> tag = std::string();
+        Status ran = backend.concealment().run_utility([&]() -> Status {
+            tag = TRY(handler(statement, backend));
+            return {};
+        });
+        if (!ran.ok()) tag = ran.take_error();
         if (!transactions.is_open()) return tag;
         if (transactions.count() != first) {
             if (tag.ok())
@@ -120,37 +133,6 @@ Result<std::string> run_definition(
     }
 }
 
-bool is_table_maintenance(ast::StatementKind kind) {
-    using enum ast::StatementKind;
-    return kind == kVacuum || kind == kReindex || kind == kCluster ||
-           kind == kRefreshMaterializedView;
-}
-
-/// Returns the names of the tables or indexes to which the command is limited, if it is.
-std::vector<std::string_view> maintained_names(const ast::Statement& statement) {
-    std::vector<std::string_view> names;
-    if (const auto* vacuum = statement.try_as<ast::VacuumStatement>())
-        for (const ast::VacuumRelation& each : vacuum->relations)
-            names.push_back(each.relation.name);
-    if (const auto* reindex = statement.try_as<ast::ReindexStatement>())
-        names.push_back(reindex->relation.name);
-    if (const auto* clustering = statement.try_as<ast::ClusterStatement>())
-        names.push_back(clustering->relation.name);
-    std::erase(names, std::string_view());
-    return names;
-}
-
-Result<std::string> maintain_tables(const ast::Statement& statement, UtilityHandler handler,
-                                    Backend& backend) {
-    std::string tag;
-    const std::vector<std::string_view> names = maintained_names(statement);
-    TRY(backend.concealment().run_maintenance(names, [&]() -> Status {
-        tag = TRY(run_definition(statement, handler, {}, backend));
-        return {};
-    }));
-    return tag;
-}
-
 /// Runs CREATE TABLE AS EXECUTE as a CREATE TABLE AS with the prepared query and its parameters.
 Result<std::string> define_from_prepared(ast::CreateTableAsStatement create, UtilityHandler handler,
                                          Backend& backend) {
@@ -179,6 +161,8 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
         needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend);
     if (catches_up) TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
+    if (can_change_own_role(statement.kind))
+        TRY(backend.roles().check_not_shared("execute " + command_words(statement.kind)));
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
         TRY(check_leaves_no_state(statement, backend));
         // Otherwise that code could make a read-only transaction writable.
@@ -200,8 +184,6 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
         const auto* create = statement.try_as<ast::CreateTableAsStatement>();
         if (create && !create->materialized_view && create->query->is<ast::ExecuteStatement>())
             return define_from_prepared(*create, handler, backend);
-        if (is_table_maintenance(statement.kind))
-            return maintain_tables(statement, handler, backend);
         return run_definition(statement, handler, backend.frame().parameters, backend, catches_up);
     });
 }

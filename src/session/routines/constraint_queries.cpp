@@ -372,7 +372,7 @@ Status ConstraintQueries::with_hidden_keys(const RelationDescriptor& table,
     std::vector<std::int16_t> columns;
     columns.reserve(index.columns.size());
     for (const IndexColumn& column : index.columns) columns.push_back(column.number);
-    if (may_show(table.oid, columns)) return work();
+    if (session_.roles().may_show(table.oid, columns)) return work();
     const ScopedValue muted(notices_muted(), true);
     const ScopedRoleSwitch restricted(session_.current_role(), session_);
     TRY(restricted.use_safe_search_path());
@@ -398,7 +398,7 @@ const Catalog& ConstraintQueries::catalog() {
 }
 
 bool ConstraintQueries::may_show(Oid relation, std::span<const std::int16_t> columns) {
-    return session_.roles().may_show(relation, columns);
+    return concealment_.admits_detail(relation, columns);
 }
 
 }  // namespace aerolith

@@ -142,6 +142,20 @@ void reserve_variable_numbers(const LogicalOp& plan, StatementShape& shape) {
     });
 }
 
+/// Removes the need for privileges on `tables`. Keeps the disclosures, which the audit log records.
+void drop_privileges_on(std::span<const Oid> tables, std::vector<RelationAccess>& accesses) {
+    std::vector<RelationAccess> kept;
+    for (RelationAccess& access : accesses) {
+        if (std::ranges::count(tables, access.relation) == 0) {
+            kept.push_back(std::move(access));
+        } else if (!access.disclosed.empty()) {
+            kept.emplace_back().relation = access.relation;
+            kept.back().disclosed = std::move(access.disclosed);
+        }
+    }
+    accesses = std::move(kept);
+}
+
 }  // namespace
 
 std::vector<ResultField> call_fields(const FunctionDescriptor& procedure,
@@ -320,9 +334,7 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     prepared.accesses = std::move(bound.accesses);
     prepared.objects = std::move(bound.objects);
     if (prepared.generated.only_inspects)
-        std::erase_if(prepared.accesses, [&](const RelationAccess& access) {
-            return std::ranges::count(prepared.generated.tables, access.relation) > 0;
-        });
+        drop_privileges_on(prepared.generated.tables, prepared.accesses);
     prepared.routines = std::move(bound.routines);
     prepared.as_of = std::shared_ptr<const Expr>(std::move(bound.as_of));
     Status allowed = check_privileges(prepared.accesses, prepared.objects, session_);

@@ -163,6 +163,15 @@ const SettingSpec* Settings::find_or_declare(std::string_view name) {
     return entry->second.get();
 }
 
+void Settings::erase_unset_custom() {
+    std::erase_if(custom_, [&](const auto& entry) {
+        if (source(*entry.second) != SettingSource::kDefault) return false;
+        values_.erase(entry.first);
+        initial_.erase(entry.first);
+        return true;
+    });
+}
+
 const std::string& Settings::value(std::string_view name) const {
     auto set = values_.find(name);
     return set != values_.end() ? set->second : default_values().find(name)->second;

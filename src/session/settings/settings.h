@@ -90,6 +90,9 @@ class Settings {
     const SettingSpec* find_or_declare(std::string_view name);
     /// Like find_or_declare(), but fails with 42602 for a malformed custom name, and with 42704 for an unknown one.
     Result<const SettingSpec*> get_or_declare(std::string_view name);
+    /// Removes the custom settings that no source has set, as if they had never been named. REQUIRES: no transaction is
+    /// open, and the caller keeps no pointer to such a setting.
+    void erase_unset_custom();
     const std::string& initial_value(const SettingSpec& spec) const;
 
     /// Checks the privilege and the value, and sets it. If `is_local`, the value lasts until the end of the

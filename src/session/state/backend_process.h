@@ -39,6 +39,8 @@ struct BackendProcess {
     std::int64_t external_effects_at = -1;
     /// Set while a statement only checks that a read that was reported to the hooks is still allowed.
     bool is_rechecking_read = false;
+    /// Set if the client has no password of its role, which it thus shares with other clients.
+    bool has_shared_role = false;
 };
 
 }  // namespace aerolith

@@ -1,10 +1,12 @@
 #include "session/state/concealment.h"
 
-#include "catalog/column_masks.h"
+#include "catalog/exits.h"
 #include "catalog/inheritance.h"
-#include "ddl/access/maintenance_access.h"
+#include "ddl/access/authorize.h"
 #include "executor/expression/concealed_errors.h"
 #include "functions/text/text_functions.h"
+#include "planner/bind/masks/row_inputs.h"
+#include "planner/bind/masks/row_receivers.h"
 #include "session/state/portals.h"
 #include "session/state/session_context.h"
 #include "session/state/session_log.h"
@@ -45,22 +47,24 @@ class TrustedPathScope {
     bool is_set_ = false;
 };
 
+/// Removes the elements that are appended to a vector during its lifetime.
+template <class T>
+class ScopedAppends {
+  public:
+    explicit ScopedAppends(std::vector<T>& list) : list_(list), size_(list.size()) {}
+    ScopedAppends(const ScopedAppends&) = delete;
+    ~ScopedAppends() { list_.resize(size_); }
+
+  private:
+    std::vector<T>& list_;
+    const std::size_t size_;
+};
+
 bool defines_or_inherits_masks(const RelationDescriptor& table, const Catalog& catalog) {
     return defines_masks(table) ||
            std::ranges::any_of(all_ancestors(table, catalog), [](const RelationPtr& ancestor) {
                return defines_masks(*ancestor);
            });
-}
-
-/// Returns whether a maintenance command on the table or index `name`, in any schema, can process `table`.
-bool is_maintained_as(std::string_view name, const RelationPtr& table, const Catalog& catalog) {
-    const auto has_name = [&](const RelationPtr& each) {
-        return each->name == name ||
-               std::ranges::any_of(
-                   each->indexes, [&](const IndexDescriptor& index) { return index.name == name; });
-    };
-    return name.starts_with("pg_toast") || has_name(table) ||
-           std::ranges::any_of(all_ancestors(*table, catalog), has_name);
 }
 
 }  // namespace
@@ -74,9 +78,52 @@ Concealment::NameScope Concealment::silent_name_scope() const {
 Status Concealment::run(const Work& work) {
     const ScopedValue outer(subject_);
     const ScopedValue running(is_running_, true);
+    const ScopedAppends changed(changed_);
+    const ScopedAppends scanned(scanned_);
     Status done = work();
-    if (done.ok() || !subject_) return done;
-    return conceal(done.error());
+    if (done.ok()) return done;
+    if (subject_) return conceal(done.error());
+    // Returns before anything is allocated, which would replace the error of a cancelled statement.
+    if (done.error().reason() != ErrorReason::kRaised && is_operational_failure(done.error()))
+        return done;
+    const bool is_safe = without_values(done.error()).has_value();
+    if (!is_safe || !done.error().diagnostic().detail.empty())
+        TRY(report(ValueExit::kError, is_safe));
+    return done;
+}
+
+Status Concealment::report(ValueExit exit, bool has_safe_message) {
+    std::vector<Disclosure> quoted;
+    for (const RelationPtr& table : scanned_) quoted.push_back({exit, table});
+    // admits_detail() has reported the details of a change.
+    for (const Oid oid : has_safe_message ? std::span<Oid>() : std::span(changed_)) {
+        const RelationPtr table = session_.catalog().relation(oid);
+        if (!table) continue;
+        std::set<std::int16_t> inputs;
+        const BindEnvironment environment = session_.bind_environment();
+        for (const auto& [name, tree] : written_row_expressions(*table, session_.catalog()))
+            for (const std::int16_t column : RowInputs(*table, environment).of(tree))
+                inputs.insert(column);
+        quoted.push_back({exit, table, std::move(inputs)});
+    }
+    return session_.report_disclosures(quoted);
+}
+
+bool Concealment::admits_detail(Oid relation, std::span<const std::int16_t> columns) {
+    if (!session_.roles().may_show(relation, columns)) return false;
+    Disclosure detail{ValueExit::kError, session_.catalog().relation(relation)};
+    if (!detail.table || subject_) return true;  // conceal() removes the detail
+    // 0 stands for an expression, whose inputs are not known here.
+    if (std::ranges::count(columns, 0) == 0) detail.columns.emplace(columns.begin(), columns.end());
+    return session_.report_disclosures({&detail, 1}).ok();
+}
+
+bool Concealment::admits_notice(const Diagnostic& notice) {
+    if (is_silent()) return false;
+    // The notices of pgaudit.log_client, which report() can cause, have no values.
+    if ((changed_.empty() && scanned_.empty()) || notice.message.starts_with("AUDIT: "))
+        return true;
+    return report(ValueExit::kNotice, false).ok();
 }
 
 Error Concealment::conceal(const Error& failure) {
@@ -112,13 +159,22 @@ void Concealment::note_table(const RelationPtr& table, std::span<const Oid> othe
 }
 
 void Concealment::note_plan(const PhysicalPlan& plan) {
-    if (plan.maskable_targets.empty() || !is_running_) return;
+    if (plan.written_tables.empty() || !is_running_) return;
+    // The action of a foreign key runs once for each row.
+    if (std::ranges::search(changed_, plan.written_tables).empty())
+        changed_.insert(changed_.end(), plan.written_tables.begin(), plan.written_tables.end());
     const Catalog& catalog = session_.catalog();
     if (!defines_masks(catalog)) return;
-    for (const Oid oid : plan.maskable_targets)
+    for (const Oid oid : plan.written_tables)
         if (const RelationPtr table = catalog.relation(oid);
             table && defines_or_inherits_masks(*table, catalog))
             note_table(table, plan.rewriting_roles);
+}
+
+void Concealment::note_scanned(const RelationPtr& table) {
+    if (!is_running_ || !table->has_rows()) return;
+    if (scanned_.empty() || scanned_.back()->oid != table->oid) scanned_.push_back(table);
+    note_table(table, {});
 }
 
 void Concealment::note_deferred() {
@@ -139,28 +195,6 @@ Status Concealment::run_change(const PhysicalPlan& plan, const Work& work) {
 Status Concealment::run_deferred(const Work& work) {
     return run([&] {
         if (deferred_ && deferred_in_ == transaction_.count()) keep_nearest(subject_, *deferred_);
-        return work();
-    });
-}
-
-Status Concealment::run_maintenance(std::span<const std::string_view> names, const Work& work) {
-    const auto is_named = [&](const RelationPtr& table) {
-        return names.empty() || std::ranges::any_of(names, [&](std::string_view name) {
-                   return is_maintained_as(name, table, session_.catalog());
-               });
-    };
-    const auto is_reachable = [&](const RelationDescriptor& table) {
-        const Catalog& catalog = session_.catalog();
-        const auto owns = [&](const auto& object) {
-            return object && authority_of(session_).owns(session_.current_role(), object->owner);
-        };
-        return may_maintain(table, session_) || owns(catalog.schema(table.schema)) ||
-               owns(catalog.find_database(session_.database_name()));
-    };
-    return run([&] {
-        if (defines_masks(session_.catalog()))
-            for (const auto& [oid, table] : session_.catalog().relations())
-                if (is_named(table) && is_reachable(*table)) note_table(table, {});
         return work();
     });
 }

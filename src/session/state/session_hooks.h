@@ -12,6 +12,7 @@
 namespace aerolith {
 
 struct DatabaseDescriptor;
+struct Disclosure;
 struct FinishedDefinition;
 struct Prepared;
 struct RelationAccess;
@@ -19,8 +20,8 @@ struct RelationDescriptor;
 struct RoleDescriptor;
 struct SettingSpec;
 
-/// A command that can reach any table without a query plan.
-enum class BulkAccess : std::uint8_t { kRead, kWrite, kOther };
+/// A command that can reach any table without a query plan. One that reads is a Disclosure instead.
+enum class BulkAccess : std::uint8_t { kWrite, kOther };
 
 /// A feature's state in one session, and the points at which the session calls it. An error fails the statement.
 class SessionHooks {
@@ -44,8 +45,8 @@ class SessionHooks {
         return {};
     }
     virtual Status before_bulk_access(BulkAccess, std::string_view /*command*/) { return {}; }
-    /// Called before a replication slot decodes a change of the table for the client.
-    virtual Status before_decoding(const RelationDescriptor&) { return {}; }
+    /// Called before stored values leave the statement otherwise than through a query plan.
+    virtual Status before_disclosures(std::span<const Disclosure>) { return {}; }
     virtual Status before_call(Oid /*routine*/) { return {}; }
 
     /// Runs any statement that is not a query.

@@ -1,6 +1,6 @@
 #include "session/state/session_roles.h"
 
-#include "catalog/column_masks.h"
+#include "catalog/exits.h"
 #include "catalog/row_security.h"
 
 namespace aerolith {
@@ -62,6 +62,15 @@ bool SessionRoles::is_superuser() const {
     return AccessChecker(*catalog_.current(), process_.database).is_superuser(process_.role);
 }
 
+Status SessionRoles::check_not_shared(std::string_view action) const {
+    if (!process_.has_shared_role ||
+        (process_.role != outer_role() && process_.role != login_role_))
+        return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied to {}", action)
+        .detail("An API request without a password cannot change a role that other clients share.")
+        .hint("Log in with a password, or use a SECURITY DEFINER function of another role.");
+}
+
 bool SessionRoles::may_see(const SettingSpec& spec) const {
     return !is_restricted(spec) || AccessChecker(*catalog_.current(), process_.database)
                                        .owns(process_.role, kReadAllSettingsRole);
@@ -78,8 +87,7 @@ bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns)
     const RelationPtr table = catalog_.current()->relation(relation);
     const AccessChecker authority(*catalog_.current(), process_.database);
     const auto may_read = [&](Oid role) {
-        if (has_row_security(*table, role, authority) || has_masks(*table, role, authority))
-            return false;
+        if (has_row_security(*table, role, authority)) return false;
         if (authority.on(role, *table) & privilege::kSelect) return true;
         return std::ranges::all_of(columns, [&](std::int16_t column) {
             return authority.on_column(role, *table, column) & privilege::kSelect;
@@ -87,8 +95,11 @@ bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns)
     };
     // A table that the catalog lacks is being created by the current role.
     if (!table) return true;
-    return may_read(process_.role) && (viewer_ == kInvalidOid || may_read(viewer_)) &&
-           !has_masks(*table, outer_role(), authority);
+    const Oid viewer = viewer_ != kInvalidOid ? viewer_ : process_.role;
+    const Oid recipients[] = {process_.role, viewer, outer_role()};
+    Disclosure detail{ValueExit::kError, table};
+    const Result<bool> leaves = apply_masks(detail, recipients, authority);
+    return leaves.ok() && *leaves && may_read(process_.role) && may_read(viewer);
 }
 
 }  // namespace aerolith

@@ -29,11 +29,16 @@ class SessionRoles {
     /// Returns whether the current role is a superuser now.
     bool is_superuser() const;
 
+    /// Fails with 42501 if the client shares its role with others (BackendProcess::has_shared_role), and so must not
+    /// perform an `action` that would affect them. A SECURITY DEFINER function of another role may.
+    Status check_not_shared(std::string_view action) const;
+
     /// Returns whether the current role may read the setting.
     bool may_see(const SettingSpec& spec) const;
     /// Returns the value as SHOW prints it. Fails with 42501 unless may_see(spec).
     Result<std::string> shown_setting(const SettingSpec& spec) const;
-    /// Returns whether an error message may reveal the values of `columns` of `relation`.
+    /// Returns whether an error message may reveal the values of `columns` of `relation`. Code that then
+    /// builds the message calls Concealment::admits_detail() instead.
     bool may_show(Oid relation, std::span<const std::int16_t> columns);
     /// Records the current role as the one that receives error messages, unless one is already recorded. Until the
     /// result is destroyed, may_show() also requires that this role may read the columns. Used for foreign key actions,

@@ -1,6 +1,8 @@
 #include "sysviews/aerolith/shown_keys.h"
 
 #include "catalog/ledger_options.h"
+#include "catalog/row_security.h"
+#include "ddl/access/disclose.h"
 #include "executor/rows/table_format.h"
 #include "security/digest.h"
 #include "storage/mvcc/ledger_keys.h"
@@ -26,8 +28,9 @@ std::map<std::string, Oid> relations_and_ledgers_by_prefix(CatalogView& session)
     return relations;
 }
 
-ShownKeys::ShownKeys(CatalogView& session)
-    : catalog_(session.catalog()),
+ShownKeys::ShownKeys(StatementContext& session)
+    : session_(session),
+      catalog_(session.catalog()),
       authority_(catalog_, session.database()),
       role_(session.current_role()),
       relations_(relations_and_ledgers_by_prefix(session)) {}
@@ -39,11 +42,17 @@ Oid ShownKeys::relation_of(const std::string& key) const {
 }
 
 bool ShownKeys::may_show(const std::string& key) const {
-    if (key.size() <= sizeof(IndexId) || authority_.is_superuser(role_)) return true;
+    if (key.size() <= sizeof(IndexId)) return true;
     const Oid oid = relation_of(key);
     RelationPtr table = catalog_.relation(oid);
     if (!table) table = catalog_.index(oid).table;
-    return table && authority_.reads_all_of(role_, *table);
+    if (!table) return authority_.is_superuser(role_);
+    if (!(authority_.on(role_, *table) & privilege::kSelect) ||
+        has_row_security(*table, role_, authority_) ||
+        !authority_.require(role_, AclKind::kSchema, table->schema).ok())
+        return false;
+    const Result<bool> leaves = disclose({ValueExit::kStorageKey, table}, session_);
+    return leaves.ok() && *leaves;
 }
 
 void ShownKeys::set_relation(RowBuilder& row, const std::string& key) const {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "catalog/authority.h"
-#include "ddl/catalog/catalog_view.h"
+#include "ddl/statement_context.h"
 #include "sysviews/row_builder.h"
 
 namespace aerolith {
@@ -18,7 +18,7 @@ std::map<std::string, Oid> relations_and_ledgers_by_prefix(CatalogView& session)
 /// check.
 class ShownKeys {
   public:
-    explicit ShownKeys(CatalogView& session);
+    explicit ShownKeys(StatementContext& session);
 
     /// Sets the column "relation" to the table or index that the storage key `key` belongs to, if that is in the
     /// session's database.
@@ -31,6 +31,7 @@ class ShownKeys {
     Oid relation_of(const std::string& key) const;
     bool may_show(const std::string& key) const;
 
+    StatementContext& session_;
     const Catalog& catalog_;
     const AccessChecker authority_;
     const Oid role_;

@@ -4,6 +4,7 @@
 #include "session/system_view_context.h"
 #include "sysviews/column_statistics_row.h"
 #include "sysviews/row_builder.h"
+#include "sysviews/shown_statistics.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
 
@@ -49,13 +50,14 @@ class StatisticRow {
 }  // namespace
 
 Status produce_pg_statistic(SystemViewContext& context, RowBuilder& row) {
-    CatalogView& session = context.session;
-    for (const auto& [oid, relation] : session.catalog().relations()) {
-        TableStatisticsPtr statistics = session.catalog().statistics(oid);
-        if (!statistics) continue;
+    StatementContext& session = context.session;
+    const auto any_column = [](const RelationDescriptor&, std::int16_t) { return true; };
+    for (const Disclosure& shown : TRY(disclose_statistics(any_column, session))) {
+        const RelationPtr& relation = shown.table;
+        const TableStatisticsPtr statistics = session.catalog().statistics(relation->oid);
         for (const auto& [number, column] : statistics->columns) {
-            if (relation->column(number).dropped) continue;
-            row.set("starelid", oid)
+            if (!shown.includes(number)) continue;
+            row.set("starelid", relation->oid)
                 .set("staattnum", number)
                 .set("stainherit", relation->partition_key.has_value())
                 .set("stanullfrac", static_cast<float>(column.null_fraction));

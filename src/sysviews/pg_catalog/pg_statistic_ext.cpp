@@ -1,5 +1,7 @@
 #include "catalog/row_security.h"
 #include "catalog/tree_owners.h"
+#include "ddl/access/disclose.h"
+#include "planner/bind/masks/row_inputs.h"
 #include "session/state/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/column_statistics_row.h"
@@ -86,7 +88,7 @@ struct AnalyzedObject {
 };
 
 /// Lists only the objects of tables that the current role owns, and reads without row security.
-Result<std::vector<AnalyzedObject>> analyzed_objects(CatalogView& session) {
+Result<std::vector<AnalyzedObject>> analyzed_objects(StatementContext& session) {
     const Catalog& catalog = session.catalog();
     const Oid role = session.current_role();
     AccessChecker authority(catalog, session.database());
@@ -98,8 +100,16 @@ Result<std::vector<AnalyzedObject>> analyzed_objects(CatalogView& session) {
             !authority.owns(role, each.table->owner) ||
             has_row_security(*each.table, role, authority))
             continue;
-        for (const StoredTree& tree : object->expressions)
+        std::set<std::int16_t> inputs(object->columns.begin(), object->columns.end());
+        const BindEnvironment environment = session.bind_environment();
+        for (const StoredTree& tree : object->expressions) {
             each.expressions.push_back(TRY(shown_expression(session, tree, each.table.get())));
+            for (const std::int16_t input : RowInputs(*each.table, environment).of(tree))
+                inputs.insert(input);
+        }
+        Disclosure shown{ValueExit::kStatistics, each.table, inputs};
+        TRY(disclose_all({&shown, 1}, session));
+        if (*shown.columns != inputs) continue;
         found.push_back(std::move(each));
     }
     return found;

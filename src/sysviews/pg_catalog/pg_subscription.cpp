@@ -1,4 +1,5 @@
 #include "ddl/access/authorize.h"
+#include "ddl/access/disclose.h"
 #include "ddl/subscriptions/dumped_options.h"
 #include "ddl/subscriptions/subscription_store.h"
 #include "replication/stream/lsn.h"
@@ -154,6 +155,7 @@ Status produce_replication_conflicts(SystemViewContext& context, RowBuilder& row
                 const RelationPtr table = session.catalog().relation(conflict.table);
                 if (!table || !authority_of(session).owns(session.current_role(), table->owner))
                     continue;
+                if (!TRY(disclose({ValueExit::kConflict, table}, context.session))) continue;
                 row.set("subname", each.name)
                     .set("id", conflict.number)
                     .set("relation", conflict.table);

@@ -242,8 +242,7 @@ class WalSender final : public ReplicationCommands {
         const auto slot = TRY(acquire_client_slot(name, session_));
         TRY(transaction_.commit());
         session_.process().meter.arm();  // the commit has disarmed it
-        TRY(stream_slot(*slot, start, options, *link_, status_, session_, transaction_,
-                        session_.features()));
+        TRY(stream_slot(*slot, start, options, *link_, status_, session_, transaction_));
         return client.complete("COPY 0");
     }
 

@@ -1,8 +1,7 @@
 #include "features/logical_decoding/sender/slot_decoder.h"
 
-#include "catalog/column_masks.h"
+#include "ddl/access/disclose.h"
 #include "session/state/session_context.h"
-#include "session/state/session_hooks.h"
 #include "session/state/session_transaction.h"
 
 namespace aerolith {
@@ -19,11 +18,19 @@ std::unique_ptr<Transaction> placeholder_transaction(SessionContext& session,
 
 }  // namespace
 
-Status MaskGuard::refresh() {
+Status MaskGuard::admit(const RelationPtr& written) {
     if (!newest_ || generation_ != session_.process().node.catalogs.generation()) {
         newest_ = TRY(session_.catalog_state().committed(generation_));
         allowed_.clear();
     }
+    refusal_.reset();
+    if (!written) return {};
+    const RelationPtr table = newest_->relation(written->oid);
+    const auto newest = session_.catalog_state().replaced_by(newest_);
+    Result<bool> leaves = disclose({ValueExit::kDecoding, table ? table : written}, session_);
+    if (leaves.ok()) return {};
+    if (leaves.error().state() != SqlState::kInsufficientPrivilege) return leaves.take_error();
+    refusal_.emplace(leaves.take_error());
     return {};
 }
 
@@ -43,28 +50,25 @@ Status MaskGuard::write(const OutputMessage& message) {
 }
 
 Status MaskGuard::check(const RelationPtr& written) {
-    constexpr std::string_view kAction = "decode the changes of";
+    if (refusal_) return refusal_->clone();
     if (allowed_.contains(written)) return {};
     const Oid role = session_.current_role();
     if (const AccessChecker now(*newest_, session_.database()); !now.bypasses_row_security(role)) {
         const RelationPtr table = newest_->relation(written->oid);
-        if (table) TRY(require_no_masks(kAction, *table, role, now));
         // A mask is dropped with its column, whose values remain in pending changes.
         const RelationPtr earlier = session_.catalog().relation(written->oid);
         const AccessChecker then(session_.catalog(), session_.database());
         for (const auto& [column, mask] :
              earlier ? masked_columns(*earlier, role, then) : MaskedColumns())
             if (!table || (column < table->next_column && table->column(column).dropped))
-                return mask_forbids(kAction, *earlier, column);
+                return mask_forbids("decode the changes of", *earlier, column);
     }
     allowed_.insert(written);
     return {};
 }
 
-SlotDecoder::SlotDecoder(SessionContext& session, SessionTransaction& transaction,
-                         SessionFeatures& features)
+SlotDecoder::SlotDecoder(SessionContext& session, SessionTransaction& transaction)
     : session_(session),
-      features_(features),
       placeholder_(placeholder_transaction(session, transaction)),
       temp_(*session.parts().temp),
       evaluation_{placeholder_ ? *placeholder_ : session.transaction(),
@@ -105,8 +109,7 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
             catalog_ = reader_->catalog();
             types_ = type_versions_of(*catalog_);
         }
-        if (change->table) TRY(features_.check(&SessionHooks::before_decoding, *change->table));
-        TRY(guard_->refresh());
+        TRY(guard_->admit(change->table));
         const auto historic = session_.catalog_state().replaced_by(catalog_);
         const ScopedPastTypes labels(session_.process().use, types_);
         TRY(guard_->pass(*plugin_, *current_, *change));

@@ -10,7 +10,6 @@
 namespace aerolith {
 
 class SessionContext;
-class SessionFeatures;
 class SessionTransaction;
 
 /// Forwards a plugin's output, but fails with 42501 for the rows of a table that has masks for the session's role. A
@@ -19,8 +18,8 @@ class MaskGuard final : public OutputSink {
   public:
     MaskGuard(SessionContext& session, OutputSink& sink) : session_(session), sink_(sink) {}
 
-    /// Loads the current masks if the catalog has changed. Must precede each pass().
-    Status refresh();
+    /// Discloses the table of a change, which may be null, under the current masks. Must precede each pass().
+    Status admit(const RelationPtr& written);
     /// Calls plugin.change(). The session's catalog must be that of the change.
     Status pass(OutputPlugin& plugin, const StreamTransaction& transaction,
                 const StreamChange& change);
@@ -34,6 +33,7 @@ class MaskGuard final : public OutputSink {
     const StreamChange* change_ = nullptr;
     std::uint64_t generation_ = 0;
     CatalogPtr newest_;
+    std::optional<Error> refusal_;   // from admit(); raised only if the plugin outputs the change
     std::set<RelationPtr> allowed_;  // by `newest_`
 };
 
@@ -41,8 +41,7 @@ class MaskGuard final : public OutputSink {
 class SlotDecoder {
   public:
     /// `session` may have no open transaction, so that a long-lived consumer delays no other session.
-    explicit SlotDecoder(SessionContext& session, SessionTransaction& transaction,
-                         SessionFeatures& features);
+    explicit SlotDecoder(SessionContext& session, SessionTransaction& transaction);
 
     /// Starts at `start` or at the slot's confirmed position, whichever is later. `slot` and `sink` must outlive this
     /// object. Fails if the plugin rejects the options.
@@ -64,7 +63,6 @@ class SlotDecoder {
     void end_transaction();
 
     SessionContext& session_;
-    SessionFeatures& features_;
     const std::unique_ptr<Transaction> placeholder_;
     TempSpace temp_;
     ExecContext evaluation_;

@@ -186,7 +186,7 @@ class SlotChangeRows final : public OutputSink, public SetSource {
 /// and spills those beyond work_mem to disk.
 template <bool consumes, bool binary>
 SetRows call_slot_changes(std::span<const Value> arguments, SessionContext& session,
-                          SessionTransaction& transaction, SessionFeatures& features) {
+                          SessionTransaction& transaction) {
     if (arguments[0].is_null())
         return Error(SqlState::kNullValueNotAllowed, "slot name must not be null");
     const Lsn end = arguments[1].is_null() ? 0 : static_cast<Lsn>(arguments[1].as<std::int64_t>());
@@ -194,7 +194,7 @@ SetRows call_slot_changes(std::span<const Value> arguments, SessionContext& sess
     const OutputOptions options = TRY(options_of_array(arguments[3]));
     const auto slot = TRY(acquire_client_slot(arguments[0].as<std::string_view>(), session));
     auto rows = std::make_unique<SlotChangeRows>(session.new_cursor_rows(), binary);
-    SlotDecoder decoder(session, transaction, features);
+    SlotDecoder decoder(session, transaction);
     TRY(decoder.open(*slot, 0, options, *rows));
     if (!binary && decoder.is_binary())
         return error(

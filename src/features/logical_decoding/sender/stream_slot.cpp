@@ -15,12 +15,12 @@ namespace {
 class SlotStreamer final : public OutputSink {
   public:
     SlotStreamer(AcquiredSlot& slot, CopyBoth& link, SenderStatus& status, SessionContext& session,
-                 SessionTransaction& transaction, SessionFeatures& features)
+                 SessionTransaction& transaction)
         : slot_(slot),
           link_(link),
           status_(status),
           session_(session),
-          decoder_(session, transaction, features) {}
+          decoder_(session, transaction) {}
 
     Status open(Lsn start, const OutputOptions& options) {
         TRY(decoder_.open(slot_, start, options, *this));
@@ -209,9 +209,8 @@ class SlotStreamer final : public OutputSink {
 }  // namespace
 
 Status stream_slot(AcquiredSlot& slot, Lsn start, const OutputOptions& options, CopyBoth& link,
-                   SenderStatus& status, SessionContext& session, SessionTransaction& transaction,
-                   SessionFeatures& features) {
-    SlotStreamer streamer(slot, link, status, session, transaction, features);
+                   SenderStatus& status, SessionContext& session, SessionTransaction& transaction) {
+    SlotStreamer streamer(slot, link, status, session, transaction);
     TRY(streamer.open(start, options));
     bool threw = false;  // a cancellation can also unwind from an allocation
     Status streamed = guarded(threw, [&] { return streamer.run(); });

@@ -15,7 +15,6 @@ class SessionTransaction;
 /// confirms, until the client sends CopyDone. Fails with a FATAL error after wal_sender_timeout without a reply.
 /// REQUIRES: the session has no open transaction.
 Status stream_slot(AcquiredSlot& slot, Lsn start, const OutputOptions& options, CopyBoth& link,
-                   SenderStatus& status, SessionContext& session, SessionTransaction& transaction,
-                   SessionFeatures& features);
+                   SenderStatus& status, SessionContext& session, SessionTransaction& transaction);
 
 }  // namespace aerolith

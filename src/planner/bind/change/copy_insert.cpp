@@ -7,6 +7,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/masks/masked_writes.h"
+#include "planner/bind/masks/row_receivers.h"
 #include "planner/logical/make.h"
 
 namespace aerolith {
@@ -82,6 +83,7 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
         return Error(SqlState::kFeatureNotSupported,
                      "COPY FROM not supported with row-level security")
             .hint("Use INSERT statements instead.");
+    TRY(pass_written_rows(context));
     TRY(check_masked_observers(context));
     uses = context.uses.tables();
     return insert;

@@ -5,6 +5,7 @@
 #include "common/scoped_value.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/columns.h"
+#include "planner/bind/masks/row_receivers.h"
 #include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/logical/make.h"
@@ -105,13 +106,19 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
     const Policies policies = policies_for(
         table, command, context_.uses.reader(),
         AccessChecker(context_.environment.catalog, context_.environment.database_oid));
+    const auto bind = [&](const BoundTree& tree) -> Result<ExprPtr> {
+        ExprPtr condition = TRY(bind_policy(tree, table, row));
+        // The row of an INSERT comes from the client.
+        if (command != 'a') TRY(pass_to_policy(context_, table, tree));
+        return condition;
+    };
     auto tree_of = [&](const PolicyDescriptor& policy) -> const StoredTree& {
         return is_write && policy.writable ? policy.writable : policy.visible;
     };
     std::vector<ExprPtr> permitted;
     const std::vector<RelationAccess> before = context_.uses.accesses();
     for (const PolicyDescriptor* policy : policies.permissive)
-        if (tree_of(*policy)) permitted.push_back(TRY(bind_policy(*tree_of(*policy), table, row)));
+        if (tree_of(*policy)) permitted.push_back(TRY(bind(*tree_of(*policy))));
     // As in PostgreSQL, USING (true) removes the need for privileges on objects that other permissive policies read.
     if (permitted.size() > 1 && std::ranges::any_of(permitted, is_true)) {
         std::erase_if(permitted, std::not_fn(is_true));
@@ -126,8 +133,7 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
         {CheckKind::kPolicy, "", make_connective(ExprKind::kOr, std::move(permitted))});
     for (const PolicyDescriptor* policy : policies.restrictive)
         if (tree_of(*policy))
-            checks.push_back({CheckKind::kPolicy, policy->name,
-                              TRY(bind_policy(*tree_of(*policy), table, row))});
+            checks.push_back({CheckKind::kPolicy, policy->name, TRY(bind(*tree_of(*policy)))});
     return checks;
 }
 

@@ -8,6 +8,7 @@
 #include "planner/bind/masks/mask_value.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/bind/masks/row_inputs.h"
+#include "planner/bind/masks/row_receivers.h"
 #include "planner/bind/masks/search_paths.h"
 #include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
@@ -158,6 +159,7 @@ Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
     const StoredTree& mask = row.masks.at(column.number);
     if (!mask) return make_constant(Value::null(type));
     TRY(require_trusted_schemas(mask->uses, *row.table, column.number, context_.environment));
+    TRY(pass_to_policy(context_, *row.table, *mask));
     ExprPtr value = TRY(bind_mask_value(context_, *mask, *row.table, row.columns, type));
     value = with_concealed_errors(
         std::move(value), fmt::format("the mask of column {}.{}", row.table->name, column.name));
@@ -203,6 +205,7 @@ Status ColumnMasker::apply_to_tree(LogicalOp& op) {
 }
 
 Status ColumnMasker::apply(LogicalOp& plan) {
+    TRY(pass_written_rows(context_));
     TRY(check_masked_observers(context_));
     if (rows_.empty()) return {};
     if (deeper_than(plan, kMaxPlanDepth)) return stack_depth_exceeded();

@@ -5,39 +5,18 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/masks/key_probes.h"
 #include "planner/bind/masks/row_inputs.h"
+#include "planner/bind/masks/row_receivers.h"
 #include "planner/bind/masks/search_paths.h"
 
 namespace aerolith {
 namespace {
-
-using NamedRowExpressions = std::multimap<std::string_view, StoredTree>;
-
-/// Returns the expressions that maintain the indexes of `table`, by the name of the index. Some are null.
-NamedRowExpressions index_row_expressions(const RelationDescriptor& table) {
-    NamedRowExpressions all;
-    for (const IndexDescriptor& index : table.indexes) {
-        all.emplace(index.name, index.predicate);
-        for (const IndexColumn& key : index.columns) all.emplace(index.name, key.expression);
-    }
-    return all;
-}
-
-/// Like index_row_expressions(), for all expressions that check or complete a written row.
-NamedRowExpressions written_row_expressions(const RelationDescriptor& table) {
-    NamedRowExpressions all = index_row_expressions(table);
-    for (const ConstraintDescriptor& constraint : table.constraints)
-        if (!constraint.not_enforced) all.emplace(constraint.name, constraint.check);
-    for (const ColumnDescriptor& column : table.columns)
-        if (!column.dropped && column.generated) all.emplace(column.name, column.default_value);
-    return all;
-}
 
 /// Like written_row_expressions(), with the expressions that decide what `role` sees of a row. A mask has the name of
 /// its column.
 NamedRowExpressions observable_row_expressions(const RelationDescriptor& table,
                                                const MaskedColumns& masks, Oid role,
                                                const AccessChecker& authority) {
-    NamedRowExpressions all = written_row_expressions(table);
+    NamedRowExpressions all = written_row_expressions(table, authority.catalog());
     all.emplace("ttl_expiration_expression", table.expiry);
     for (const auto& [column, mask] : masks) all.emplace(table.column(column).name, mask);
     if (!has_row_security(table, role, authority)) return all;
@@ -99,9 +78,10 @@ Status check_stored_row_functions(const BindContext& context, const RelationDesc
                                   unsigned events) {
     const MaskedColumns masks = context.masks.masks_of(table);
     if (masks.empty()) return {};
-    for (const auto& [name, tree] : (events & TriggerDescriptor::kUpdate)
-                                        ? written_row_expressions(table)
-                                        : index_row_expressions(table)) {
+    for (const auto& [name, tree] :
+         (events & TriggerDescriptor::kUpdate)
+             ? written_row_expressions(table, context.environment.catalog)
+             : index_row_expressions(table)) {
         const std::int16_t masked =
             first_masked(RowInputs(table, context.environment).of(tree), masks);
         if (masked == 0) continue;
@@ -122,25 +102,6 @@ Status check_masked_arbiters(const BindContext& context, const LogicalInsert& in
             return mask_forbids("update the conflicting row of", table, masked);
     }
     return {};
-}
-
-Status check_masked_trigger(const RelationDescriptor& table, const TriggerDescriptor& trigger,
-                            const AccessChecker& authority) {
-    if (!trigger_receives_rows(trigger)) return {};
-    const auto check = [&](Oid function) -> Status {
-        const RoutinePtr routine = authority.catalog().routines().find(function);
-        if (!routine) return {};
-        const MaskedColumns masks = masked_columns(table, routine->descriptor.owner, authority);
-        if (masks.empty()) return {};
-        return mask_forbids(fmt::format("fire trigger \"{}\" of", trigger.name), table,
-                            masks.begin()->first)
-            .detail(fmt::format("The mask applies to the owner of function {}.",
-                                routine->descriptor.name))
-            .hint("Drop the trigger, or review the function and give it to the table's owner.");
-    };
-    if (trigger.when)
-        for (const ObjectUse& use : trigger.when->uses) TRY(check(use.object));
-    return check(trigger.function);
 }
 
 Status check_masked_reference(const RelationDescriptor& table, const ConstraintDescriptor& key,
@@ -225,8 +186,6 @@ Status check_masked_observers(const BindContext& context) {
     const AccessChecker authority(context.environment.catalog, context.environment.database_oid);
     for (const TableUse& use : context.uses.tables()) {
         if (use.access != TableAccess::kWrite) continue;
-        for (const TriggerDescriptor& trigger : use.table->triggers)
-            TRY(check_masked_trigger(*use.table, trigger, authority));
         for (const ConstraintDescriptor& constraint : use.table->constraints)
             TRY(check_masked_reference(*use.table, constraint, authority));
     }

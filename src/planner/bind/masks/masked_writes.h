@@ -32,7 +32,7 @@ Status check_masked_change(const BindContext& context, const LogicalModify& chan
 Status check_masked_rule(const BindContext& context, const RelationDescriptor& table,
                          const RuleDescriptor& rule);
 
-/// Fails if a table that the statement writes has a trigger or a foreign key that shows stored values to a masked role.
+/// Fails if a table that the statement writes has a foreign key that shows stored values to a masked role.
 /// Such an object can be older than the mask. Includes check_masked_probes().
 Status check_masked_observers(const BindContext& context);
 

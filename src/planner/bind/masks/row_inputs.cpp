@@ -17,8 +17,7 @@ RowInputs::Columns RowInputs::of(const Columns& columns) const {
     return all;
 }
 
-RowInputs::Columns RowInputs::of(const StoredTree& tree) const {
-    if (!tree) return {};
+RowInputs::Columns RowInputs::of(const BoundTree& tree) const {
     BindEnvironment environment = environment_;
     environment.purpose = BindPurpose::kDescribe;
     environment.literals = nullptr;
@@ -26,7 +25,7 @@ RowInputs::Columns RowInputs::of(const StoredTree& tree) const {
     ParameterTypes parameters({}, false);
     BindContext context(environment, parameters);
     const std::vector<ScanColumn> row = row_columns(context, table_);
-    const Result<ExprPtr> bound = bind_stored(context, *tree, &table_, row);
+    const Result<ExprPtr> bound = bind_stored(context, tree, &table_, row);
     std::set<ColumnId> read;
     if (bound.ok()) collect_columns(**bound, read);
     Columns columns;

@@ -16,7 +16,8 @@ class RowInputs {
 
     Columns of(const Columns& columns) const;
     /// `tree` may be null. An expression that cannot be bound counts as reading every column.
-    Columns of(const StoredTree& tree) const;
+    Columns of(const StoredTree& tree) const { return tree ? of(*tree) : Columns(); }
+    Columns of(const BoundTree& tree) const;
     Columns of(const std::vector<IndexColumn>& key) const;
     /// Returns the inputs of the key and of the predicate.
     Columns of(const IndexDescriptor& index) const;

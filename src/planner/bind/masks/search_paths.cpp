@@ -39,10 +39,10 @@ std::vector<const SchemaDescriptor*> schemas_in_fixed_path(const FunctionDescrip
     return schemas;
 }
 
-/// Returns the functions that set a path or resolve names when they run, among `uses` and the functions that they call.
-std::vector<RoutinePtr> name_resolving_functions(std::vector<ObjectUse> uses,
-                                                 const Catalog& catalog) {
-    std::vector<RoutinePtr> found;
+/// Visits the functions among `uses`, and those of their operators and domains. If `visit` returns true, continues with
+/// the functions that a RETURN or BEGIN ATOMIC body calls.
+void visit_called_functions(std::vector<ObjectUse> uses, const Catalog& catalog,
+                            const std::function<bool(const RoutinePtr&)>& visit) {
     std::set<Oid> seen;
     const auto follow = [&](const StoredTree& tree) {
         uses.insert(uses.end(), tree->uses.begin(), tree->uses.end());
@@ -57,15 +57,23 @@ std::vector<RoutinePtr> name_resolving_functions(std::vector<ObjectUse> uses,
             uses.push_back({domain->base.oid});
             for (const DomainCheck& check : domain->checks) follow(check.condition);
         }
-        RoutinePtr routine = catalog.routines().find(object);
-        if (!routine) continue;
-        const FunctionDescriptor& function = routine->descriptor;
-        if (std::ranges::any_of(function.settings, is_fixed_search_path) ||
-            (!function.standard_body && language_of(function).kind != Language::Kind::kLinked))
-            found.push_back(std::move(routine));
-        else
-            std::ranges::for_each(function.statements, follow);
+        if (const RoutinePtr routine = catalog.routines().find(object); routine && visit(routine))
+            std::ranges::for_each(routine->descriptor.statements, follow);
     }
+}
+
+/// Returns the functions that set a path or resolve names when they run, among `uses` and the functions that they call.
+std::vector<RoutinePtr> name_resolving_functions(std::vector<ObjectUse> uses,
+                                                 const Catalog& catalog) {
+    std::vector<RoutinePtr> found;
+    visit_called_functions(std::move(uses), catalog, [&](const RoutinePtr& routine) {
+        const FunctionDescriptor& function = routine->descriptor;
+        const bool resolves =
+            std::ranges::any_of(function.settings, is_fixed_search_path) ||
+            (!function.standard_body && language_of(function).kind != Language::Kind::kLinked);
+        if (resolves) found.push_back(routine);
+        return !resolves;
+    });
     return found;
 }
 
@@ -81,6 +89,16 @@ RolePtr find_masked_creator(const SchemaDescriptor& schema, const RelationDescri
 }
 
 }  // namespace
+
+std::vector<RoutinePtr> called_functions(std::vector<ObjectUse> uses, const Catalog& catalog) {
+    std::vector<RoutinePtr> found;
+    visit_called_functions(std::move(uses), catalog, [&](const RoutinePtr& routine) {
+        if (language_of(routine->descriptor).kind != Language::Kind::kLinked)
+            found.push_back(routine);
+        return true;
+    });
+    return found;
+}
 
 RoutinePtr find_redirectable_function(std::vector<ObjectUse> uses, const Catalog& catalog) {
     for (const RoutinePtr& routine : name_resolving_functions(std::move(uses), catalog))

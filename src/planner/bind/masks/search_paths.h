@@ -7,6 +7,9 @@
 // functions, or to its temporary tables and domains.
 namespace aerolith {
 
+/// Returns the functions that users have written, among `uses` and the functions that these are known to call.
+std::vector<RoutinePtr> called_functions(std::vector<ObjectUse> uses, const Catalog& catalog);
+
 /// Returns a function whose names the caller can redirect, among `uses` and the functions that they call, or null.
 RoutinePtr find_redirectable_function(std::vector<ObjectUse> uses, const Catalog& catalog);
 
