@@ -119,17 +119,25 @@ Catalog::IndexLocation Catalog::listed_index(Oid oid) const {
 
 TableStatisticsPtr Catalog::statistics(Oid table) const {
     auto found = statistics_.find(table);
-    return found == statistics_.end() ? nullptr : found->second;
+    return found == statistics_.end() ? nullptr : found->second->get();
+}
+
+const StatisticsTotals* Catalog::statistics_totals(Oid table) const {
+    auto found = statistics_.find(table);
+    return found == statistics_.end() ? nullptr : &found->second->totals;
 }
 
 void Catalog::add(DatabasePtr database) {
-    databases_[database->oid] = std::move(database);
+    const Oid oid = database->oid;
+    databases_.set(oid, std::move(database));
 }
 void Catalog::add(SchemaPtr schema) {
-    schemas_[schema->oid] = std::move(schema);
+    const Oid oid = schema->oid;
+    schemas_.set(oid, std::move(schema));
 }
 void Catalog::add(RolePtr role) {
-    roles_[role->oid] = std::move(role);
+    const Oid oid = role->oid;
+    roles_.set(oid, std::move(role));
 }
 
 std::span<const Oid> Catalog::children(Oid table) const {

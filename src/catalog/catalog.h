@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "catalog/definition_costs.h"
 #include "catalog/descriptors.h"
 #include "catalog/object_kinds.h"
 #include "catalog/statistics.h"
@@ -62,8 +63,10 @@ class Catalog {
     IndexLocation listed_index(Oid oid) const;
     /// Returns the table that has the index, TOAST table or TOAST index with this OID.
     RelationPtr table_of_part(Oid oid) const;
-    /// Returns the statistics collected by ANALYZE, or null if there are none.
+    /// Returns the statistics collected by ANALYZE, or null if there are none. May read them from storage.
     TableStatisticsPtr statistics(Oid table) const;
+    /// Returns the totals of statistics(), without reading from storage.
+    const StatisticsTotals* statistics_totals(Oid table) const;
     /// Returns the direct inheritance children or partitions of `table`, in OID order.
     std::span<const Oid> children(Oid table) const;
 
@@ -105,9 +108,9 @@ class Catalog {
     /// Returns the relation whose row type is `row_type`, or null if there is none.
     RelationPtr relation_of_type(Oid row_type) const;
 
-    const std::map<Oid, DatabasePtr>& databases() const { return databases_; }
-    const std::map<Oid, SchemaPtr>& schemas() const { return schemas_; }
-    const std::map<Oid, RolePtr>& roles() const { return roles_; }
+    const CopyOnWriteMap<Oid, DatabasePtr>& databases() const { return databases_; }
+    const CopyOnWriteMap<Oid, SchemaPtr>& schemas() const { return schemas_; }
+    const CopyOnWriteMap<Oid, RolePtr>& roles() const { return roles_; }
     const CopyOnWriteMap<Oid, RelationPtr>& relations() const { return relations_; }
 
     /// The mutators below may be called only before the catalog is published, that is, shared with readers.
@@ -128,7 +131,7 @@ class Catalog {
     void remove_schema(Oid oid);
     void remove_role(Oid oid);
     void remove_relation(Oid oid);
-    void set_statistics(Oid table, TableStatisticsPtr statistics) {
+    void set_statistics(Oid table, StoredStatisticsPtr statistics) {
         statistics_.set(table, std::move(statistics));
     }
     void remove_statistics(Oid table) { statistics_.erase(table); }
@@ -142,14 +145,16 @@ class Catalog {
     /// Returns the timestamp (storage/timestamp.h) up to which committed changes are included.
     std::uint64_t read_at() const { return read_at_; }
 
+    DefinitionCosts costs;  ///< of the objects that were loaded from catalog rows
+
   private:
     static void for_each_table(auto& tables, auto&& visit) {
         std::apply([&](auto&... table) { (visit(table), ...); }, tables);
     }
 
-    std::map<Oid, DatabasePtr> databases_;
-    std::map<Oid, SchemaPtr> schemas_;
-    std::map<Oid, RolePtr> roles_;
+    CopyOnWriteMap<Oid, DatabasePtr> databases_;
+    CopyOnWriteMap<Oid, SchemaPtr> schemas_;
+    CopyOnWriteMap<Oid, RolePtr> roles_;
     CopyOnWriteMap<Oid, RelationPtr> relations_;
     CopyOnWriteMap<std::pair<Oid, std::string>, Oid> relation_names_;
     CopyOnWriteMap<Oid, Oid> index_tables_;  // also has the TOAST relations
@@ -157,7 +162,7 @@ class Catalog {
     CopyOnWriteMap<Oid, Oid> row_types_;
     CopyOnWriteMap<Oid, std::vector<Oid>> children_;
     ObjectTables objects_;
-    CopyOnWriteMap<Oid, TableStatisticsPtr> statistics_;
+    CopyOnWriteMap<Oid, StoredStatisticsPtr> statistics_;
     InstanceId number_;
     Oid database_ = kInvalidOid;
     std::uint64_t version_ = 0;

@@ -55,6 +55,13 @@ class CopyOnWriteMap {
         const Iterator found = lower_bound(key);
         return found != end() && found->first == key ? found : end();
     }
+    bool contains(const Key& key) const { return find(key) != end(); }
+    /// Returns the number of entries, in time that is linear in the number of pages.
+    std::size_t size() const {
+        std::size_t count = 0;
+        for (const auto& page : pages_) count += page->size();
+        return count;
+    }
     /// Returns the value for `key`. REQUIRES: the key exists.
     const Mapped& at(const Key& key) const {
         const Iterator found = find(key);

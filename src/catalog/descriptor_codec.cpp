@@ -37,6 +37,18 @@ constexpr bool is_enumerator(CastMethod method) {
     return method == kFunction || method == kBinary || method == kInOut;
 }
 
+/// Strings up to the length of a name are covered by the fixed amount of the struct that has them.
+std::size_t long_string_bytes(const std::string& text) {
+    return text.size() < 64 ? 0 : text.size() + text.size() / 8;
+}
+
+template <class T>
+std::size_t list_bytes(const std::vector<T>& list) {
+    // The first REVOKE on an object creates a short list.
+    if (std::is_same_v<T, AclItem> && list.size() <= 4) return 0;
+    return list.size() * (sizeof(T) + (sizeof(T) >= sizeof(std::string) ? 48 : 0));
+}
+
 // Each macro copies one member between the struct `d` and the field of that name in the message `m`.
 #define VALUE(f) (encodes_ ? m.set_##f(to_field(d.f)) : from_field(m.f(), d.f))
 #define OPTIONAL_VALUE(f)                                        \
@@ -66,6 +78,9 @@ class DescriptorMapper {
     /// Returns false if the decoded message had the wrong kind or a value out of range.
     bool is_valid() const { return is_valid_; }
 
+    std::size_t memory =
+        0;  ///< of the members that have been mapped, outside the descriptor itself
+
     KIND(DatabaseDescriptor, database_descriptor)
     KIND(SchemaDescriptor, schema_descriptor)
     KIND(RoleDescriptor, role_descriptor)
@@ -77,7 +92,8 @@ class DescriptorMapper {
 
   private:
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the caller copies it at once
-    static const std::string& to_field(const std::string& member) {
+    const std::string& to_field(const std::string& member) {
+        memory += long_string_bytes(member);
         return member;
     }
     template <class T>
@@ -94,6 +110,7 @@ class DescriptorMapper {
     void from_field(const Field& field, T& member) {
         if constexpr (std::is_same_v<Field, T>) {
             member = field;
+            if constexpr (std::is_same_v<T, std::string>) memory += long_string_bytes(member);
         } else {
             member = static_cast<T>(field);
             is_valid_ &= std::cmp_equal(to_field(member), field) && is_enumerator(member);
@@ -112,6 +129,7 @@ class DescriptorMapper {
     template <class T, class Repeated>
     void map_list(std::vector<T>& members, Repeated& fields) {
         if (!encodes_) members.resize(static_cast<std::size_t>(fields.size()));
+        memory += list_bytes(members);
         int index = 0;
         for (T& member : members) {
             auto& field = encodes_ ? *fields.Add() : fields[index++];
@@ -180,6 +198,7 @@ class DescriptorMapper {
     void map(StoredTree& tree, catalog_proto::BoundTree& m) {
         if (!encodes_) tree = std::make_shared<BoundTree>();
         auto& d = const_cast<BoundTree&>(*tree);
+        memory += sizeof(BoundTree) + 96;
         VALUE(kind), VALUE(nodes), VALUE(label), VALUE(target), LIST(parameters), LIST(objects);
         LIST(schemas), LIST(rows), LIST(constants), LIST(casts), LIST(uses), LIST(collations);
     }
@@ -420,14 +439,17 @@ class DescriptorMapper {
 #undef LIST
 #undef KIND
 
+}  // namespace
+
 template <class D>
-Result<D> decode(std::string_view bytes) {
+Result<D> decode_descriptor(std::string_view bytes, std::size_t& memory) {
     D descriptor;
     const auto parse = [&] {
         catalog_proto::StoredDescriptor message;
         if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
         DescriptorMapper mapper(DescriptorMapper::Direction::kDecode);
         mapper.map(descriptor, message);
+        memory = sizeof(D) + mapper.memory;
         return mapper.is_valid();
     };
     if (std::in_range<int>(bytes.size()) && vital(parse)) return descriptor;
@@ -435,7 +457,11 @@ Result<D> decode(std::string_view bytes) {
                  "cannot decode a catalog descriptor: the row is corrupt");
 }
 
-}  // namespace
+template <class D>
+static Result<D> decode(std::string_view bytes) {
+    std::size_t memory = 0;
+    return decode_descriptor<D>(bytes, memory);
+}
 
 /// Generated code writes fields in the order of their numbers, and the message has neither maps nor
 /// unknown fields, so the bytes depend on the descriptor only. A unit test pins them.
@@ -443,13 +469,20 @@ Result<D> decode(std::string_view bytes) {
 /// Generated code is not exception-safe: a oneof records its case before it allocates the member. Both directions
 /// therefore run under vital(), where cancellation does not throw.
 template <class D>
-std::string encode_descriptor(const D& descriptor) {
+std::string encode_descriptor(const D& descriptor, std::size_t& memory) {
     return vital([&] {
         catalog_proto::StoredDescriptor message;
-        DescriptorMapper(DescriptorMapper::Direction::kEncode)
-            .map(const_cast<D&>(descriptor), message);
+        DescriptorMapper mapper(DescriptorMapper::Direction::kEncode);
+        mapper.map(const_cast<D&>(descriptor), message);
+        memory = sizeof(D) + mapper.memory;
         return message.SerializeAsString();
     });
+}
+
+template <class D>
+std::string encode_descriptor(const D& descriptor) {
+    std::size_t memory = 0;
+    return encode_descriptor(descriptor, memory);
 }
 
 Result<DatabaseDescriptor> decode_database(std::string_view bytes) {
@@ -472,15 +505,20 @@ Result<Descriptor> decode_object(std::string_view bytes) {
     return decode<Descriptor>(bytes);
 }
 
-template std::string encode_descriptor(const DatabaseDescriptor&);
-template std::string encode_descriptor(const SchemaDescriptor&);
-template std::string encode_descriptor(const RoleDescriptor&);
-template std::string encode_descriptor(const RelationDescriptor&);
-template std::string encode_descriptor(const LargeObjectDescriptor&);
-#define OBJECT_KIND(Object, Descriptor, stored)                \
-    template std::string encode_descriptor(const Descriptor&); \
+#define CODEC(Descriptor)                                                    \
+    template std::string encode_descriptor(const Descriptor&);               \
+    template std::string encode_descriptor(const Descriptor&, std::size_t&); \
+    template Result<Descriptor> decode_descriptor(std::string_view, std::size_t&);
+CODEC(DatabaseDescriptor)
+CODEC(SchemaDescriptor)
+CODEC(RoleDescriptor)
+CODEC(RelationDescriptor)
+CODEC(LargeObjectDescriptor)
+#define OBJECT_KIND(Object, Descriptor, stored) \
+    CODEC(Descriptor)                           \
     template Result<Descriptor> decode_object(std::string_view);
 AEROLITH_OBJECT_KINDS(OBJECT_KIND)
 #undef OBJECT_KIND
+#undef CODEC
 
 }  // namespace aerolith

@@ -51,7 +51,9 @@ class ObjectTable {
     }
     /// Adds an object, replacing any object with the same OID.
     void add(Descriptor descriptor) {
-        Ptr object = std::make_shared<const Object>(std::move(descriptor));
+        add_shared(std::make_shared<const Object>(std::move(descriptor)));
+    }
+    void add_shared(const Ptr& object) {
         const ObjectHead& head = descriptor_of(*object);
         remove(head.oid);
         by_name_.set({head.schema, head.name, head.oid}, object);

@@ -1,15 +1,16 @@
 #include "catalog/published_types.h"
 
 #include <mutex>
-#include <set>
 #include <unordered_map>
 
+#include "catalog/catalog_memory.h"
 #include "catalog/class_order.h"
 #include "catalog/native_code.h"
 #include "functions/text/collation_key.h"
 #include "types/range/user_range.h"
 #include "types/text/collation.h"
 #include "types/user_defined/alias_type.h"
+#include "types/user_defined/type_registry.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -21,8 +22,16 @@ struct Known {
     std::vector<EnumLabelValue> labels;
     std::vector<RowTypeField> fields;
     Type base;
+};
+
+/// A type and its array type in the registry.
+struct PublishedType {
+    Known definition;
     bool is_settled = false;
     std::uint64_t read_at = 0;  // of the newest committed catalog with the type
+    Oid owner = kInvalidOid;
+    RegisteredTypePtr version;
+    std::vector<std::weak_ptr<const void>> descriptors;  // from which it was published
 };
 
 bool same(const Known& left, const Known& right) {
@@ -46,26 +55,44 @@ RangeOrdering bound_ordering(const TypeDescriptor& range) {
             range.implementation == kUserDefinedOrder};
 }
 
+/// The cost of a descriptor includes only the current version of its type.
+std::shared_ptr<const void> charge_for_version(const TypeInfo& type, Oid owner) {
+    constexpr std::size_t kTypeAndArray = 1024, kMember = 160;
+    const std::size_t members = row_type_fields(type).size() + enum_labels(type).size();
+    return std::make_shared<CatalogCharge>(
+        owner, static_cast<std::int64_t>(kTypeAndArray + kMember * members));
+}
+
 class TypePublisher {
   public:
-    const DraftTypes* publish(const Catalog& catalog, bool is_committed,
-                              std::span<const Oid> changed, const DraftTypes* before) {
+    void publish(const Catalog& catalog, bool is_committed, std::span<const Oid> changed,
+                 DraftTypes* drafts) {
         std::lock_guard lock(mutex_);
         read_at_ = catalog.read_at();
-        DraftTypes drafts = before ? *before : DraftTypes();
         for (Oid oid : changed)
             if (const RelationPtr relation = catalog.relation(oid))
-                one(*relation, is_committed, drafts);
+                one(relation, is_committed, drafts);
         // In creation order, so that a domain is published after its base type.
         for (Oid oid : changed)
-            if (const TypePtr type = catalog.types().find(oid)) one(*type, is_committed, drafts);
-        return drafts.by_oid.empty() ? nullptr : &*draft_sets_.insert(std::move(drafts)).first;
+            if (const TypePtr type = catalog.types().find(oid)) one(type, is_committed, drafts);
+        // DDL can create and drop types faster than the service removes them.
+        if (added_members_ > 10'000 + 4 * known_.size()) remove_unused();
     }
 
-    const TypeInfo* version_of(const TypeDescriptor& type) {
+    RegisteredTypePtr version_of(const TypeDescriptor& type) {
+        const Known now = definition_of(type);
         std::lock_guard lock(mutex_);
-        return type.kind == 'e' ? enum_version(type, definition_of(type))
-                                : row_version(type.oid, type.array, definition_of(type));
+        const auto known = known_.find(type.oid);
+        if (known != known_.end() && same(known->second.definition, now))
+            return known->second.version;
+        return draft(type.kind == 'e' ? make_enum_type(type.oid, now.name, type.array, now.labels)
+                                      : make_row_type(type.oid, now.name, type.array, now.fields),
+                     type.owner);
+    }
+
+    void unpublish_unused() {
+        std::lock_guard lock(mutex_);
+        if (removed_at_ != catalog_memory::releases() || added_members_ > 0) remove_unused();
     }
 
   private:
@@ -76,99 +103,127 @@ class TypePublisher {
         return known;
     }
 
-    void one(const RelationDescriptor& relation, bool is_committed, DraftTypes& drafts) {
-        if (relation.row_type == kInvalidOid) return;
-        Known now{relation.name, {}, fields_of(relation.columns), {}};
-        drafts.by_oid.erase(relation.row_type);
-        if (!is_news(relation.row_type, now, is_committed))
-            return add_draft(relation.row_type, relation.row_array, now, drafts);
-        publish_type(
-            make_row_type(relation.row_type, relation.name, relation.row_array, now.fields));
-        publish_type(make_array_type(relation.row_array, type_info(relation.row_type)));
+    static RegisteredTypePtr draft(std::unique_ptr<TypeInfo> type, Oid owner) {
+        auto version = std::make_shared<const RegisteredType>(std::move(type));
+        version->charge = charge_for_version(*version->info, owner);
+        return version;
     }
 
-    void one(const TypeDescriptor& type, bool is_committed, DraftTypes& drafts) {
+    void one(const RelationPtr& relation, bool is_committed, DraftTypes* drafts) {
+        const Oid oid = relation->row_type;
+        if (oid == kInvalidOid) return;
+        const Known now{relation->name, {}, fields_of(relation->columns), {}};
+        const auto make = [&] {
+            return make_row_type(oid, now.name, relation->row_array, now.fields);
+        };
+        PublishedType& known = entry(oid, relation, relation->owner, drafts);
+        if (is_news(known, now, is_committed))
+            replace(known, make());
+        else if (drafts && !same(known.definition, now))
+            drafts->by_oid[oid] = draft(make(), relation->owner);
+    }
+
+    void one(const TypePtr& type, bool is_committed, DraftTypes* drafts) {
+        PublishedType& known = entry(type->oid, type, type->owner, drafts);
         // A shell type has no values, so its definition is published before it commits, and stays published.
-        if (type.is_shell()) {
-            if (representation_of(type.oid) != type.oid) return;
+        if (type->is_shell()) {
+            if (representation_of(type->oid) != type->oid) return;
             is_committed = false;
         }
-        Known now = definition_of(type);
-        drafts.by_oid.erase(type.oid);
-        if (!is_news(type.oid, now, is_committed)) {
-            if (type.kind == 'c') add_draft(type.oid, type.array, now, drafts);
-            if (type.kind == 'e' && !is_committed) add_enum_draft(type, std::move(now), drafts);
-            return;
-        }
-        publish_type(
-            type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
-            : type.range
-                ? make_range_type(type.oid, type.name, type.array,
-                                  {type.range->range, type.range->subtype, type.range->multirange},
-                                  bound_ordering(type))
-            : type.is_shell() || !type.io_functions.empty()
-                ? make_alias_type(type.oid, type.name, type.array, type.base.oid)
-            : type.kind == 'b'
-                ? make_native_type(type.oid, type.name, type.array, type.implementation)
-            : type.kind == 'c' ? make_row_type(type.oid, type.name, type.array, now.fields)
-                               : make_domain_type(type.oid, type.name, type.array, type.base,
-                                                  find_collation(type.collation)));
-        publish_type(make_array_type(type.array, type_info(type.oid)));
-    }
-
-    void add_draft(Oid oid, Oid array, const Known& now, DraftTypes& drafts) {
-        if (!same(known_.at(oid), now)) drafts.by_oid[oid] = row_version(oid, array, now);
-    }
-
-    const TypeInfo* row_version(Oid oid, Oid array, const Known& now) {
-        auto& made = drafts_[oid];
-        auto draft = std::ranges::find_if(made, [&](const auto& type) {
-            return type->name == now.name && row_type_fields(*type) == now.fields;
-        });
-        if (draft == made.end())
-            draft = made.insert(draft, draft_type(make_row_type(oid, now.name, array, now.fields)));
-        return draft->get();
-    }
-
-    /// Renamed labels can be used at once, but added ones only after the commit.
-    void add_enum_draft(const TypeDescriptor& type, Known now, DraftTypes& drafts) {
-        const Known& committed = known_.at(type.oid);
+        Known now = definition_of(*type);
+        if (is_news(known, now, is_committed)) return replace(known, make_type(*type, now));
+        if (!drafts || (type->kind != 'c' && type->kind != 'e')) return;
+        // Renamed labels can be used at once, but added ones only after the commit.
         for (EnumLabelValue& label : now.labels)
-            label.is_uncommitted =
-                std::ranges::count(committed.labels, label.place, &EnumLabelValue::place) == 0;
-        if (!same(committed, now)) drafts.by_oid[type.oid] = enum_version(type, now);
+            label.is_uncommitted = !std::ranges::binary_search(known.definition.labels, label.place,
+                                                               {}, &EnumLabelValue::place);
+        if (!same(known.definition, now))
+            drafts->by_oid[type->oid] = draft(make_type(*type, now), type->owner);
     }
 
-    const TypeInfo* enum_version(const TypeDescriptor& type, const Known& now) {
-        auto& made = drafts_[type.oid];
-        auto draft = std::ranges::find_if(made, [&](const auto& each) {
-            return same({std::string(each->name), enum_labels(*each), {}, {}}, now);
+    static std::unique_ptr<TypeInfo> make_type(const TypeDescriptor& type, const Known& now) {
+        if (type.kind == 'e') return make_enum_type(type.oid, type.name, type.array, now.labels);
+        if (type.range)
+            return make_range_type(type.oid, type.name, type.array,
+                                   {type.range->range, type.range->subtype, type.range->multirange},
+                                   bound_ordering(type));
+        if (type.is_shell() || !type.io_functions.empty())
+            return make_alias_type(type.oid, type.name, type.array, type.base.oid);
+        if (type.kind == 'b')
+            return make_native_type(type.oid, type.name, type.array, type.implementation);
+        if (type.kind == 'c') return make_row_type(type.oid, type.name, type.array, now.fields);
+        return make_domain_type(type.oid, type.name, type.array, type.base,
+                                find_collation(type.collation));
+    }
+
+    /// Returns the entry of a type, which stays while `descriptor` exists, and removes the type's draft.
+    PublishedType& entry(Oid oid, const std::shared_ptr<const void>& descriptor, Oid owner,
+                         DraftTypes* drafts) {
+        if (drafts) drafts->by_oid.erase(oid);
+        PublishedType& known = known_[oid];
+        known.owner = owner;
+        if (oid < kFirstUserOid) return known;
+        std::erase_if(known.descriptors, [&](const std::weak_ptr<const void>& other) {
+            return other.expired() ||
+                   !(other.owner_before(descriptor) || descriptor.owner_before(other));
         });
-        if (draft == made.end())
-            draft = made.insert(
-                draft, draft_type(make_enum_type(type.oid, now.name, type.array, now.labels)));
-        return draft->get();
+        known.descriptors.emplace_back(descriptor);
+        return known;
     }
 
-    bool is_news(Oid oid, const Known& now, bool is_committed) {
-        const auto [known, is_new] = known_.try_emplace(oid, now);
+    bool is_news(PublishedType& known, const Known& now, bool is_committed) const {
         // A session with an older catalog may publish after one with a newer catalog.
-        if (is_committed && read_at_ < known->second.read_at) return false;
+        if (known.version && is_committed && read_at_ < known.read_at) return false;
         const bool differs =
-            !same(known->second, now) && (is_committed || !known->second.is_settled);
-        if (differs) known->second = now;
+            !known.version || (!same(known.definition, now) && (is_committed || !known.is_settled));
+        if (differs) known.definition = now;
         if (is_committed) {
-            known->second.is_settled = true;
-            known->second.read_at = read_at_;
+            known.is_settled = true;
+            known.read_at = read_at_;
         }
-        return is_new || differs;
+        return differs;
+    }
+
+    /// Registers `type` and its array type in place of the current version, or removes that if `type` is null.
+    void replace(PublishedType& known, std::unique_ptr<TypeInfo> type) {
+        RegisteredTypePtr version, array;
+        if (type) {
+            version = std::make_shared<const RegisteredType>(std::move(type));
+            array = std::make_shared<const RegisteredType>(
+                make_array_type(version->info->array, *version->info));
+            added_members_ += 8 + known.definition.labels.size() + known.definition.fields.size();
+        }
+        const RegisteredTypePtr old = std::exchange(known.version, version);
+        const TypeInfo& either = *(version ? version : old)->info;
+        register_type(either.oid, version);
+        register_type(either.array, array);
+        if (old && old->info->array != either.array) register_type(old->info->array, nullptr);
+        if (old.use_count() > 1 && !old->is_permanent)
+            old->charge = charge_for_version(*old->info, known.owner);
+    }
+
+    void remove_unused() {
+        removed_at_ = catalog_memory::releases();
+        added_members_ = 0;
+        for (auto at = known_.begin(); at != known_.end();) {
+            PublishedType& known = at->second;
+            if (at->first < kFirstUserOid ||
+                std::ranges::any_of(known.descriptors,
+                                    [](const auto& it) { return !it.expired(); })) {
+                ++at;
+                continue;
+            }
+            if (known.version) replace(known, nullptr);
+            at = known_.erase(at);
+        }
     }
 
     std::mutex mutex_;
     std::uint64_t read_at_ = 0;  // of the catalog that is being published
-    std::unordered_map<Oid, Known> known_;
-    std::unordered_map<Oid, std::vector<std::unique_ptr<const TypeInfo>>> drafts_;
-    std::set<DraftTypes> draft_sets_;
+    std::unordered_map<Oid, PublishedType> known_;
+    // Since remove_unused(): catalog_memory::releases() at that time, and the labels and fields that were published.
+    std::uint64_t removed_at_ = 0;
+    std::size_t added_members_ = 0;
 };
 
 TypePublisher& type_publisher() {
@@ -178,17 +233,28 @@ TypePublisher& type_publisher() {
 
 }  // namespace
 
-const DraftTypes* publish_types(const Catalog& catalog, bool is_committed) {
+void publish_types(const Catalog& catalog, bool is_committed) {
     std::vector<Oid> all;
     for (const auto& [oid, relation] : catalog.relations()) all.push_back(oid);
     for (const auto& [oid, type] : catalog.types()) all.push_back(oid);
-    return publish_types(catalog, is_committed, all, nullptr);
+    publish_types(catalog, is_committed, all, nullptr);
+    if (is_committed) return;
+    // Looking a type up pins it.
+    for (const auto& [oid, relation] : catalog.relations())
+        find_type(relation->row_type), find_type(relation->row_array);
+    for (const auto& [oid, type] : catalog.types()) find_type(oid), find_type(type->array);
 }
 
-const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
-                                std::span<const Oid> changed, const DraftTypes* drafts) {
+void publish_types(const Catalog& catalog, bool is_committed, std::span<const Oid> changed,
+                   DraftTypes* drafts) {
+    const SharedAllocations allocations;
     publish_default_classes(kInvalidOid, default_classes_in(catalog), std::nullopt);
-    return type_publisher().publish(catalog, is_committed, changed, drafts);
+    type_publisher().publish(catalog, is_committed, changed, drafts);
+}
+
+void unpublish_unused_types() {
+    const SharedAllocations allocations;
+    type_publisher().unpublish_unused();
 }
 
 DraftTypes type_versions_of(const Catalog& catalog) {

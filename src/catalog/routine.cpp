@@ -33,7 +33,17 @@ Signature signature_of(const FunctionDescriptor& function) {
 }  // namespace
 
 Routine::Routine(FunctionDescriptor made)
-    : descriptor(std::move(made)), outputs_(descriptor.outputs()) {
+    : shared_descriptor_(std::make_shared<const FunctionDescriptor>(std::move(made))) {
+    describe();
+}
+
+Routine::Routine(const Routine& original, const Collation& of_arguments)
+    : shared_descriptor_(original.shared_descriptor_), collation(&of_arguments) {
+    describe();
+}
+
+void Routine::describe() {
+    outputs_ = descriptor.outputs();
     for (std::size_t i = 0; i < outputs_.size(); ++i)
         if (outputs_[i].name.empty()) outputs_[i].name = "column" + std::to_string(i + 1);
     spec.oid = descriptor.oid;
@@ -65,10 +75,7 @@ Routine::Routine(FunctionDescriptor made)
 const Routine& Routine::with_collation(const Collation& of_arguments) const {
     const std::lock_guard lock(mutex_);
     std::shared_ptr<Routine>& copy = collated_[&of_arguments];
-    if (!copy) {
-        copy = std::make_shared<Routine>(descriptor);
-        copy->collation = &of_arguments;
-    }
+    if (!copy) copy = std::make_shared<Routine>(*this, of_arguments);
     return *copy;
 }
 

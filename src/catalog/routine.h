@@ -20,6 +20,8 @@ struct NativeFunction;  // catalog/native_code.h
 /// into its descriptor.
 struct Routine : std::enable_shared_from_this<Routine> {
     explicit Routine(FunctionDescriptor made);
+    /// Creates a variant that shares the descriptor of `original`.
+    Routine(const Routine& original, const Collation& of_arguments);
     Routine(const Routine&) = delete;
     Routine& operator=(const Routine&) = delete;
 
@@ -27,7 +29,11 @@ struct Routine : std::enable_shared_from_this<Routine> {
     /// Returns the routine to call with arguments of a non-default collation. It lives as long as this one. Thread-safe.
     const Routine& with_collation(const Collation& of_arguments) const;
 
-    const FunctionDescriptor descriptor;
+  private:
+    const std::shared_ptr<const FunctionDescriptor> shared_descriptor_;
+
+  public:
+    const FunctionDescriptor& descriptor = *shared_descriptor_;
     const NativeFunction* native = nullptr;  ///< set for a C++ function of an extension
     const Collation* collation = nullptr;    ///< of the parameters; null for the default collation
     FunctionSpec spec;
@@ -41,6 +47,8 @@ struct Routine : std::enable_shared_from_this<Routine> {
     AggregateFunction aggregate;
 
   private:
+    void describe();
+
     // The output parameters; unnamed ones are named "columnN"
     std::vector<FunctionParameter> outputs_;
     mutable std::mutex mutex_;

@@ -86,4 +86,23 @@ struct TableStatistics {
 
 using TableStatisticsPtr = std::shared_ptr<const TableStatistics>;
 
+/// The size of a table according to its statistics.
+struct StatisticsTotals {
+    double rows = 0;
+    double bytes = 0;
+};
+
+/// The statistics of a table in a catalog, of which only the totals are always in memory. Thread-safe.
+class StoredStatistics {
+  public:
+    explicit StoredStatistics(StatisticsTotals of_table) : totals(of_table) {}
+    virtual ~StoredStatistics() = default;
+    /// Returns the statistics, which it may have to read from storage. Never returns null.
+    virtual TableStatisticsPtr get() const = 0;
+
+    const StatisticsTotals totals;
+};
+
+using StoredStatisticsPtr = std::shared_ptr<const StoredStatistics>;
+
 }  // namespace aerolith

@@ -7,6 +7,7 @@
 
 #include "common/memory_owner.h"
 #include "common/stop_request.h"
+#include "common/type_pins.h"
 #include "common/wait_event.h"
 
 namespace aerolith {
@@ -26,6 +27,7 @@ struct StatementUse {
     std::string_view text{};  // SQL text, while the statement runs
     /// Row types that the statement's transaction has changed but not committed, or nullptr if there are none.
     std::atomic<const DraftTypes*> draft_types{nullptr};
+    mutable TypePins type_pins{};
     mutable std::atomic<WaitEvent> wait_event{WaitEvent::kNone};
     /// The pg_database.encoding of the statement's database; UTF8 by default. Set before the statement starts workers.
     mutable std::uint8_t encoding = 6;

@@ -57,6 +57,10 @@ Result<Value> PreparedExpression::evaluate(FunctionSql& sql, const std::vector<V
     return value;
 }
 
+const Catalog& FunctionSql::resume_catalog() {
+    return session_.catalog();
+}
+
 FunctionSql::OwnSnapshot::OwnSnapshot(FunctionSql& sql, bool is_needed) {
     if (!is_needed) return;
     sql_ = &sql;

@@ -57,7 +57,7 @@ class FunctionSql {
     virtual ~FunctionSql() = default;
 
     EvalContext& eval();
-    const Catalog& catalog() { return *catalog_; }
+    const Catalog& catalog() { return catalog_ ? *catalog_ : resume_catalog(); }
     BindEnvironment bind_environment();
     /// Returns a number that changes with each transaction. Execution state from another epoch is invalid.
     virtual std::uint64_t epoch() const = 0;
@@ -177,9 +177,10 @@ class FunctionSql {
     /// Reinstates the snapshot that take_own_snapshot() returned.
     virtual void restore_snapshot(const std::optional<Snapshot>& before) = 0;
     Result<Value> convert_row(const Value& row, Type to);
+    const Catalog& resume_catalog();
 
     CatalogView& session_;
-    const CatalogPtr& catalog_;
+    const CatalogPtr& catalog_;  // null until a session that was idle has used its catalog
     std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<PreparedExpression>>
         conversions_;
     std::vector<std::size_t> call_outputs_;

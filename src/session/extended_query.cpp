@@ -472,14 +472,15 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
 
 Status SessionImpl::sync(bool failed, Client& client) {
     pipeline_.reset();
-    if (transaction_.state() != TransactionState::kImplicit) return {};
-    const TimedRequest timed(*process_.activity);
-    const ScopedValue hears(process_.client, &client);  // to report reverted settings
-    if (!failed) {
-        Status committed = transaction_.commit();
-        return committed.ok() ? Status() : fail(committed.take_error());
+    if (transaction_.state() == TransactionState::kImplicit) {
+        const TimedRequest timed(*process_.activity);
+        const ScopedValue hears(process_.client, &client);  // to report reverted settings
+        if (failed)
+            transaction_.rollback();
+        else if (Status committed = transaction_.commit(); !committed.ok())
+            return fail(committed.take_error());
     }
-    transaction_.rollback();
+    release_catalog();
     return {};
 }
 

@@ -17,6 +17,7 @@
 #include "replication/stream/change_stream.h"
 #include "runtime/wall_clock.h"
 #include "security/md5_password.h"
+#include "session/catalog_budget.h"
 #include "session/feature.h"
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
@@ -46,26 +47,37 @@ Result<std::shared_ptr<Catalog>> Instance::Parts::read_catalog(Oid database, Tim
 Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
     std::uint64_t generation = 0;
     if (CatalogPtr cached = catalogs.find(database, generation)) return cached;
+    const SharedAllocations allocations;
+    // The catalogs of all databases share the index pages of the shared objects.
+    if (database != kInvalidOid && !catalogs.older(database).catalog) TRY(catalog(kInvalidOid));
+    const CatalogCache::Ticket ticket = catalogs.ticket();
+    const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
+    const auto transaction = storage->transactions().begin(*slot, {.read_only = true});
     // Read the timestamp first: every commit visible at `now` has already recorded its changed keys.
     const Timestamp now = storage->transactions().visible();
-    const CatalogCache::Older older = catalogs.older(database);
+    CatalogCache::Older older = catalogs.older(database);
+    const bool is_cached = older.catalog != nullptr;
+    if (!is_cached) older = catalogs.older(kInvalidOid);
+    if (is_cached && older.catalog->read_at() > now.value) return older.catalog;
+    CatalogStore store(*transaction, database, &storage->store());
     std::shared_ptr<Catalog> loaded;
-    if (older.catalog && older.catalog->read_at() <= now.value) {
-        const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
-        const auto transaction = storage->transactions().begin(*slot, {.read_only = true});
-        CatalogStore store(*transaction, database);
+    if (is_cached) {
         loaded = TRY(store.load(now, *older.catalog, older.changed));
         publish_types(*loaded, true, store.objects_at(older.changed), nullptr);
     } else {
-        row_ids->admit_database(database);
-        loaded = TRY(read_catalog(database, now));
+        if (database != kInvalidOid) row_ids->admit_database(database);
+        catalogs.evict(catalog_memory::budget(), {});
+        const Snapshot snapshot{now, UINT32_MAX};
+        transaction->pin(snapshot);  // until the transaction ends
+        const bool has_shared = older.catalog && older.catalog->read_at() <= now.value;
+        loaded = TRY(has_shared ? store.load(now, *older.catalog, older.changed) : store.load(now));
+        if (has_shared) TRY(store.add_database(*loaded));
         publish_types(*loaded, true);
     }
     publish_default_classes(database, default_classes_in(*loaded), loaded->read_at());
-    loaded->set_version(generation);
+    loaded->set_version(ticket.generation == 0 ? 0 : loaded->number());
     update_tenants(*loaded);
-    catalogs.store(database, loaded, generation);
-    return CatalogPtr(loaded);
+    return catalogs.store(database, std::move(loaded), ticket);
 }
 
 Status Instance::Parts::drop_abandoned_copies() {
@@ -189,6 +201,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         [parts = parts.get()](const SettingFiles& settings) {
             parts->statements.set_capacity(
                 static_cast<std::size_t>(settings.integer("pg_stat_statements.max")));
+            catalog_memory::set_budget(settings.integer("aerolith.max_catalog_size") << 10);
             spans().turn(!settings.value("aerolith.otlp_endpoint").empty());
             disabled_fast_paths =
                 parse_fast_paths(settings.value("aerolith.disabled_fast_paths")).value();
@@ -217,9 +230,11 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
             return false;
         });
     parts->row_ids = std::make_unique<RowIdAllocator>(parts->storage->sequences());
+    parts->catalog_budget = std::make_shared<CatalogBudget>(*parts);
     parts->table_sizes = std::make_unique<TableSizes>(*parts->storage, system_clock());
     parts->start_time = system_clock().wall_micros();
     TRY(parts->await_first_catalog());
+    parts->catalog_budget->start();
     parts->fragments.start(
         {parts->storage->transactions(), *parts->row_ids, *parts->temp, *parts->workers,
          parts->storage->cluster(),
@@ -235,7 +250,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->sampler = thread_scheduler().start_service(
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
-            parts->refresh_tenants(kPostgresDatabase);
+            parts->refresh_tenants(kInvalidOid);
             watch_disk(*parts);
             watch_clock(*parts);
             drop_false_removal_note(*parts);

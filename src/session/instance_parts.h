@@ -48,6 +48,7 @@ class RowIdAllocator final : public RowIdSource {
 };
 
 struct BackendProcess;
+class CatalogBudget;
 class ChangeStream;
 class JobScheduler;
 
@@ -66,8 +67,7 @@ struct Instance::Parts {
 
     // The node's threads use this group of members until the storage is closed, so they are declared before `storage`.
     TenantRegistry tenants;
-    std::atomic<std::uint64_t> tenants_generation{
-        0};  // of `catalogs` at the last refresh_tenants()
+    std::atomic<std::uint64_t> tenants_generation{0};  // see refresh_tenants()
     CatalogCache catalogs;
     NotificationHub notifications;
     std::mutex sessions_mutex;
@@ -87,6 +87,7 @@ struct Instance::Parts {
     std::unique_ptr<NodeStorage> storage;
     std::unique_ptr<SettingFiles> setting_files;
     std::unique_ptr<RowIdAllocator> row_ids;
+    std::shared_ptr<CatalogBudget> catalog_budget;
     std::unique_ptr<TableSizes> table_sizes;
     std::unique_ptr<TempDirectory> temp;
     std::unique_ptr<WorkerPool> workers;  // run parallel plans
@@ -124,6 +125,7 @@ struct Instance::Parts {
     }
 
     /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
+    /// The catalog of kInvalidOid has only the shared objects.
     Result<CatalogPtr> catalog(Oid database);
     /// Loads the committed catalog of `database` as of `moment`, bypassing the cache.
     /// REQUIRES: the row versions at `moment` are protected from garbage collection.

@@ -11,6 +11,7 @@
 #include "session/monitor/lock_wait_log.h"
 #include "session/monitor/memory_watch.h"
 #include "session/routines/routine_calls.h"
+#include "types/user_defined/type_registry.h"
 
 namespace aerolith {
 namespace {
@@ -60,6 +61,15 @@ void SessionImpl::show_idle() {
                                                               : "idle",
                           "",
                           transaction_.is_open() ? transaction_.current().start_wall_micros() : 0);
+    release_catalog();
+}
+
+void SessionImpl::release_catalog() {
+    // The workers of a suspended portal keep running.
+    const bool has_portals = !backend_.portals().all().empty();
+    if (transaction_.is_open() && has_portals) return;
+    backend_.catalog_state().enter_idle();
+    if (!transaction_.is_open() && !has_portals) unpin_outdated_types(process_.use);
 }
 
 void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t begin,
@@ -77,6 +87,7 @@ void SessionImpl::report(const Error& error, std::string_view statement) {
     backend_.features().notify(&SessionHooks::on_error, error);
     backend_.statistics().count_error(error.diagnostic());
     backend_.log().report(error.diagnostic(), failed ? std::string_view(failed->text) : statement);
+    release_catalog();
 }
 
 Error SessionImpl::fail(Error error) {

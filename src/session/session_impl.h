@@ -62,6 +62,8 @@ class SessionImpl final : public Session {
     /// Updates pg_stat_activity and starts statement_timeout, which runs until the result is destroyed.
     CancelTimer begin_message(std::string_view state, std::string_view query);
     void show_idle();
+    /// Lets the node free the outdated definitions that the session holds while it waits for its client.
+    void release_catalog();
     /// Logs and counts a Query or Execute message that started at monotonic time `begin`, in nanoseconds.
     void end_request(const SessionLog::Request& request, std::int64_t begin, bool has_succeeded);
     /// Aborts the statement, which rolls back or fails the transaction, and returns `error`.

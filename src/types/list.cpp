@@ -1,15 +1,13 @@
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <map>
-#include <mutex>
 #include <vector>
 
 #include "common/assert.h"
-#include "common/statement_meter.h"
+#include "common/statement_boundary.h"
 #include "types/behaviours.h"
 #include "types/type_info.h"
-#include "types/user_defined/draft_types.h"
+#include "types/user_defined/type_registry.h"
 
 namespace aerolith {
 namespace {
@@ -143,14 +141,6 @@ TypeInfo type_of(const Facts& facts) {
     return type;
 }
 
-void settle(TypeInfo& type) {
-    type.parse.serve(type);
-    type.print.serve(type);
-    type.receive.serve(type);
-    type.send.serve(type);
-    type.apply_typmod.serve(type);
-}
-
 constexpr std::size_t kOidLimit = 8192;  // above every built-in type's OID
 
 struct Table {
@@ -171,7 +161,7 @@ struct Table {
             if (type.name.starts_with('_') && by_oid[type.element])
                 describe_array(type, *by_oid[type.element]);
         }
-        for (TypeInfo& type : types) settle(type);
+        for (TypeInfo& type : types) bind_type_methods(type);
     }
 
     std::vector<TypeInfo> types;
@@ -185,58 +175,16 @@ const Table& table() {
     return instance;
 }
 
-/// The registry of types created at run time: a two-level table indexed by the two halves of the OID. Lookups take no
-/// lock.
-class PublishedTypes {
-  public:
-    const TypeInfo* find(Oid oid) const {
-        const Page* page = pages_[oid >> 16].load(std::memory_order_acquire);
-        return page ? (*page)[oid & 0xFFFF].load(std::memory_order_acquire) : nullptr;
-    }
-    const TypeInfo& add(std::unique_ptr<TypeInfo> type) {
-        std::lock_guard lock(mutex_);
-        std::atomic<Page*>& place = pages_[type->oid >> 16];
-        Page* page = place.load(std::memory_order_relaxed);
-        if (!page) {
-            page = kept_pages_.emplace_back(std::make_unique<Page>()).get();
-            place.store(page, std::memory_order_release);
-        }
-        const TypeInfo& kept = *kept_types_.emplace_back(std::move(type));
-        (*page)[kept.oid & 0xFFFF].store(&kept, std::memory_order_release);
-        return kept;
-    }
-
-  private:
-    using Page = std::array<std::atomic<const TypeInfo*>, 1 << 16>;
-    std::array<std::atomic<Page*>, 1 << 16> pages_{};
-    std::mutex mutex_;
-    std::vector<std::unique_ptr<Page>> kept_pages_;
-    std::vector<std::unique_ptr<const TypeInfo>> kept_types_;
-};
-
-PublishedTypes& published() {
-    // Never destroyed, so that it outlives all readers
-    static auto* const types = new PublishedTypes;
-    return *types;
-}
-
 }  // namespace
 
 const TypeInfo* find_type(Oid oid) {
-    if (oid < kOidLimit) return table().by_oid[oid];
-    const StatementUse* use = StatementMeter::running_use();
-    const DraftTypes* drafts = use ? use->draft_types.load() : nullptr;
-    return drafts && drafts->by_oid.contains(oid) ? drafts->by_oid.at(oid) : published().find(oid);
-}
-
-std::unique_ptr<const TypeInfo> draft_type(std::unique_ptr<TypeInfo> type) {
-    settle(*type);
-    return type;
+    return oid < kOidLimit ? table().by_oid[oid] : find_registered_type(oid);
 }
 
 const TypeInfo& publish_type(std::unique_ptr<TypeInfo> type) {
-    settle(*type);
-    return published().add(std::move(type));
+    const auto registered = std::make_shared<const RegisteredType>(std::move(type));
+    register_type(registered->info->oid, registered);
+    return *registered->info;
 }
 
 const TypeInfo* find_type_by_name(std::string_view name) {
@@ -246,6 +194,10 @@ const TypeInfo* find_type_by_name(std::string_view name) {
 
 const TypeInfo& type_info(Oid oid) {
     const TypeInfo* type = find_type(oid);
+    // A prepared statement or a cursor can outlive a type.
+    if (!type && oid >= kFirstUserOid && can_end_statement())
+        throw StatementFailure{
+            error(SqlState::kInternalError, "cache lookup failed for type {}", oid)};
     ASSERT(type);
     return *type;
 }

@@ -108,7 +108,8 @@ struct TypeInfo {
         apply_typmod;
 };
 
-/// Returns the built-in or user-defined type with this OID, or nullptr if there is none.
+/// Returns the built-in or user-defined type with this OID, or nullptr if there is none. The result stays valid while
+/// the running statement and its plan can be used, even if the type is replaced or dropped.
 const TypeInfo* find_type(Oid oid);
 /// Returns the built-in type with this pg_type.typname (such as "int4"), or nullptr if there is none.
 const TypeInfo* find_type_by_name(std::string_view name);
@@ -117,8 +118,8 @@ const TypeInfo& type_info(Oid oid);
 /// Returns all built-in types.
 std::span<const TypeInfo* const> all_types();
 
-/// Registers a user-defined type so that find_type() finds it in the whole process, replacing any earlier type with the
-/// same OID. Registered types are never freed, because values and plans refer to types only by OID. Thread-safe.
+/// Registers a type that never changes, so that find_type() finds it in the whole process. For the types of a catalog, see
+/// catalog/published_types.h. Thread-safe.
 const TypeInfo& publish_type(std::unique_ptr<TypeInfo> type);
 
 /// Returns the type's name as PostgreSQL's format_type() does, such as "character varying(10)" or "integer[]".

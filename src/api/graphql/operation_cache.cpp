@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/process_memory.h"
 #include "common/unmetered.h"
 
 namespace aerolith::api::graphql {
@@ -31,6 +32,7 @@ OperationCache::SchemaPtr OperationCache::schema_of(Oid role, const schema::Mode
     RoleCache made{role, std::make_shared<const CatalogSchema>(model)};
     for (const NamedType* type : made.schema->types.types())
         made.schema_bytes += 3 * sizeof(Field) * type->fields.size();
+    made.schema_bytes += 3 * model->bytes;  // the fields have copies of the comments
     const Unmetered unmetered;
     const std::lock_guard lock(mutex_);
     roles_.remove_if([&](const RoleCache& each) { return each.role == role; });
@@ -70,8 +72,9 @@ void OperationCache::store(const SchemaPtr& schema, std::string_view text, Entry
 void OperationCache::evict() {
     std::size_t bytes = 0;
     auto kept = roles_.begin();
+    const auto capacity = static_cast<std::size_t>(process_memory::limit_bytes() / 16);
     for (; kept != roles_.end() && bytes < kMaxCacheBytes; ++kept)
-        bytes += kept->schema_bytes + kept->document_bytes;
+        if ((bytes += kept->schema_bytes + kept->document_bytes) > capacity) break;
     roles_.erase(kept, roles_.end());
 }
 

@@ -6,6 +6,7 @@
 
 #include "api/schema/model_builder.h"
 #include "catalog/catalog.h"
+#include "catalog/catalog_memory.h"
 
 namespace aerolith::api::schema {
 namespace {
@@ -40,6 +41,10 @@ class ModelCache {
         if (victim == entries_.end() && entries_.size() == kMaxEntries) --victim;
         if (victim != entries_.end()) evicted.splice(evicted.end(), entries_, victim);
         entries_.push_front(std::move(added));
+        std::int64_t room = catalog_memory::budget() / 4;
+        auto kept = entries_.begin();
+        while (kept != entries_.end() && (room -= std::int64_t(kept->model->bytes)) >= 0) ++kept;
+        evicted.splice(evicted.end(), entries_, kept, entries_.end());
     }
 
   private:

@@ -165,6 +165,8 @@ struct Model {
     std::map<Oid, DataType> types;  ///< the types of all columns, parameters and results
 
     /// Returns the exposed schema with this name, or null.
+    std::size_t bytes = 0;  ///< an estimate of its memory
+
     const Schema* find_schema(std::string_view schema) const;
 };
 using ModelPtr = std::shared_ptr<const Model>;

@@ -84,6 +84,7 @@ class ModelBuilder {
         schema.name = name;
         if (const SchemaDescriptor* found = catalog_.find_schema(name)) {
             schema.comment = found->comment;
+            model_.bytes += schema.comment.size();
             schemas_[found->oid] = &schema;
         }
     }
@@ -99,6 +100,7 @@ class ModelBuilder {
         object.schema = schema ? schema->name : "pg_catalog";
         object.name = head.name;
         object.comment = head.comment;
+        model_.bytes += sizeof object + head.comment.size();
     }
 
     Oid base_type(Oid oid) const {
@@ -120,6 +122,7 @@ class ModelBuilder {
                                            : base.compare && base.oid != type_oid::kJson;
         if (const TypePtr defined = catalog_.types().find(base.oid))
             for (const EnumLabel& label : defined->labels) result.labels.push_back(label.name);
+        model_.bytes += result.labels.size() * 2 * sizeof(std::string);
         if (oid != base.oid) {
             result.to_json = implicit_cast(oid, type_oid::kJson);
             result.from_json = implicit_cast(type_oid::kJson, oid);
@@ -165,6 +168,7 @@ class ModelBuilder {
                       .number = stored.number,
                       .not_null = stored.not_null,
                       .can_select = true};
+        model_.bytes += sizeof result + result.comment.size();
         if (result.type->kind == DataType::Kind::kText && stored.type.typmod > kLengthOffset)
             result.max_length = stored.type.typmod - kLengthOffset;
         const TypePtr domain = catalog_.types().find(stored.type.oid);

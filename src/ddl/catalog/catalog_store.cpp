@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "catalog/catalog_memory.h"
 #include "catalog/column_type.h"
 #include "catalog/published_types.h"
 #include "catalog/system_domains.h"
@@ -9,57 +10,19 @@
 #include "catalog/trigger_types.h"
 #include "common/bytes.h"
 #include "ddl/catalog/retention_option.h"
+#include "ddl/catalog/statistics_cache.h"
 #include "ddl/catalog/statistics_codec.h"
 #include "ddl/errors.h"
 #include "executor/rows/change_capture.h"
 #include "functions/text/text_functions.h"
 #include "txn/cleanup/retention.h"
+#include "txn/session_slot.h"
 #include "types/user_defined/type_nesting.h"
 
 namespace aerolith {
 namespace {
 
 constexpr std::size_t kDescriptorKeySize = 13;
-
-Status add_object(ObjectClass object_class, std::string_view row, Catalog& catalog) {
-    Status added;
-    catalog.for_each_kind([&]<class Table>(Table& table) {
-        using Descriptor = typename Table::Descriptor;
-        if (static_cast<char>(object_class) != Descriptor::kClass) return;
-        if (Result<Descriptor> decoded = decode_object<Descriptor>(row); decoded.ok())
-            table.add(std::move(*decoded));
-        else
-            added = decoded.take_error();
-    });
-    return added;
-}
-
-Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
-    DescriptorKey parsed = TRY(parse_descriptor_key(key));
-    switch (parsed.object_class) {
-        case ObjectClass::kDatabase:
-            catalog.add(std::make_shared<const DatabaseDescriptor>(TRY(decode_database(row))));
-            break;
-        case ObjectClass::kRole:
-            catalog.add(std::make_shared<const RoleDescriptor>(TRY(decode_role(row))));
-            break;
-        case ObjectClass::kSchema:
-            catalog.add(std::make_shared<const SchemaDescriptor>(TRY(decode_schema(row))));
-            break;
-        case ObjectClass::kRelation:
-            catalog.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(row))));
-            break;
-        case ObjectClass::kStatistics:
-            // Ignore statistics in an unknown format. ANALYZE will replace them.
-            if (Result<TableStatistics> statistics = decode_statistics(row); statistics.ok())
-                catalog.set_statistics(
-                    parsed.oid, std::make_shared<const TableStatistics>(std::move(*statistics)));
-            break;
-        default:
-            return add_object(parsed.object_class, row, catalog);
-    }
-    return {};
-}
 
 void remove_row(const DescriptorKey& key, Catalog& catalog) {
     switch (key.object_class) {
@@ -78,26 +41,68 @@ void remove_row(const DescriptorKey& key, Catalog& catalog) {
     }
 }
 
-using CatalogRows = std::vector<std::pair<std::string, std::string>>;
+/// Applies catalog rows to a catalog one at a time, so that they are never all in memory.
+class CatalogRowLoader {
+  public:
+    /// `before` is set if the rows are a transaction's own changes to that catalog.
+    CatalogRowLoader(Catalog& catalog, MvccStore* statistics, const Catalog* before = nullptr)
+        : catalog_(catalog), statistics_(statistics), before_(before) {}
 
-Status add_rows(const CatalogRows& rows, Catalog& catalog) {
-    std::vector<Oid> added;
-    CatalogRows typed;  // decoded last: they refer to types in other rows
-    for (const auto& [key, row] : rows) {
-        const DescriptorKey parsed = TRY(parse_descriptor_key(key));
-        if (parsed.object_class == ObjectClass::kFunction ||
-            parsed.object_class == ObjectClass::kStatistics) {
-            typed.emplace_back(key, row);
-        } else {
-            TRY(add_row(key, row, catalog));
-            added.push_back(parsed.oid);
-        }
+    /// Returns whether the row refers to the types of other rows, and must be added after publish().
+    static bool needs_types(std::string_view key) {
+        const auto object_class = static_cast<ObjectClass>(key[8]);
+        return object_class == ObjectClass::kFunction || object_class == ObjectClass::kStatistics;
     }
-    std::ranges::sort(added);
-    publish_types(catalog, false, added, nullptr);
-    for (const auto& [key, row] : typed) TRY(add_row(key, row, catalog));
-    return {};
-}
+
+    Status add(std::string_view key, std::string_view row) {
+        const DescriptorKey parsed = TRY(parse_descriptor_key(key));
+        if (parsed.object_class == ObjectClass::kStatistics) {
+            // Ignore statistics in an unknown format. ANALYZE will replace them.
+            if (StoredStatisticsPtr statistics = before_ ? uncommitted_statistics(row)
+                                                         : cached_statistics(key, row, statistics_))
+                catalog_.set_statistics(parsed.oid, std::move(statistics));
+            return {};
+        }
+        // The role's catalog budget covers its own changes, which outlive the session. The session pays for old versions.
+        std::optional<SharedAllocations> allocations;
+        if (before_) allocations.emplace();
+        // Event triggers recognize an altered object by its address, even if its definition is the same.
+        const void* replaced = before_ ? before_->costs.of(key[8], parsed.oid).object : nullptr;
+        const DefinitionCost cost = TRY(add_resident_descriptor(key[8], row, replaced, catalog_));
+        catalog_.costs.set(*CatalogStore::scope_of_descriptor(key), key[8], parsed.oid, cost);
+        added_.push_back(parsed.oid);
+        return {};
+    }
+
+    void publish() {
+        std::ranges::sort(added_);
+        publish_types(catalog_, false, added_, nullptr);
+    }
+
+    /// Replaces the objects of `keys`. `read(key, row)` returns false for a row that does not exist.
+    Status replace(std::span<const std::string> keys, auto&& read) {
+        // Remove all changed objects before adding any back, because two objects may have swapped names.
+        for (const std::string& key : keys) {
+            const DescriptorKey parsed = TRY(parse_descriptor_key(key));
+            remove_row(parsed, catalog_);
+            catalog_.costs.set(*CatalogStore::scope_of_descriptor(key), key[8], parsed.oid, {});
+        }
+        for (const bool is_typed : {false, true}) {
+            if (is_typed) publish();
+            for (const std::string& key : keys) {
+                RowBuffer row;
+                if (needs_types(key) == is_typed && TRY(read(key, row))) TRY(add(key, row.view()));
+            }
+        }
+        return {};
+    }
+
+  private:
+    Catalog& catalog_;
+    MvccStore* const statistics_;
+    const Catalog* const before_;
+    std::vector<Oid> added_;
+};
 
 Status check_columns(Oid type, std::string_view name,
                      const std::vector<ColumnDescriptor>& columns) {
@@ -128,8 +133,9 @@ Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
 }
 
 Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog) {
-    if (TRY(parse_descriptor_key(key)).object_class == ObjectClass::kStatistics) return {};
-    return add_row(key, row, catalog);
+    if (TRY(parse_descriptor_key(key)).object_class != ObjectClass::kStatistics)
+        TRY(add_resident_descriptor(key[8], row, nullptr, catalog));
+    return {};
 }
 
 bool is_key_of_database(std::string_view key, Oid database, std::string_view name) {
@@ -170,60 +176,65 @@ std::string CatalogStore::name_key(ObjectClass object_class, Oid parent,
     return key;
 }
 
-Status CatalogStore::load_scope(const Snapshot& snapshot, Oid scope, Catalog& catalog) {
-    CatalogRows rows;
+Status CatalogStore::load_scope(Oid scope, Catalog& catalog) {
+    const Snapshot snapshot{Timestamp{catalog.read_at()}, UINT32_MAX};
+    CatalogRowLoader loader(catalog, statistics_);
+    const auto add_rows = [&](const std::string& prefix, bool skips_functions) -> Status {
+        const auto cursor = TRY(transaction_.scan(snapshot, KeySpan::of_prefix(prefix)));
+        KeyValueBatch batch;
+        batch.read_once();
+        do {
+            TRY(cursor->next(batch, 1024));
+            for (std::size_t i = 0; i < batch.size(); ++i)
+                if (!skips_functions ||
+                    TRY(parse_descriptor_key(batch.key(i))).object_class != ObjectClass::kFunction)
+                    TRY(loader.add(batch.key(i), batch.value(i)));
+        } while (!batch.empty());
+        return {};
+    };
     std::string prefix;
     append_big(prefix, kDescriptorIndex);
     append_big(prefix, scope);
-    std::unique_ptr<ScanCursor> cursor =
-        TRY(transaction_.scan(snapshot, KeySpan::of_prefix(prefix)));
-    KeyValueBatch batch;
-    for (;;) {
-        TRY(cursor->next(batch, 1024));
-        if (batch.empty()) break;
-        for (std::size_t i = 0; i < batch.size(); ++i)
-            rows.emplace_back(batch.key(i), batch.value(i));
-    }
-    return add_rows(rows, catalog);
+    transaction_.pin(snapshot);
+    Status loaded = add_rows(prefix, true);
+    if (loaded.ok()) loader.publish();
+    if (loaded.ok()) loaded = add_rows(prefix + FunctionDescriptor::kClass, false);
+    transaction_.unpin(snapshot);
+    return loaded;
+}
+
+Status CatalogStore::add_database(Catalog& catalog) {
+    catalog.set_database(database_);
+    return database_ == kInvalidOid ? Status() : load_scope(database_, catalog);
 }
 
 Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
     auto catalog = std::make_shared<Catalog>();
-    catalog->set_database(database_);
     catalog->set_read_at(now.value);
     for (const TypeDescriptor& domain : system_domains()) catalog->add(domain);
     catalog->add(toast_schema());
     publish_types(*catalog, false);
-    Snapshot snapshot{now, UINT32_MAX};
+    const Snapshot snapshot{now, UINT32_MAX};
     transaction_.pin(snapshot);
-    Status loaded = load_scope(snapshot, kInvalidOid, *catalog);
-    if (loaded.ok()) loaded = load_scope(snapshot, database_, *catalog);
+    Status loaded = load_scope(kInvalidOid, *catalog);
+    if (loaded.ok()) loaded = add_database(*catalog);
     transaction_.unpin(snapshot);
     TRY(std::move(loaded));
     return catalog;
 }
-
-// Remove all changed objects before adding any back, because two objects may have swapped names.
 
 Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now, const Catalog& older,
                                                     std::span<const std::string> keys) {
     auto catalog = std::make_shared<Catalog>(older);
     catalog->set_read_at(now.value);
     const Snapshot snapshot{now, UINT32_MAX};
-    CatalogRows rows;
-    auto read = [&]() -> Status {
-        for (const std::string& key : keys) {
-            remove_row(TRY(parse_descriptor_key(key)), *catalog);
-            RowBuffer row;
-            if (TRY(transaction_.get(snapshot, key, row))) rows.emplace_back(key, row.view());
-        }
-        return {};
+    const auto read = [&](const std::string& key, RowBuffer& row) {
+        return transaction_.get(snapshot, key, row);
     };
     transaction_.pin(snapshot);
-    Status loaded = read();
+    Status loaded = CatalogRowLoader(*catalog, statistics_).replace(keys, read);
     transaction_.unpin(snapshot);
     TRY(std::move(loaded));
-    TRY(add_rows(rows, *catalog));
     return catalog;
 }
 
@@ -231,23 +242,28 @@ Result<std::shared_ptr<Catalog>> CatalogStore::with_own_changes(const Catalog& b
                                                                 std::span<const std::string> keys) {
     auto catalog = std::make_shared<Catalog>(before);
     catalog->set_version(0);
-    CatalogRows rows;
-    for (const std::string& key : keys) {
-        if (!is_in_catalog(key, database_)) continue;
+    std::vector<std::string> own;
+    for (const std::string& key : std::set(keys.begin(), keys.end())) {
         RowBuffer row;
-        const LatestVersion latest = TRY(transaction_.latest(key, row));
-        if (latest.source != LatestVersion::Source::kOwn) continue;
-        remove_row(TRY(parse_descriptor_key(key)), *catalog);
-        if (!latest.deleted) rows.emplace_back(key, row.view());
+        if (is_in_catalog(key, database_) &&
+            TRY(transaction_.latest(key, row)).source == LatestVersion::Source::kOwn)
+            own.push_back(key);
     }
-    TRY(add_rows(rows, *catalog));
+    const auto read = [&](const std::string& key, RowBuffer& row) -> Result<bool> {
+        return TRY(transaction_.latest(key, row)).exists();
+    };
+    TRY(CatalogRowLoader(*catalog, nullptr, &before).replace(own, read));
     return catalog;
 }
 
-bool CatalogStore::is_in_catalog(std::string_view key, Oid database) {
+std::optional<Oid> CatalogStore::scope_of_descriptor(std::string_view key) {
     if (key.size() != kDescriptorKeySize || load_big<IndexId>(key.data()) != kDescriptorIndex)
-        return false;
-    const Oid scope = load_big<Oid>(key.data() + sizeof(IndexId));
+        return std::nullopt;
+    return load_big<Oid>(key.data() + sizeof(IndexId));
+}
+
+bool CatalogStore::is_in_catalog(std::string_view key, Oid database) {
+    const std::optional<Oid> scope = scope_of_descriptor(key);
     return scope == kInvalidOid || scope == database;
 }
 
@@ -316,17 +332,17 @@ Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view b
 }
 
 Status CatalogStore::put(const DatabaseDescriptor& database) {
-    return write(ObjectClass::kDatabase, database.oid, encode_descriptor(database));
+    return write_descriptor(ObjectClass::kDatabase, database);
 }
 Status CatalogStore::put(const SchemaDescriptor& schema) {
-    return write(ObjectClass::kSchema, schema.oid, encode_descriptor(schema));
+    return write_descriptor(ObjectClass::kSchema, schema);
 }
 Status CatalogStore::put(const RoleDescriptor& role) {
-    return write(ObjectClass::kRole, role.oid, encode_descriptor(role));
+    return write_descriptor(ObjectClass::kRole, role);
 }
 Status CatalogStore::put(const RelationDescriptor& relation) {
     TRY(check_columns(relation.row_type, relation.name, relation.columns));
-    TRY(write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation)));
+    TRY(write_descriptor(ObjectClass::kRelation, relation));
     return relation.has_rows() ? retain_rows(relation) : Status();
 }
 /// Applies the retention option to the table's current storage. Former storage keeps its retention until it is removed.
@@ -340,10 +356,12 @@ Status CatalogStore::retain_rows(const RelationDescriptor& table) {
 }
 Status CatalogStore::put(const TypeDescriptor& type) {
     TRY(check_columns(type.oid, type.name, type.attributes));
-    return write(ObjectClass::kType, type.oid, encode_descriptor(type));
+    return write_descriptor(ObjectClass::kType, type);
 }
 Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
-    return write(ObjectClass::kStatistics, table, encode_statistics(statistics));
+    const std::optional<TableStatistics> shorter = shortened_statistics(statistics);
+    return write(ObjectClass::kStatistics, table,
+                 encode_statistics(shorter ? *shorter : statistics));
 }
 
 Status CatalogStore::erase(ObjectClass object_class, Oid oid) {

@@ -2,9 +2,12 @@
 
 #include "catalog/catalog.h"
 #include "catalog/descriptor_codec.h"
+#include "ddl/catalog/resident_descriptors.h"
 #include "txn/transaction.h"
 
 namespace aerolith {
+
+class MvccStore;
 
 // Catalog rows are stored in the ordered key-value store, like table rows. This on-disk format must not change.
 //
@@ -68,8 +71,12 @@ bool is_key_of_database(std::string_view key, Oid database, std::string_view nam
 /// data change.
 class CatalogStore {
   public:
-    CatalogStore(Transaction& transaction, Oid database)
-        : transaction_(transaction), database_(database) {}
+    /// The catalogs that are loaded read the statistics of columns from `statistics`, and have none if it is null.
+    CatalogStore(Transaction& transaction, Oid database, MvccStore* statistics = nullptr)
+        : transaction_(transaction), database_(database), statistics_(statistics) {}
+
+    /// Called before a descriptor is written, with its new cost. An error prevents the write.
+    std::function<Status(Oid scope, DescriptorKey key, DefinitionCost cost)> admit;
 
     /// Loads the whole catalog, including all changes committed by `now` and the transaction's own changes. As in
     /// PostgreSQL, catalog reads do not use the statement's snapshot.
@@ -79,9 +86,13 @@ class CatalogStore {
     /// catalog row that has changed since `older` was read.
     Result<std::shared_ptr<Catalog>> load(Timestamp now, const Catalog& older,
                                           std::span<const std::string> keys);
+    /// Adds the objects of the store's database, as of `catalog.read_at()`, to a catalog that has only the shared ones.
+    Status add_database(Catalog& catalog);
     /// Returns a copy of `catalog` with the transaction's uncommitted writes to `keys` applied.
     Result<std::shared_ptr<Catalog>> with_own_changes(const Catalog& catalog,
                                                       std::span<const std::string> keys);
+    /// Returns the database of a descriptor key, kInvalidOid for a shared object, or nullopt for any other key.
+    static std::optional<Oid> scope_of_descriptor(std::string_view key);
     /// Returns true if `key` is the descriptor key of a shared object or of an object in `database`.
     static bool is_in_catalog(std::string_view key, Oid database);
     /// Returns the OIDs of this catalog's descriptor keys among `keys`, sorted and without duplicates.
@@ -109,7 +120,7 @@ class CatalogStore {
     Status put(const RelationDescriptor& relation);
     Status put(const TypeDescriptor& type);
     Status put(const ObjectDescriptor auto& object) {
-        return write(class_of(object), object.oid, encode_descriptor(object));
+        return write_descriptor(class_of(object), object);
     }
     Status put(Oid table, const TableStatistics& statistics);
     Status erase(ObjectClass object_class, Oid oid);
@@ -126,13 +137,22 @@ class CatalogStore {
     Oid scope_of(ObjectClass object_class) const;
     std::string name_key(ObjectClass object_class, Oid parent, std::string_view name) const;
     Status write(ObjectClass object_class, Oid oid, std::string_view bytes);
+    Status write_descriptor(ObjectClass object_class, const auto& descriptor) {
+        std::size_t memory = 0;
+        const std::string bytes = encode_descriptor(descriptor, memory);
+        if (admit)
+            TRY(admit(scope_of(object_class), {object_class, descriptor.oid},
+                      definition_cost(descriptor, memory)));
+        return write(object_class, descriptor.oid, bytes);
+    }
     bool is_private(ObjectClass object_class, Oid object) const;
     Status retain_rows(const RelationDescriptor& table);
     Status lock_unchanged(ObjectClass object_class, std::string_view key, RowLockMode mode);
-    Status load_scope(const Snapshot& snapshot, Oid scope, Catalog& catalog);
+    Status load_scope(Oid scope, Catalog& catalog);
 
     Transaction& transaction_;
     Oid database_;
+    MvccStore* statistics_;
     std::uint64_t read_at_ = UINT64_MAX;
     std::vector<std::string> changes_;
     std::optional<Timestamp> conflict_;

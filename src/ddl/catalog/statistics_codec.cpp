@@ -125,6 +125,17 @@ std::string encode_statistics(const TableStatistics& statistics) {
     return writer.take();
 }
 
+Result<StatisticsTotals> decode_statistics_totals(std::string_view bytes) {
+    const std::function<Oid(Oid)> same_oid;
+    StatisticsReader reader(bytes, same_oid);
+    std::uint8_t format = 0;
+    StatisticsTotals totals;
+    reader(format, totals.rows, totals.bytes);
+    if (reader.failed() || format != kStatisticsFormat)
+        return Error(SqlState::kDataCorrupted, "table statistics are stored in an unknown format");
+    return totals;
+}
+
 Result<TableStatistics> decode_statistics(std::string_view bytes,
                                           const std::function<Oid(Oid)>& map_oid) {
     StatisticsReader reader(bytes, map_oid);

@@ -15,5 +15,7 @@ std::string encode_statistics(const TableStatistics& statistics);
 /// XX001 for an unknown format. A column whose values no longer fit their type loses its common values and histogram.
 Result<TableStatistics> decode_statistics(std::string_view bytes,
                                           const std::function<Oid(Oid)>& map_oid = {});
+/// Decodes only the totals.
+Result<StatisticsTotals> decode_statistics_totals(std::string_view bytes);
 
 }  // namespace aerolith

@@ -49,7 +49,7 @@ class Owned {
     /// Returns copies of the descriptors, which remain valid across catalog changes.
     static auto all(const auto& by_oid) {
         std::vector<std::decay_t<decltype(*by_oid.begin()->second)>> objects;
-        // NOLINTNEXTLINE(performance-inefficient-vector-operation): CopyOnWriteMap has no size()
+        objects.reserve(by_oid.size());
         for (const auto& [oid, object] : by_oid) objects.push_back(*object);
         return objects;
     }

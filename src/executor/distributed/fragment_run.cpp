@@ -107,7 +107,11 @@ Result<std::shared_ptr<FragmentRun>> FragmentRun::create(RaftNode owner, OpenFra
                                                          FragmentHost& host,
                                                          FragmentService& service) {
     if (!is_valid(request)) return invalid_fragment();
-    std::shared_ptr<FragmentRun> run(new FragmentRun(owner, std::move(request), host, service));
+    // The catalog keeps the types of the parameters and the plan registered until the fragment ends.
+    const CatalogPtr catalog = TRY(host.catalog(request.database));
+    const auto destroy = [catalog](FragmentRun* ended) { delete ended; };
+    std::shared_ptr<FragmentRun> run(new FragmentRun(owner, std::move(request), host, service),
+                                     destroy);
     if (run->request_.format.has_named_zone && !run->format_.time_zone) return invalid_fragment();
     return run;
 }

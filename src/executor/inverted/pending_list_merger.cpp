@@ -120,7 +120,8 @@ Status PendingListMerger::in_transaction(const Index& index,
     // DROP DATABASE locks no table. The pinned snapshot keeps its keys from being purged before ours are written.
     const Snapshot snapshot = TRY(transaction->begin_statement());
     transaction->pin(snapshot);
-    if (!has_valid_index(*TRY(node_.catalog(index.database)), index)) return {};
+    const CatalogPtr catalog = TRY(node_.catalog(index.database));  // keeps the types registered
+    if (!has_valid_index(*catalog, index)) return {};
     PendingMergeEval eval(stop_);
     ExecContext context{*transaction, snapshot, eval, node_.temp, {node_.row_ids}};
     bool threw = false;

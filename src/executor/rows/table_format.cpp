@@ -174,16 +174,41 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
     shape_ = std::make_shared<const RowShape>(std::move(columns));
 }
 
+namespace {
+
+/// Owns the formats in the caches of the threads.
+struct CachedTableFormats {
+    std::mutex mutex;
+    std::vector<TableFormatPtr> formats;
+};
+
+CachedTableFormats& cached_table_formats() {
+    static auto* const all = new CachedTableFormats;
+    return *all;
+}
+
+}  // namespace
+
 [[gnu::noinline]] TableFormatPtr table_format(const RelationPtr& table) {
-    // A format keeps its descriptor alive, so the descriptor's address is unique while the entry exists.
-    thread_local std::unordered_map<const RelationDescriptor*, TableFormatPtr> formats;
-    auto found = formats.find(table.get());
-    if (found != formats.end()) return found->second;
-    constexpr std::size_t kMax = 512;
-    if (formats.size() >= kMax) formats.clear();
+    // A format keeps its descriptor alive, so the descriptor's address is unique while the format exists.
+    thread_local std::unordered_map<const RelationDescriptor*, std::weak_ptr<const TableFormat>>
+        formats;
+    if (const auto found = formats.find(table.get()); found != formats.end())
+        if (TableFormatPtr format = found->second.lock()) return format;
+    constexpr std::size_t kMaxPerThread = 512, kMax = 2048;
+    if (formats.size() >= kMaxPerThread) formats.clear();
     TableFormatPtr format = std::make_shared<const TableFormat>(table);
-    formats.emplace(table.get(), format);
+    formats[table.get()] = format;
+    CachedTableFormats& all = cached_table_formats();
+    const std::lock_guard lock(all.mutex);
+    if (all.formats.size() >= kMax) all.formats.clear();
+    all.formats.push_back(format);
     return format;
+}
+
+void release_table_formats() {
+    const std::lock_guard lock(cached_table_formats().mutex);
+    cached_table_formats().formats.clear();
 }
 
 KeyColumnFormat TableFormat::key_format(const IndexColumn& column) {

@@ -99,6 +99,8 @@ using TableFormatPtr = std::shared_ptr<const TableFormat>;
 
 /// Returns the format of a table from a per-thread cache.
 TableFormatPtr table_format(const RelationPtr& table);
+/// Empties the caches of all threads, so that they keep no outdated descriptor in memory. Thread-safe.
+void release_table_formats();
 
 /// Appends one value in key encoding. REQUIRES: the value is not NULL.
 void append_key_value(Oid type, Datum value, std::string& out);

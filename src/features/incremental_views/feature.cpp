@@ -43,7 +43,7 @@ class ViewScheduler final : public NodeHooks {
 
   private:
     struct Database {
-        std::uint64_t catalog_number = 0;
+        std::uint64_t last_change = 0;
         std::map<Oid, RelationPtr> views;
     };
 
@@ -55,9 +55,10 @@ class ViewScheduler final : public NodeHooks {
         for (const auto& [database, descriptor] : shared->databases()) {
             Database& known = databases_[database];
             if (!descriptor->allow_connections) continue;
+            const std::uint64_t last_change = node_.catalogs.last_change(database);
+            if (known.last_change == last_change) continue;
             const CatalogPtr catalog = TRY(node_.catalog(database));
-            if (std::exchange(known.catalog_number, catalog->number()) == catalog->number())
-                continue;
+            known.last_change = last_change;
             known.views.clear();
             for (const auto& [oid, relation] : catalog->relations())
                 if (is_maintained_view(*relation)) known.views[oid] = relation;

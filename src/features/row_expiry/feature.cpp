@@ -80,7 +80,7 @@ class ExpiryScheduler final : public NodeHooks {
         std::int64_t last_start = 0;  // microseconds since 1970
     };
     struct Database {
-        std::uint64_t catalog_number = 0;
+        std::uint64_t last_change = 0;
         std::map<Oid, Table> tables;
     };
 
@@ -92,10 +92,10 @@ class ExpiryScheduler final : public NodeHooks {
         });
         for (const auto& [database, descriptor] : shared->databases()) {
             if (!descriptor->allow_connections) continue;
-            const CatalogPtr catalog = TRY(node_.catalog(database));
             Database& known = databases_[database];
-            if (known.catalog_number == catalog->number()) continue;
-            Database fresh{catalog->number(), {}};
+            Database fresh{node_.catalogs.last_change(database), {}};
+            if (known.last_change == fresh.last_change) continue;
+            const CatalogPtr catalog = TRY(node_.catalog(database));
             for (const auto& [oid, table] : catalog->relations()) {
                 if (!table->expiry) continue;
                 const Result<ExpiryOptions> options = ExpiryOptions::of(*table);

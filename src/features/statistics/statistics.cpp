@@ -83,7 +83,7 @@ Result<Value> has_statistics(CatalogView& session, SessionStatistics& statistics
     const Oid database = oid_at(arguments, 1), object = oid_at(arguments, 2);
     const Catalog& catalog = session.catalog();
     if (kind == "database")
-        return Value::boolean(object == kInvalidOid && catalog.databases().count(database) > 0);
+        return Value::boolean(object == kInvalidOid && catalog.databases().contains(database));
     if (kind == "relation" || kind == "function") {
         if (database != session.database())
             return Value::boolean(statistics.has_entry({database, object}));

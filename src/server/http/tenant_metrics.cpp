@@ -28,7 +28,7 @@ void append_family(std::string& text, std::string_view name, std::string_view ty
 }  // namespace
 
 Result<std::string> tenant_metrics_text(Instance::Parts& node) {
-    const CatalogPtr catalog = TRY(node.catalog(kPostgresDatabase));
+    const CatalogPtr catalog = TRY(node.catalog(kInvalidOid));
     LabeledValues totals[std::size(kUsageTotals)], memory, temp;
     for (const TenantRecord& record : tenant_records(node)) {
         const RoleDescriptor* role = catalog->role(record.tenant.role);

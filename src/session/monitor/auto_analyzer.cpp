@@ -107,11 +107,22 @@ Status AutoAnalyzer::expire_dead_rows() {
 Status AutoAnalyzer::analyze_changed() {
     CountsByObject counted = node_.cluster_sessions.summed_counts(stop_);
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+    std::set<Oid> written;
+    for (const auto& [object, counts] : counted)
+        if (counts[Count::kChanged] > 0) written.insert(object.database);
+    auto unchanged = std::exchange(unchanged_, {});
     for (const auto& [database, descriptor] : shared->databases()) {
+        if (!written.contains(database)) {
+            const std::uint64_t last_change = node_.catalogs.last_change(database);
+            unchanged_[database] = last_change;
+            if (unchanged[database] == last_change) continue;
+        }
         const CatalogPtr catalog = TRY(node_.catalog(database));
         for (const auto& [oid, table] : catalog->relations()) {
             TRY(stop_.check());
-            if (!is_due(*table, catalog->statistics(oid).get(), counted[{database, oid}])) continue;
+            if (!is_due(*table, catalog->statistics_totals(oid), counted[{database, oid}]))
+                continue;
+            unchanged_.erase(database);
             const std::string name = fmt::format("{}.{}.{}", descriptor->name,
                                                  catalog->schema(table->schema)->name, table->name);
             const std::int64_t begin = system_clock().monotonic_nanos();
@@ -135,7 +146,7 @@ std::string AutoAnalyzer::parameter(const RelationDescriptor& table, std::string
     return own.empty() ? node_.setting_files->value(name) : std::string(own);
 }
 
-bool AutoAnalyzer::is_due(const RelationDescriptor& table, const TableStatistics* known,
+bool AutoAnalyzer::is_due(const RelationDescriptor& table, const StatisticsTotals* known,
                           const Counts& counts) {
     if (!table.has_rows() || table.partition_key || table.temporary ||
         !parse_boolean_word(table.option("autovacuum_enabled")).value_or(true))

@@ -43,7 +43,7 @@ class AutoAnalyzer {
     /// Subtracts from kDeadRows the row versions that the garbage collection horizon has passed.
     Status expire_dead_rows();
     Status analyze_changed();
-    bool is_due(const RelationDescriptor& table, const TableStatistics* known,
+    bool is_due(const RelationDescriptor& table, const StatisticsTotals* known,
                 const Counts& counts);
     /// Analyzes `table`, unless it is being altered or is already being analyzed.
     Status analyze(Oid database, const RelationPtr& table);
@@ -68,6 +68,8 @@ class AutoAnalyzer {
 
     Instance::Parts& node_;
     std::map<CountedObject, DeadRows> dead_rows_;
+    /// CatalogCache::last_change() of the databases in which no table was due and no row was counted as changed.
+    std::map<Oid, std::uint64_t> unchanged_;
     CancelToken stop_;
     std::mutex due_mutex_;
     std::map<std::pair<Oid, Oid>, RelationPtr>

@@ -10,12 +10,14 @@
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
 #include "runtime/wall_clock.h"
+#include "session/catalog_budget.h"
 #include "session/instance_parts.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/read_cluster_health.h"
+#include "types/user_defined/type_registry.h"
 
 namespace aerolith {
 
@@ -102,6 +104,19 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
              "Resident memory of the server process.");
     list.add("memory_limit_bytes", static_cast<std::uint64_t>(process_memory::limit_bytes()), "B",
              "Memory limit of the server process.");
+    const CatalogCache::Counters catalogs = parts.catalogs.counters();
+    list.add("catalog_memory", static_cast<std::uint64_t>(catalog_memory::resident_bytes()), "B",
+             "Memory of the definitions of objects, including outdated and uncommitted versions.");
+    list.add("catalog_budget", static_cast<std::uint64_t>(catalog_memory::budget()), "B",
+             "Memory that the definitions of the objects of all ordinary roles may take.");
+    list.add("catalogs_cached", catalogs.catalogs, "", "Number of catalogs in the cache.");
+    list.count("catalog_loads", catalogs.loads, "", "Catalogs that were read into the cache.");
+    list.count("catalog_evictions", catalogs.evictions, "",
+               "Catalogs that were evicted from the cache to free memory.");
+    list.count("catalog_refusals", parts.catalog_budget->refusals(), "",
+               "Statements that failed because a role had used up its catalog memory.");
+    list.count("catalog_leaked_types", leaked_type_versions(), "",
+               "Outdated versions of types that stay in memory until the node restarts.");
     list.add("clock_offset", static_cast<std::uint64_t>(wall_clock().offset() / 1000), "us",
              "Time by which this machine's clock is ahead of the cluster's; negative if behind.");
     list.add("encryption_enabled", parts.storage->encryption().status().keyring.newest_key != 0, "",

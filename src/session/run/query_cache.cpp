@@ -105,7 +105,7 @@ void QueryCache::keep(Entry& entry, const PreparedPtr& prepared) {
         prepared->kind == ast::StatementKind::kInsert && prepared->tables.size() == 1;
     for (const TableUse& use : prepared->tables)
         if (!only_inserts && use.table->has_rows() &&
-            !session_.catalog().statistics(use.table->oid))
+            !session_.catalog().statistics_totals(use.table->oid))
             entry.table_bytes.emplace_back(use.table, session_.planned_bytes(*use.table));
 }
 

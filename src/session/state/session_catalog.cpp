@@ -1,30 +1,110 @@
 #include "session/state/session_catalog.h"
 
 #include <algorithm>
+#include <set>
 
 #include "catalog/authority.h"
 #include "catalog/column_masks.h"
 #include "catalog/published_types.h"
 #include "ddl/catalog/past_catalog.h"
+#include "types/user_defined/type_registry.h"
 
 namespace aerolith {
 
 void SessionCatalog::begin_transaction(Transaction& transaction) {
     transaction_ = &transaction;
     store_.emplace(transaction, process_.database);
+    store_->admit = [this](Oid scope, DescriptorKey key, DefinitionCost cost) {
+        return admit(scope, key, cost);
+    };
+}
+
+void SessionCatalog::enter_idle() {
+    if (is_idle_ || !catalog_ || has_own_changes_) return;
+    if (!idle_) idle_ = process_.node.catalog_budget->new_idle_catalog(process_.database);
+    const std::lock_guard lock(idle_->mutex);
+    idle_->catalog = std::move(catalog_);
+    is_idle_ = true;
+}
+
+void SessionCatalog::leave_idle() const {
+    const std::lock_guard lock(idle_->mutex);
+    catalog_ = std::move(idle_->catalog);
+    if (std::exchange(idle_->is_replaced, false)) generation_ = 0;
+    is_idle_ = false;
+}
+
+void SessionCatalog::set_drafts(std::unique_ptr<const DraftTypes> drafts) {
+    if (drafts && drafts->by_oid.empty()) drafts.reset();
+    if (!drafts && !process_.use.draft_types.load()) return;
+    set_draft_types(process_.use, drafts.get());
+    drafts_ = std::move(drafts);
+}
+
+Status SessionCatalog::admit(Oid scope, DescriptorKey key, DefinitionCost cost) {
+    if (!current()) return {};
+    const Catalog& catalog = *current();
+    // In a new database, the role that copies the objects pays for all of them.
+    const bool is_copy = scope != kInvalidOid && !catalog.databases().contains(scope);
+    const DefinitionCost old =
+        is_copy ? DefinitionCost() : catalog.costs.of(static_cast<char>(key.object_class), key.oid);
+    const AccessChecker authority(catalog, process_.database);
+    // The script of a trusted extension, for example, runs as a superuser on behalf of the session's role.
+    const Oid login = process_.activity->role;
+    const Oid asker = authority.is_superuser(process_.role) ? login : process_.role;
+    if (authority.is_superuser(asker)) return {};
+    const Oid payer = is_copy ? asker : catalog_payer(cost.owner, scope, catalog);
+    if (payer == kBootstrapRole && asker != process_.role) return {};
+    const std::int64_t growth = cost.bytes - (old.owner == cost.owner ? old.bytes : 0);
+    // The temporary schemas belong to a superuser, and each session has only one.
+    if (growth <= 0 || (key.object_class == ObjectClass::kSchema && old.bytes == 0 && !is_copy &&
+                        cost.owner == kBootstrapRole))
+        return {};
+    if (cost.bytes > std::max(old.bytes, catalog_memory::object_limit()))
+        return error(SqlState::kProgramLimitExceeded, "definition of object is too large")
+            .detail(fmt::format("It would take {} kB of memory, and the limit is {} kB.",
+                                cost.bytes >> 10, catalog_memory::object_limit() >> 10))
+            .hint(
+                "Shorten the definition or its comments, or have a superuser raise "
+                "aerolith.max_catalog_size.");
+    const std::int64_t earlier =
+        unread_growth_[payer] + (own_catalog_ ? own_catalog_->growth[payer] : 0);
+    TRY(process_.node.catalog_budget->check_growth(payer, earlier + growth, catalog));
+    unread_growth_[payer] += growth;
+    is_budgeted_ = true;
+    return {};
+}
+
+/// Transactions on different nodes do not see each other's definitions, so the large ones of a role commit in turn.
+Status SessionCatalog::check_budget_at_commit() {
+    constexpr std::uint32_t kBudgetLocks = 1;  // no catalog has this OID
+    if (!is_budgeted_) return {};
+    BytesByRole growth = unread_growth_;
+    if (own_catalog_)
+        for (const auto& [payer, bytes] : own_catalog_->growth) growth[payer] += bytes;
+    for (const auto& [payer, bytes] : growth) {
+        if (bytes <= catalog_memory::budget() / 4096 || payer == kBootstrapRole) continue;
+        TRY(transaction_->lock_object(LockClass::kObject, kBudgetLocks, payer,
+                                      RelationLockMode::kAccessExclusive));
+        TRY(process_.transactions().catch_up(process_.cancel_token()));
+        TRY(process_.node.catalog_budget->check_growth(payer, bytes, *current()));
+    }
+    return {};
 }
 
 void SessionCatalog::end_transaction() {
     own_changes_undone(false);
-    if (catalog_ && catalog_->version() == 0) generation_ = 0;
+    if (current() && catalog_->version() == 0) generation_ = 0;
     past_catalog_.reset();
-    process_.use.draft_types = nullptr;
+    set_drafts(nullptr);
+    is_budgeted_ = false;
     store_.reset();
     transaction_ = nullptr;
 }
 
 void SessionCatalog::own_changes_undone(bool are_left) {
     own_catalog_.reset();
+    unread_growth_.clear();
     if (has_own_changes_ && !are_left) generation_ = 0;
     has_own_changes_ = are_left;
 }
@@ -36,6 +116,7 @@ Status SessionCatalog::load() {
 }
 
 Status SessionCatalog::read() {
+    if (is_idle_) leave_idle();
     if (has_own_changes_) {
         const bool has_same_base =
             own_catalog_ && own_catalog_->generation == process_.node.catalogs.generation();
@@ -43,7 +124,7 @@ Status SessionCatalog::read() {
         TRY(read_own_changes(has_same_base));
     } else {
         if (catalog_ && generation_ == process_.node.catalogs.generation()) return {};
-        process_.use.draft_types = nullptr;
+        set_drafts(nullptr);
         std::uint64_t generation = 0;
         catalog_ = TRY(committed(generation));
         generation_ = generation;
@@ -59,16 +140,30 @@ Status SessionCatalog::read_own_changes(bool only_new) {
     OwnCatalog own = only_new ? *own_catalog_ : OwnCatalog();
     std::vector<std::string> all;
     if (!only_new) {
-        process_.use.draft_types = nullptr;
+        set_drafts(nullptr);
         own.catalog = TRY(committed(own.generation));
         all = transaction_->catalog_keys();
     }
     const std::span<const std::string> keys =
         only_new ? store_->changes().subspan(own.changes) : all;
-    own.catalog = TRY(store_->with_own_changes(*own.catalog, keys));
+    const CatalogPtr before = own.catalog;
+    own.catalog = TRY(store_->with_own_changes(*before, keys));
+    for (const std::string_view key : std::set<std::string_view>(keys.begin(), keys.end())) {
+        if (!CatalogStore::is_in_catalog(key, process_.database)) continue;
+        const DescriptorKey object = TRY(parse_descriptor_key(key));
+        const Oid scope = *CatalogStore::scope_of_descriptor(key);
+        const DefinitionCost old = before->costs.of(static_cast<char>(object.object_class),
+                                                    object.oid),
+                             now = own.catalog->costs.of(static_cast<char>(object.object_class),
+                                                         object.oid);
+        own.growth[catalog_payer(old.owner, scope, *before)] -= old.bytes;
+        own.growth[catalog_payer(now.owner, scope, *before)] += now.bytes;
+    }
+    unread_growth_.clear();
     own.changes = store_->changes().size();
-    process_.use.draft_types =
-        publish_types(*own.catalog, false, store_->objects_at(keys), process_.use.draft_types);
+    auto drafts = std::make_unique<DraftTypes>(drafts_ ? *drafts_ : DraftTypes());
+    publish_types(*own.catalog, false, store_->objects_at(keys), drafts.get());
+    set_drafts(std::move(drafts));
     catalog_ = own.catalog;
     own_catalog_ = std::move(own);
     return {};
@@ -92,7 +187,7 @@ bool SessionCatalog::was_behind() {
 }
 
 Result<RelationPtr> SessionCatalog::newest_relation(Oid oid) {
-    if (is_newest()) return catalog_->relation(oid);
+    if (is_newest()) return current()->relation(oid);
     std::uint64_t generation = 0;
     return TRY(committed(generation))->relation(oid);
 }
@@ -111,12 +206,13 @@ Result<CatalogPtr> SessionCatalog::at(Timestamp moment) {
 
 bool SessionCatalog::is_distrusted(const SchemaDescriptor& schema) const {
     if (distrusted_ == kInvalidOid) return false;
-    const AccessChecker authority(*catalog_, process_.database);
+    const AccessChecker authority(*current(), process_.database);
     return schema.name.starts_with(kTemporarySchema) ||
            could_create_in(schema, distrusted_, authority);
 }
 
 void SessionCatalog::resolve_search_path() {
+    if (is_idle_) leave_idle();
     search_path_.clear();
     const std::string own = temporary_schema_name();
     bool has_catalog = false;

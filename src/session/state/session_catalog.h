@@ -6,8 +6,10 @@
 
 #include "common/scoped_value.h"
 #include "ddl/catalog/catalog_store.h"
+#include "session/catalog_budget.h"
 #include "session/settings/settings.h"
 #include "session/state/backend_process.h"
+#include "types/user_defined/draft_types.h"
 
 namespace aerolith {
 
@@ -18,8 +20,19 @@ class SessionCatalog {
     SessionCatalog(BackendProcess& process, const Settings& settings)
         : process_(process), settings_(settings) {}
 
+    ~SessionCatalog() { set_drafts(nullptr); }
+
     /// Returns the catalog of the last load(), or nullptr before the first.
-    const CatalogPtr& current() const { return catalog_; }
+    const CatalogPtr& current() const {
+        if (is_idle_) [[unlikely]]
+            leave_idle();
+        return catalog_;
+    }
+    /// Lets the node replace the catalog with a newer one until current() or load() is called. Must be called only when
+    /// the session begins to wait for its client.
+    void enter_idle();
+    /// Fails with 53200 if the transaction's definitions do not fit beside those that others have committed meanwhile.
+    Status check_budget_at_commit();
     /// Updates current() with the commits applied on this node and the transaction's own changes.
     Status load();
     /// Invalidates the catalog so that the next load() reads it again. Used after an exception has aborted a statement.
@@ -43,7 +56,10 @@ class SessionCatalog {
     /// REQUIRES: the transaction protects the row versions at `moment` from garbage collection.
     Result<CatalogPtr> at(Timestamp moment);
     /// Makes `other` the current() catalog until the result is destroyed.
-    ScopedValue<CatalogPtr> replaced_by(CatalogPtr other) { return {catalog_, std::move(other)}; }
+    ScopedValue<CatalogPtr> replaced_by(CatalogPtr other) {
+        if (is_idle_) leave_idle();
+        return {catalog_, std::move(other)};
+    }
     /// Empties the search path until the result is destroyed, so that definitions are printed as they are stored.
     ScopedValue<std::vector<Oid>> without_search_path() { return {search_path_, {}}; }
     /// Replaces the resolved search path until the result is destroyed.
@@ -78,6 +94,10 @@ class SessionCatalog {
 
   private:
     bool is_distrusted(const SchemaDescriptor& schema) const;
+    void leave_idle() const;
+    void set_drafts(std::unique_ptr<const DraftTypes> drafts);
+    /// Implements CatalogStore::admit.
+    Status admit(Oid scope, DescriptorKey key, DefinitionCost cost);
     Status read();
     Status read_own_changes(bool only_new);
     /// Marks the indexes in the current catalog that are too new for the transaction's snapshot.
@@ -87,9 +107,12 @@ class SessionCatalog {
     const Settings& settings_;
     Transaction* transaction_ = nullptr;
     std::optional<CatalogStore> store_;
-    CatalogPtr catalog_;
+    mutable CatalogPtr catalog_;  // in `idle_` while `is_idle_`
+    mutable bool is_idle_ = false;
+    std::shared_ptr<IdleCatalog> idle_;
+    std::unique_ptr<const DraftTypes> drafts_;
     CatalogPtr past_catalog_;  // as of the transaction's snapshot; loaded on demand
-    std::uint64_t generation_ = 0;
+    mutable std::uint64_t generation_ = 0;
     bool has_own_changes_ = false;
     /// The catalog with the transaction's own changes applied, and the CatalogCache generation that it was built from.
     /// Reset when changes are undone.
@@ -97,8 +120,11 @@ class SessionCatalog {
         std::uint64_t generation = 0;
         std::size_t changes = 0;  // number of store_->changes() included
         CatalogPtr catalog;
+        BytesByRole growth;  // by payer, compared with the committed catalog
     };
     std::optional<OwnCatalog> own_catalog_;
+    BytesByRole unread_growth_;  // by payer, of the writes that `own_catalog_` does not include
+    bool is_budgeted_ = false;   // an ordinary role has enlarged a definition in this transaction
     std::vector<Oid> search_path_;
     std::size_t implied_schemas_ = 0;
     bool has_temporary_schema_ = false;

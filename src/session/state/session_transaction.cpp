@@ -168,6 +168,7 @@ Status SessionTransaction::ready_to_commit() {
     portals_.close_unholdable();
     TRY(constraints_.settle_deferred(true));
     TRY(end_temporary_tables(session_));
+    TRY(session_.catalog_state().check_budget_at_commit());
     // With follower reads, LISTEN needs no leader, and can yield notifications from shortly before it.
     if (!session_.settings().hot().reads_from_follower)
         TRY(notifications_.before_commit(session_.cancel_token()));
@@ -254,6 +255,7 @@ Status SessionTransaction::ready_to_prepare(std::string_view id) {
                      "on the same object");
     if (!authority_of(session_).is_superuser(session_.current_role()))
         TRY(check_prepared_share(session_.storage().store(), session_.current_role()));
+    TRY(session_.catalog_state().check_budget_at_commit());
     return features_.check(&SessionHooks::before_commit, true);
 }
 

@@ -2,6 +2,7 @@
 #include "common/share_budget.h"
 #include "common/tenant.h"
 #include "common/unmetered.h"
+#include "ddl/catalog/statistics_cache.h"
 #include "session/instance_parts.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/row_builder.h"
@@ -18,6 +19,8 @@ std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(SystemViewC
     return {{"memtables", statistics.memtable_bytes},
             {"column segments", storage.store().segments().bytes()},
             {"vector indexes", context.session.parts().vectors->bytes()},
+            {"catalog", catalog_memory::resident_bytes()},
+            {"planner statistics", statistics_cache_bytes()},
             {"row cache", storage.store().row_cache_bytes()},
             {"block cache", statistics.block_cache_bytes}};
 }

@@ -82,7 +82,7 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
         .set("relrewrite", relation.copy ? relation.copy->storages.front() : kInvalidOid)
         .set("relreplident", is_table ? 'd' : 'n');
     if (relation.replica_identity) row.set("relreplident", relation.replica_identity);
-    if (TableStatisticsPtr statistics = catalog.statistics(relation.oid)) {
+    if (const StatisticsTotals* statistics = catalog.statistics_totals(relation.oid)) {
         row.set("reltuples", static_cast<float>(statistics->rows));
         row.set("relpages",
                 relation.partition_key

@@ -107,18 +107,26 @@ std::unique_ptr<icu::Collator> open_collator(const std::string& tag, std::string
 }
 
 /// Returns the cached collator, or nullptr if ICU cannot create it.
-[[gnu::noinline]] const icu::Collator* collator_of(const Collation& collation) {
-    thread_local std::pair<const Collation*, const icu::Collator*> last;
+[[gnu::noinline]] std::shared_ptr<const icu::Collator> collator_of(const Collation& collation) {
+    thread_local std::pair<const Collation*, std::shared_ptr<const icu::Collator>> last;
     if (last.first == &collation) return last.second;
+    // A collator with its own rules has its own tables, of up to several hundred kB.
+    constexpr std::size_t kMaxTailored = 32, kMaxPlain = 1024;
+    using Collators =
+        std::map<std::pair<std::string, std::string>, std::shared_ptr<const icu::Collator>>;
     static std::mutex mutex;
-    static auto* made =
-        new std::map<std::pair<std::string, std::string>, std::unique_ptr<icu::Collator>>;
+    static auto *plain = new Collators, *tailored = new Collators;
     const std::lock_guard lock(mutex);
-    std::unique_ptr<icu::Collator>& collator = (*made)[{collation.locale, collation.tailoring}];
+    Collators& made = collation.tailoring.empty() ? *plain : *tailored;
+    if (made.size() > (collation.tailoring.empty() ? kMaxPlain : kMaxTailored)) made.clear();
+    std::shared_ptr<const icu::Collator>& collator = made[{collation.locale, collation.tailoring}];
     UErrorCode status = U_ZERO_ERROR;
     if (!collator) collator = open_collator(collation.locale, collation.tailoring, status);
-    if (collator) last = {&collation, collator.get()};
-    return collator.get();
+    if (!collator) return nullptr;
+    // The thread gets its own reference count, so that parallel sorts do not contend for one.
+    const auto own = std::make_shared<std::shared_ptr<const icu::Collator>>(collator);
+    last = {&collation, {own, collator.get()}};
+    return last.second;
 }
 
 Result<std::string> libc_name(const std::string& locale) {
@@ -175,7 +183,7 @@ Status compute_sort_key(const Collation& collation, std::string_view text, SortK
             return {};
         }
     }
-    const icu::Collator* collator = collator_of(collation);
+    const auto collator = collator_of(collation);
     if (!collator)
         return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\"",
                      collation.locale);
@@ -276,7 +284,7 @@ Status append_sort_key(const Collation& collation, std::string_view text, std::s
 
 std::string collation_version(const Collation& collation) {
     if (collation.encoding && collation.locale == "C") return "1";
-    const icu::Collator* collator = collator_of(collation);
+    const auto collator = collator_of(collation);
     if (!collator) return {};
     UVersionInfo version;
     collator->getVersion(version);
