@@ -19,6 +19,8 @@ extern "C" int mallctl(const char*, void*, std::size_t*, void*, std::size_t) __a
 namespace aerolith {
 namespace {
 
+constinit thread_local StatementMeter::LastWork last_work;
+
 /// Pointers to jemalloc's per-thread allocation counters.
 struct ThreadCounters {
     ThreadCounters() {
@@ -44,15 +46,31 @@ struct ThreadCounters {
     return running_meter;
 }
 
+void note_work_for(const StatementUse& use, StatementMeter::LastWork& work) {
+    if (Tenant* tenant = use.tenant.load(std::memory_order_relaxed)) work = {tenant, &use};
+}
+
+void pause_if_due(bool is_allocating) {
+    const StatementMeter::Pacer& pacer = StatementMeter::pacer;
+    if (pacer.is_due && pacer.is_due() && can_end_statement()) pacer.pause(is_allocating);
+}
+
 }  // namespace
 
 [[gnu::noinline]] StatementMeter* StatementMeter::exchange(StatementMeter* meter) {
     asm volatile("");
     StatementMeter* outer = running_meter;
     if (outer) outer->settle();
+    if (outer) note_work_for(outer->use_, last_work);
     if (meter) meter->thread_balance_ = balance_of_thread();
     running_meter = meter;
     return outer;
+}
+
+[[gnu::noinline]] StatementMeter::LastWork StatementMeter::take_last_work() {
+    asm volatile("");
+    if (running_meter) note_work_for(running_meter->use_, last_work);
+    return std::exchange(last_work, {});
 }
 
 void StatementMeter::settle() {
@@ -103,6 +121,7 @@ void StatementMeter::look(std::size_t size) {
     const bool has_counted_down = credit_ < 0;
     settle();
     if (!armed_) return;
+    if (has_counted_down) pause_if_due(true);
     if (has_counted_down && fails_now() && can_end_statement())
         throw StatementFailure{out_of_memory(size)};
     if (std::exchange(has_deferred_request_, false)) request_memory(0);
@@ -150,6 +169,7 @@ Error out_of_memory(std::size_t size) {
 }
 
 void stop_point() {
+    if (current_meter()) pause_if_due(false);
     if (StatementMeter* meter = current_meter(); meter && meter->needs_check(0)) meter->look(0);
 }
 

@@ -35,6 +35,8 @@ struct StatementUse {
     mutable std::atomic<std::uint64_t> round_trips{0};
     /// The tenant that is charged for the statement, or nullptr for the node's own work, which is never limited.
     std::atomic<Tenant*> tenant{nullptr};
+    /// The CPU time of the session's completed time slices. Statements that are shorter than a slice add nothing.
+    mutable std::atomic<std::int64_t> cpu_nanos{0};
 };
 
 /// Accounts a fiber's allocations to a statement, and aborts the statement at an allocation if it has been cancelled or
@@ -77,6 +79,23 @@ class StatementMeter {
     /// 54001. Called from signal handlers.
     /// REQUIRES: running_use() != nullptr.
     static void report_overflow();
+
+    /// A statement with a tenant, which may have ended. `use` serves only to tell sessions apart.
+    struct LastWork {
+        Tenant* tenant = nullptr;
+        const void* use = nullptr;
+    };
+    /// Returns the statement with a tenant that the calling thread works for, or has last worked for since the previous
+    /// call.
+    static LastWork take_last_work();
+
+    /// The scheduler's functions for pausing a long function call at a stop point or an allocation. pause() is called if
+    /// is_due() returns true outside vital code. `runtime` sets them before main().
+    struct Pacer {
+        bool (*is_due)();
+        void (*pause)(bool is_allocating);
+    };
+    static inline constinit Pacer pacer{};
 
     /// Fails an allocation after `bytes` bytes, and then about every `bytes` + 256 kB; 0 disables this. For tests.
     void fail_every(std::int64_t bytes);

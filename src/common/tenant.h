@@ -8,6 +8,8 @@
 
 namespace aerolith {
 
+struct ShareSchedule;
+
 /// The limits of a resource group on each node. Zero means no limit. Any thread may read them while they change.
 struct ResourceLimits {
     std::atomic<std::int64_t> cpu_weight{100};
@@ -22,12 +24,13 @@ struct ResourceLimits {
 };
 
 /// The work that competes for a node's resources as one unit: that of a resource group, or that of one role without a
-/// group. Lives as long as the node. Thread-safe.
+/// group. Lives as long as the process. Thread-safe.
 struct ResourceShare {
     const Oid id;  ///< the OID of the resource group or of the role
     ResourceLimits limits{};
     std::atomic<std::int64_t> memory_bytes{0};
     std::atomic<std::int64_t> temp_bytes{0};
+    std::atomic<ShareSchedule*> schedule{nullptr};  ///< see ShareScheduler::of()
 };
 
 /// Totals since the node started.
@@ -58,7 +61,7 @@ struct TenantMemory {
     Tenant* next = nullptr;
 };
 
-/// One role in one database on this node, which is the unit of billing. Lives as long as the node. Thread-safe.
+/// One role in one database on this node, which is the unit of billing. Lives as long as the process. Thread-safe.
 /// When the role gets another share, its sessions get another Tenant, even within a statement. Code that takes a
 /// resource must therefore remember the share to which it returns it.
 struct Tenant {

@@ -16,6 +16,15 @@ Oid TenantPolicy::group_of(TenantId tenant) const {
 
 TenantRegistry::~TenantRegistry() {
     MemoryCharge::detach_tenants();
+    // Threads charge CPU time to a tenant after its statement has ended, so the objects stay alive.
+    struct Kept {
+        decltype(shares_) shares;
+        decltype(tenants_) tenants;
+        Kept* earlier;
+    };
+    static std::atomic<Kept*> last{nullptr};
+    auto* kept = new Kept{std::move(shares_), std::move(tenants_), nullptr};
+    kept->earlier = last.exchange(kept);
 }
 
 Tenant* TenantRegistry::find(TenantId id) {

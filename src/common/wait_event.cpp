@@ -24,6 +24,20 @@ WaitEventName name_of(WaitEvent event) {
             return {"Client", "ClientRead"};
         case WaitEvent::kClientWrite:
             return {"Client", "ClientWrite"};
+        case WaitEvent::kExtension:
+            return {"Extension", "Extension"};
+        case WaitEvent::kConcurrencyQueue:
+            return {"Scheduler", "ConcurrencyQueue"};
+        case WaitEvent::kAdmissionQueue:
+            return {"Scheduler", "AdmissionQueue"};
+        case WaitEvent::kCpuQueue:
+            return {"Scheduler", "CpuQueue"};
+        case WaitEvent::kCpuCap:
+            return {"Scheduler", "CpuCap"};
+        case WaitEvent::kIoLimit:
+            return {"Scheduler", "IoLimit"};
+        case WaitEvent::kWriteThrottle:
+            return {"Scheduler", "WriteThrottle"};
     }
     return {};
 }

@@ -16,6 +16,13 @@ enum class WaitEvent : std::uint8_t {
     kSleep,
     kClientRead,
     kClientWrite,
+    kExtension,
+    kConcurrencyQueue,
+    kAdmissionQueue,
+    kCpuQueue,
+    kCpuCap,
+    kIoLimit,
+    kWriteThrottle,
 };
 
 /// The wait_event_type and wait_event of pg_stat_activity (PostgreSQL 15 manual, table 28.4 and following).

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "runtime/fiber.h"
+#include "runtime/thread_priority.h"
 
 namespace aerolith {
 
@@ -14,7 +15,7 @@ void run_blocking(CancelToken* cancel,
         return;
     }
     Event done;
-    std::thread thread([&] {
+    std::thread thread = start_thread([&] {
         call(cancelled);
         done.set();
     });

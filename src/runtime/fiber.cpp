@@ -9,7 +9,9 @@
 #include "common/assert.h"
 #include "common/memory_charge.h"
 #include "common/statement_meter.h"
+#include "runtime/cpu_turn.h"
 #include "runtime/fault_report.h"
+#include "runtime/worker_pool.h"
 #include "runtime/yielding.h"
 
 #if defined(__SANITIZE_ADDRESS__)
@@ -233,8 +235,10 @@ void Fiber::run() {
         Fiber* caller = running_fiber;
         running_fiber = this;
         slice_start_ = 0;
+        begin_turn(scheduling_.tenant, scheduling_.is_displaced || !WorkerPool::of_thread());
         context_->switch_in();
         if (own_seat) (void)own_seat->return_to();
+        scheduling_.tenant = end_turn();
         running_fiber = caller;
         if (context_->done) {
             delete this;
@@ -243,7 +247,7 @@ void Fiber::run() {
         if (next_executor_) {
             is_yielding = !caller && next_executor_ == executor_;
             executor_ = std::exchange(next_executor_, nullptr);
-            executor_->post([this] { run(); });
+            executor_->post_for(scheduling_.tenant, [this] { run(); });
             is_yielding = false;
             return;
         }
@@ -269,6 +273,11 @@ FiberExecutor& Fiber::executor() {
     return *executor_;
 }
 
+FiberExecutor* Fiber::refuge_if_loop_is_taken() const {
+    const LoopOwnership* seat = current_seat();
+    return seat && seat->is_taken() ? refuge_ : nullptr;
+}
+
 void Fiber::park() {
     ASSERT(current() == this);
     context_->switch_out();
@@ -276,7 +285,7 @@ void Fiber::park() {
 
 void Fiber::unpark() {
     if (state_.exchange(State::kNotified, std::memory_order_acq_rel) != State::kParked) return;
-    executor_->post([this] { run(); });
+    executor_->post_for(scheduling_.tenant, [this] { run(); });
 }
 
 void Fiber::move_to(FiberExecutor& executor) {
@@ -289,10 +298,10 @@ void Fiber::yield() {
     move_to(*executor_);
 }
 
-bool Fiber::slice_used() {
+std::chrono::nanoseconds Fiber::slice_time() {
     std::int64_t now = executor_->clock().monotonic_nanos();
     if (slice_start_ == 0) slice_start_ = now;
-    return now - slice_start_ >= kSlice.count();
+    return std::chrono::nanoseconds(now - slice_start_);
 }
 
 bool Fiber::open_reserve(const void* address) {

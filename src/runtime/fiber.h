@@ -10,6 +10,8 @@
 
 namespace aerolith {
 
+class StatementAdmission;
+
 /// A stackful coroutine. A statement runs on a fiber as ordinary code that can park and resume later.
 ///
 /// Lifetime: start() creates the fiber, and it destroys itself when its body returns.
@@ -41,6 +43,8 @@ class Fiber {
     /// work takes long, another thread takes over the event loop, and the fiber moves to the fallback executor
     /// `refuge`.
     void leave_loop(FiberExecutor& refuge);
+    /// Returns the executor that was passed to leave_loop() if another thread has taken the loop over, and otherwise null.
+    FiberExecutor* refuge_if_loop_is_taken() const;
     /// Registers `seat` as the object that tracks whether the calling thread still owns the event loop that it runs.
     static void set_thread_loop(LoopOwnership* seat);
 
@@ -54,7 +58,18 @@ class Fiber {
     void yield();
     /// Returns whether the fiber has run for kSlice, measured from the first call since it was last resumed. CPU-bound
     /// work calls this periodically, and then yields or moves to another executor.
-    bool slice_used();
+    bool slice_used() { return slice_time() >= kSlice; }
+    /// Returns the time since the first call of this function or of slice_used() after the fiber was resumed.
+    std::chrono::nanoseconds slice_time();
+
+    /// The scheduler's state that follows the fiber between threads.
+    struct Scheduling {
+        Tenant* tenant = nullptr;                 ///< that the fiber has last worked for
+        StatementAdmission* admission = nullptr;  ///< of the client's statement that it runs
+        bool is_displaced = false;  ///< it left its I/O thread before it had used up its slice
+    };
+    Scheduling& scheduling() { return scheduling_; }
+
     /// Returns the number of stack bytes left. The parser and the binder use it to limit their recursion.
     std::size_t stack_left() const;
     /// Handles a stack overflow: makes the protected reserve area below the stack accessible if the faulting `address`
@@ -77,8 +92,9 @@ class Fiber {
     FiberExecutor* next_executor_ = nullptr;
     FiberExecutor* refuge_ = nullptr;
     std::atomic<State> state_{State::kRunning};
-    // Monotonic time of the first slice_used() call since the fiber was resumed, or 0 if there was none.
+    // Monotonic time of the first slice_time() call since the fiber was resumed, or 0 if there was none.
     std::int64_t slice_start_ = 0;
+    Scheduling scheduling_;
 };
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 #include <mutex>
 
 #include "common/statement_meter.h"
+#include "runtime/pacing.h"
 
 namespace aerolith {
 namespace {
@@ -25,6 +26,10 @@ IoCount& io_count(IoSource source, IoOperation operation) {
 
 void count_io(IoSource source, IoOperation operation, std::uint64_t bytes, std::int64_t nanos) {
     io_count(source, operation).add(bytes, nanos);
+    // Rows that are written count at their commit.
+    if (source == IoSource::kTemporary ||
+        (source == IoSource::kRows && operation == IoOperation::kRead))
+        charge_statement_io(bytes);
     if (!counted_statements.are_some.load(std::memory_order_relaxed)) return;
     const StatementUse* running = StatementMeter::running_use();
     if (!running) return;

@@ -11,6 +11,7 @@
 #include "runtime/disk.h"
 #include "runtime/random.h"
 #include "runtime/spin_policy.h"
+#include "runtime/thread_priority.h"
 
 namespace aerolith {
 
@@ -20,7 +21,7 @@ class ThreadService final : public Service {
   public:
     ThreadService(ServiceOptions options, std::function<bool()> step)
         : options_(std::move(options)), step_(std::move(step)) {
-        thread_ = std::thread([this] { run(); });
+        thread_ = start_thread([this] { run(); });
         pthread_setname_np(thread_.native_handle(), options_.name.substr(0, 15).c_str());
     }
     ~ThreadService() override {

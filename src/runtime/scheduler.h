@@ -10,6 +10,8 @@
 
 namespace aerolith {
 
+struct Tenant;
+
 using TimerId = std::uint64_t;  // 0 is never a valid ID
 
 /// Runs tasks and fibers. The wire protocol server has one executor per I/O thread, WorkerPool is a multi-threaded one,
@@ -19,6 +21,8 @@ class FiberExecutor {
     virtual ~FiberExecutor() = default;
     /// Queues `task`. A single-threaded executor runs the tasks posted by one thread in order. Thread-safe.
     virtual void post(std::function<void()> task) = 0;
+    /// Like post(), for work of `tenant`, which may be null. An executor can use it to order its tasks fairly.
+    virtual void post_for(Tenant* /*tenant*/, std::function<void()> task) { post(std::move(task)); }
     /// Runs `task` after `delay`. Must be called from a fiber or task that runs on this executor.
     virtual TimerId schedule_after(std::chrono::nanoseconds delay, std::function<void()> task) = 0;
     /// Cancels a timer. On return, its task has either completed or will never run. Ignores unknown IDs. Must be called

@@ -1,6 +1,7 @@
 #include "catalog/system_row_types.h"
 #include "common/scoped_value.h"
 #include "portal/delaying_client.h"
+#include "session/backend/client_statement.h"
 #include "session/backend/traced_request.h"
 #include "session/monitor/measuring_client.h"
 #include "session/run/pipeline.h"
@@ -321,6 +322,8 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
         return false;
     }
     TRY(check_may_run(*prepared.raw->statement));
+    ClientStatement admission(backend_, prepared.raw->statement.get());
+    TRY(admission.admit());
     TRY(transaction_.ensure());
     executed_in_ = transaction_.count();
     backend_.eval().set_statement_time(backend_.eval().clock_time());

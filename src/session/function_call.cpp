@@ -1,6 +1,7 @@
 #include "common/scoped_value.h"
 #include "functions/registry.h"
 #include "portal/forwarding_client.h"
+#include "session/backend/client_statement.h"
 #include "session/monitor/memory_watch.h"
 #include "session/session_impl.h"
 #include "session/timed_request.h"
@@ -73,6 +74,8 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
     auto run = [&]() -> Status {
         TRY(transaction_.check_not_failed());
         TRY(check_retained_memory(process_.node, process_.use));
+        ClientStatement admission(backend_, nullptr);
+        TRY(admission.admit());
         TRY(transaction_.ensure());
         TRY(backend_.catalog_state().load());
         backend_.eval().set_statement_time(backend_.eval().clock_time());

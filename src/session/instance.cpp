@@ -23,6 +23,7 @@
 #include "session/jobs/start_scheduler.h"
 #include "session/monitor/lock_wait_log.h"
 #include "session/monitor/memory_watch.h"
+#include "session/monitor/scheduler_service.h"
 #include "session/notification_reader.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
@@ -207,6 +208,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
                 parse_fast_paths(settings.value("aerolith.disabled_fast_paths")).value();
             parts->storage->encryption().set_rotation_interval(
                 std::chrono::seconds(settings.integer("aerolith.key_rotation_interval")));
+            configure_admission(settings);
             parts->options.settings_loaded(settings);
         });
     TRY(parts->setting_files->open());
@@ -226,9 +228,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         [parts = parts.get(), memory = std::make_shared<MemoryWatch>(*parts)] {
             memory->run_round();
             parts->watch_statement_times();
-            parts->workers->grow_if_stalled();
             return false;
         });
+    parts->scheduler = start_scheduler_service(*parts);
     parts->row_ids = std::make_unique<RowIdAllocator>(parts->storage->sequences());
     parts->catalog_budget = std::make_shared<CatalogBudget>(*parts);
     parts->table_sizes = std::make_unique<TableSizes>(*parts->storage, system_clock());

@@ -91,6 +91,7 @@ struct Instance::Parts {
     std::unique_ptr<TableSizes> table_sizes;
     std::unique_ptr<TempDirectory> temp;
     std::unique_ptr<WorkerPool> workers;  // run parallel plans
+    std::unique_ptr<Service> scheduler;
     std::unique_ptr<VectorCache> vectors;
     /// A deleter that stops the plan fragments running here for other nodes' queries, before the members that they use
     /// are destroyed.
@@ -98,7 +99,7 @@ struct Instance::Parts {
         void operator()(FragmentService* fragments) const { fragments->stop(); }
     };
     std::unique_ptr<FragmentService, FragmentsEnd> running_fragments;
-    std::unique_ptr<Service> watch;  // monitors memory and the worker pool
+    std::unique_ptr<Service> watch;  // monitors memory
     std::unique_ptr<TempSpace> folder_temp;
     std::unique_ptr<PendingListMerger> folder;
     std::int64_t start_time = 0;

@@ -15,6 +15,7 @@
 #include "executor/rows/table_format.h"
 #include "executor/triggers/trigger_batch.h"
 #include "runtime/fiber.h"
+#include "runtime/pacing.h"
 #include "session/backend/backend.h"
 #include "session/feature.h"
 #include "session/names.h"
@@ -84,16 +85,8 @@ SessionEval::Away::~Away() {
 }
 
 Status SessionEval::check_interrupts() {
-    if (Fiber* fiber = Fiber::current()) {
-        if (!fiber->slice_used()) {
-            // A wait or a message to the client may have moved the fiber back to its I/O thread.
-            if (pool_) fiber->leave_loop(*pool_);
-        } else if (pool_) {
-            fiber->move_to(*pool_);
-        } else {
-            fiber->yield();
-        }
-    }
+    // Parallel workers, which have no fiber, must not read `pool_`.
+    TRY(pace_statement(Fiber::current() ? pool_ : nullptr));
     return session_.cancel_token().check();
 }
 

@@ -1,5 +1,6 @@
 #include "common/scoped_value.h"
 #include "portal/delaying_client.h"
+#include "session/backend/client_statement.h"
 #include "session/backend/traced_request.h"
 #include "session/monitor/measuring_client.h"
 #include "session/session_impl.h"
@@ -76,6 +77,8 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     const std::string_view sql = part.sql;
     TRY(check_may_run(*raw.statement));
     TRY(cancel_token().check());
+    ClientStatement admission(backend_, raw.statement.get());
+    TRY(admission.admit());
     const bool starts_transaction = transaction_.state() == TransactionState::kIdle;
     if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());
     // Clients test now() = statement_timestamp() to find out whether a transaction block is open.

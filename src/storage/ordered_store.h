@@ -109,6 +109,14 @@ struct StoreStatistics {
     std::uint64_t blob_file_bytes = 0;
 };
 
+/// How well a store keeps up with its writes.
+struct StoreWriteLoad {
+    /// Rises from 0 to 1 while flushes or compactions fall behind. At 1, the store itself delays or stops writes.
+    double pressure = 0;
+    bool is_flushing = false;
+    std::uint64_t stalls = 0;  ///< how often the store has begun to delay or stop writes
+};
+
 struct StoreHooks {
     /// Returns whether a compaction may permanently drop an entry. Called from compaction threads.
     std::function<bool(Family, std::string_view key, std::string_view value)> is_garbage;
@@ -182,6 +190,8 @@ class OrderedStore {
     /// Returns an error while the engine cannot accept writes, for example because the disk is full.
     virtual Status health() = 0;
     virtual StoreStatistics statistics() = 0;
+    /// Returns the current load. Takes a few microseconds.
+    virtual StoreWriteLoad write_load() { return {}; }
     /// Returns the estimated size of the keys and values in [lower, upper), in files and memory together. Takes
     /// microseconds regardless of the size.
     virtual std::uint64_t approximate_bytes(Family family, std::string_view lower,

@@ -5,6 +5,7 @@
 #include "cluster/shards/shard_map.h"
 #include "common/assert.h"
 #include "common/result.h"
+#include "runtime/pacing.h"
 #include "runtime/wait.h"
 #include "storage/cache/index_summary.h"
 #include "storage/mvcc/journal_keys.h"
@@ -212,6 +213,8 @@ Result<std::string> Transaction::effects(bool with_rows) {
 
 Status Transaction::propose_writes(const CommitOptions& options) {
     TRY(manager_.admit_commit(*this));
+    if (write_set_ && ends_prepared_.empty())
+        TRY(pace_commit(write_set_->content_bytes(WriteSet::Part::kAll)));
     TRY(seal_changes(options.synchronous));
     CommitRequest request;
     const bool is_large =

@@ -12,6 +12,7 @@
 #include "planner/physical/parallel.h"
 #include "runtime/failpoint.h"
 #include "runtime/fiber.h"
+#include "runtime/pacing.h"
 #include "types/datetime/epoch.h"
 #include "types/datetime/zone.h"
 #include "types/text/database_encoding.h"
@@ -68,7 +69,7 @@ class FragmentRun::Eval final : public RestrictedEval {
     }
     std::int64_t clock_time() override { return system_clock().wall_micros() - kUnixMicrosAt2000; }
     Status check_interrupts() override {
-        if (Fiber* fiber = Fiber::current(); fiber && fiber->slice_used()) fiber->yield();
+        TRY(pace_statement(nullptr));
         TRY(call_.check());
         return closing_.check();
     }

@@ -11,6 +11,7 @@
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
 #include "runtime/fiber.h"
+#include "runtime/pacing.h"
 #include "txn/rows/row_locator.h"
 
 namespace aerolith {
@@ -324,6 +325,7 @@ Status ParallelPipeline::run_parts(std::size_t ahead,
         }
         if (stop_.load(std::memory_order_relaxed)) break;
         if (!TRY(done(part))) break;
+        TRY(admit_long_statement());
     }
     return {};
 }

@@ -2,13 +2,14 @@
 
 #include "common/statement_boundary.h"
 #include "replication/subscriber/pgoutput_reader.h"
+#include "runtime/thread_priority.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
 
 StreamReceiver::StreamReceiver(RemoteConnection& connection, std::chrono::milliseconds timeout)
     : connection_(connection), timeout_(timeout) {
-    thread_ = std::thread([this] {
+    thread_ = start_thread([this] {
         bool threw = false;
         Status outcome = guarded(threw, [this] { return receive(); });
         const std::lock_guard lock(mutex_);

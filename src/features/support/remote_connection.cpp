@@ -87,6 +87,7 @@ Result<pg_conn*> connect_in_background(const ForeignOptions& options, std::share
         attempt->connection = connect_remote(options, attempt->is_abandoned);
         attempt->done.set();
     }).detach();
+    const Waiting waiting(WaitEvent::kExtension);
     if (wait(attempt->done, Deadline::never(), &cancel) == WaitResult::kReady)
         return std::exchange(attempt->connection, nullptr);
     attempt->is_abandoned = true;
@@ -221,7 +222,10 @@ RemoteConnection::~RemoteConnection() {
 
 Status RemoteConnection::await_socket(short events) {
     // Reads after a timeout too, because TLS may hold decrypted bytes that poll() does not report.
-    run_blocking(nullptr, [&](std::atomic<bool>&) { poll_remote(connection_, events); });
+    {
+        const Waiting waiting(WaitEvent::kExtension);
+        run_blocking(nullptr, [&](std::atomic<bool>&) { poll_remote(connection_, events); });
+    }
     Status status = session_.eval().check_interrupts();
     if (status.ok()) {
         PQconsumeInput(connection_);  // the next result reports a failure

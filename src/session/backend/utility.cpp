@@ -9,6 +9,7 @@
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
+#include "runtime/pacing.h"
 #include "session/backend/dependency_guard.h"
 #include "session/backend/statement_list.h"
 #include "session/run/full_disk.h"
@@ -77,6 +78,7 @@ Result<std::string> run_definition(
     const std::function<std::remove_pointer_t<UtilityHandler>>& handler,
     std::span<const Value> parameters, Backend& backend, bool is_caught_up = false) {
     const SessionEval::Away away = backend.away();
+    pace_new_work(backend.workers());
     BoundParameters bound(parameters);
     const ScopedValue embedding(backend.frame().embedding, bound.values.empty()
                                                                ? backend.frame().embedding
@@ -168,6 +170,7 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
         // Otherwise that code could make a read-only transaction writable.
         if (can_run_user_code(statement.kind)) backend.transaction_state().has_queried = true;
         const SessionEval::Away away = backend.away();
+        if (can_run_user_code(statement.kind)) pace_new_work(backend.workers());
         return handler(backend, statement, text, client);
     }
     UtilityHandler handler = find_utility(statement.kind);

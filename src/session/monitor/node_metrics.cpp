@@ -12,6 +12,7 @@
 #include "runtime/wall_clock.h"
 #include "session/catalog_budget.h"
 #include "session/instance_parts.h"
+#include "session/monitor/scheduler_service.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
@@ -272,6 +273,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_machine(parts, list);
     add_storage(parts, list);
     add_io(list);
+    add_scheduler_metrics(parts, list);
     add_api_activity(list);
     for (const auto& feature : parts.features) feature->add_metrics(list);
     add_fast_paths(list);

@@ -12,6 +12,7 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/choose_partitions.h"
 #include "planner/logical/parameters.h"
+#include "runtime/pacing.h"
 #include "session/state/concealment.h"
 #include "session/state/session_context.h"
 #include "session/state/session_statistics.h"
@@ -289,6 +290,7 @@ PreparedPtr StatementPlanner::plan_for_values(Prepared& prepared,
 
 Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     const SessionEval::Away away = session_.away();
+    pace_new_work(session_.workers());
     const bool is_counted = session_.settings().hot().counts_planning;
     const std::int64_t begin = is_counted ? system_clock().monotonic_nanos() : 0;
     prepared.is_reusable = false;

@@ -3,6 +3,7 @@
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
 #include "planner/physical/explain_format.h"
+#include "runtime/pacing.h"
 #include "session/run/measured_plan.h"
 #include "session/run/mixed_run.h"
 #include "session/run/repeated_run.h"
@@ -121,6 +122,7 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     run.allow_workers();
     {
         const SessionEval::Away away = session_.away();
+        pace_new_work(session_.workers());
         TRY(session_.settings().hot().logged_plan_ms < 0
                 ? run.run(target)
                 : run_explained(run, *context, prepared, target, session_.settings(), log_));
@@ -157,6 +159,7 @@ Status PortalRunner::open_cursor(Portal& portal,
 
 Result<Chunk> PortalRunner::fetch_rows(Portal& portal, std::uint64_t max_rows) {
     const SessionEval::Away away = session_.away();
+    pace_new_work(session_.workers());
     return portal.fetch(max_rows);
 }
 

@@ -18,6 +18,7 @@
 #include "storage/rocksdb/rocks_options.h"
 #include "storage/rocksdb/rocks_properties.h"
 #include "storage/rocksdb/rocks_staging.h"
+#include "storage/rocksdb/rocks_write_load.h"
 #include "storage/span_divider.h"
 
 namespace aerolith {
@@ -223,6 +224,11 @@ class RocksStore final : public OrderedStore {
         result.block_cache_bytes =
             property(families_[0], rocksdb::DB::Properties::kBlockCacheUsage);
         return result;
+    }
+    StoreWriteLoad write_load() override {
+        StoreWriteLoad load = rocks_write_load(*db_, families_);
+        load.stalls = watcher_->stalls;
+        return load;
     }
 
   private:

@@ -78,6 +78,9 @@ class RocksEventListener final : public rocksdb::EventListener {
         if (flushed.cf_name == kFamilyNames[number(Family::kRows)])
             sample.drop(flushed.largest_seqno);
     }
+    void OnStallConditionsChanged(const rocksdb::WriteStallInfo& change) override {
+        if (change.condition.prev == rocksdb::WriteStallCondition::kNormal) ++stalls;
+    }
     void OnBackgroundError(rocksdb::BackgroundErrorReason reason,
                            rocksdb::Status* status) override {
         std::lock_guard lock(mutex_);
@@ -112,6 +115,7 @@ class RocksEventListener final : public rocksdb::EventListener {
     /// Atomic because RocksDB's threads are already running when the hooks are installed.
     std::atomic<const StoreHooks*> hooks{nullptr};
     std::atomic<bool> compaction_lacked_space{false};
+    std::atomic<std::uint64_t> stalls{0};
     MemtableSample sample;  // samples the rows family
     StagedStamps stamps;
 

@@ -1,6 +1,7 @@
 #include "txn/gateway/group_rows.h"
 
 #include "common/tenant_registry.h"
+#include "runtime/pacing.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/gateway/key_owners.h"
 #include "txn/gateway/member_reads.h"
@@ -15,6 +16,17 @@ static TenantId tenant_to_charge(const RowReadRequest& read) {
     const bool is_large =
         read.kind == RowReadKind::kScan || !read.scans.empty() || read.keys.size() >= kManyKeys;
     return is_large ? id_of_tenant(running_tenant()) : TenantId();
+}
+
+/// The serving node cannot delay its answer, so the I/O limit applies where the rows arrive.
+static std::size_t bytes_of_rows(const RowReadResponse& response) {
+    std::size_t bytes = 0;
+    const auto add = [&](const std::vector<RowReadEntry>& rows) {
+        for (const RowReadEntry& each : rows) bytes += each.key.size() + each.row.size();
+    };
+    add(response.lines);
+    for (const ScanPage& page : response.pages) add(page.lines);
+    return bytes;
 }
 
 GroupRows::GroupRows(CommitGroups& groups, MemberReads* byzantine)
@@ -292,6 +304,8 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         }));
         for (auto& [group, answer] : answers) {
             TRY(note_answer(group, requests.at(group).read, answer, cancel));
+            if (answer.rows && requests.at(group).tenant != TenantId())
+                charge_statement_io(bytes_of_rows(*answer.rows));
             if (answer.rows) results[group] = std::move(*answer.rows);
             if (answer.has_moved) requests.erase(group);
             if (answer.awaits_large_commit) deadline = system_.next_leader_deadline();

@@ -66,6 +66,9 @@ class LockOwner {
     }
 
     HeldAdvisoryLocks& advisory_locks() { return advisory_; }
+    /// Returns whether the session holds a session-level advisory lock.
+    bool has_session_locks() const { return advisory_.session_size() > 0; }
+
     bool is_private(Oid object) const { return private_objects.contains(object); }
 
     /// The temporary relations that the transaction has created, and the session's temporary schema if it has. No other

@@ -5,6 +5,7 @@
 
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/span_set.h"
+#include "runtime/node_load.h"
 #include "storage/encoding/fields.h"
 #include "storage/encoding/key_value.h"
 
@@ -40,7 +41,7 @@ enum class RowReadKind : std::uint8_t {
     kLogicalGrowth = 16,
 };
 
-inline constexpr std::uint8_t kRowsVersion = 5;
+inline constexpr std::uint8_t kRowsVersion = 6;
 
 /// A scan within a request of the kind kRows.
 struct SpanRead {
@@ -118,9 +119,10 @@ struct NodeRowStatus {
     Timestamp oldest_snapshot;  ///< the oldest snapshot of the node's sessions
     /// The groups for which the node needs a snapshot, and those of which it is a witness.
     std::set<std::uint64_t> suspended_groups{}, witnessed_groups{};
+    NodeLoad load{};
 
     void fields(auto& archive) {
-        archive(applied, oldest_snapshot, suspended_groups, witnessed_groups);
+        archive(applied, oldest_snapshot, suspended_groups, witnessed_groups, load);
     }
 };
 

@@ -9,7 +9,8 @@ void NodeRowStatusTable::publish(const NodeRowStatus& status, const RaftConfigur
     // Other changes can wait: without them, the other nodes only keep more row versions.
     if (status.oldest_snapshot < before.oldest_snapshot ||
         status.suspended_groups != before.suspended_groups ||
-        status.witnessed_groups != before.witnessed_groups)
+        status.witnessed_groups != before.witnessed_groups ||
+        status.load.write_pressure > before.load.write_pressure)
         for (const RaftMember& member : members) sender_.invalidate(member.id);
     const std::string message = encode_rows_message(status);
     std::map<RaftNode, std::string> messages;
@@ -59,9 +60,19 @@ Timestamp NodeRowStatusTable::oldest_snapshot() const {
     return oldest;
 }
 
+NodeLoad NodeRowStatusTable::peer_load() const {
+    std::lock_guard lock(mutex_);
+    NodeLoad load;
+    for (const auto& [node, heard] : heard_)
+        if (node != self_ && is_within(heard, std::chrono::seconds(2))) load.add(heard.news.load);
+    return load;
+}
+
 void NodeRowStatusTable::received(RaftNode from, std::string_view message) {
     const Result<NodeRowStatus> status = decode_rows_message<NodeRowStatus>(message);
-    if (status.ok()) put(from, *status);
+    if (!status.ok()) return;
+    put(from, *status);
+    if (status->load.write_pressure > 0) set_peer_load(peer_load());
 }
 
 bool NodeRowStatusTable::is_missing(RaftNode node) const {

@@ -34,6 +34,8 @@ class NodeRowStatusTable final : public PeerHandler {
     /// Returns the oldest snapshot of all nodes that reported recently: in the last ten seconds, or more in a large
     /// cluster.
     Timestamp oldest_snapshot() const;
+    /// Returns the combined load of the other nodes that reported recently.
+    NodeLoad peer_load() const;
     /// Returns whether the node has recently reported an applied index as high as the one in this node's own previous
     /// status report, or in an earlier one if the cluster is so large that reports are sent in turn.
     bool is_caught_up(RaftNode node) const;

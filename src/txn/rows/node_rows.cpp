@@ -16,6 +16,8 @@ void NodeRows::start(Scheduler& scheduler, PeerNetwork& network, ReplicaGroups& 
                 status.suspended_groups.insert(replica->group());
             if (replica->is_witness()) status.witnessed_groups.insert(replica->group());
         }
+        status.load = own_node_load();
+        set_peer_load(board_.peer_load());
         board_.publish(status, system.status().configuration, network);
         return false;
     };
