@@ -23,6 +23,9 @@ class MemoryOwner {
     /// Returns the part of bytes() that earlier messages have left.
     std::int64_t retained() const { return bytes() - growth(); }
 
+    /// Returns whether a MessageScope exists, or none ever has.
+    bool is_in_message() const { return baseline_.load(std::memory_order_relaxed) != INT64_MAX; }
+
     /// Marks the handling of one message of the owner's client.
     class MessageScope {
       public:

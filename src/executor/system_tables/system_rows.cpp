@@ -3,6 +3,7 @@
 #include <list>
 #include <numeric>
 
+#include "common/memory_pin.h"
 #include "common/memory_samples.h"
 #include "common/node_owned.h"
 #include "common/process_memory.h"
@@ -28,7 +29,7 @@ class SystemRowsCache {
         });
         if (found == entries_.end()) return nullptr;
         entries_.splice(entries_.begin(), entries_, found);
-        return found->rows;
+        return pin_shared(found->rows, found->rows.get(), found->bytes);
     }
 
     /// Counts a lookup in a version whose rows are not cached, and returns the count so far.
@@ -169,8 +170,10 @@ Result<const SystemRows*> SystemTableReader::read(const ObjectFilter& filter) {
     CacheFill fill;
     all_ = TRY(build({}));
     if (table_.version && version_ == table_.version(*context_.session.views) &&
-        cache.add(table_.oid, version_, all_))
+        cache.add(table_.oid, version_, all_)) {
         fill.give_to_node();
+        all_ = pin_shared(all_, all_.get(), 2 * all_->rows().bytes());
+    }
     return all_.get();
 }
 

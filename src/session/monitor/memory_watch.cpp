@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/memory_charge.h"
+#include "common/memory_pin.h"
 #include "common/memory_samples.h"
 #include "common/process_memory.h"
 #include "common/share_budget.h"
@@ -29,6 +30,19 @@ std::int64_t uncharged_statement_bytes(const StatementUse& use) {
     return bytes > (memory_samples::is_enabled() ? process_memory::limit_bytes() / 2 : 0) ? bytes
                                                                                           : 0;
 }
+
+/// The memory of the node that sessions and shares keep from being freed. Each counts an object once.
+struct PinnedBytes {
+    explicit PinnedBytes(const std::vector<MemoryPin::Record>& pins) {
+        std::set<std::pair<const void*, const void*>> counted;
+        for (const MemoryPin::Record& pin : pins)
+            for (const void* holder :
+                 {static_cast<const void*>(pin.use), static_cast<const void*>(&pin.tenant->share)})
+                if (counted.emplace(holder, pin.object).second) by_holder[holder] += pin.bytes;
+    }
+
+    std::map<const void*, std::int64_t> by_holder;  ///< by StatementUse and by ResourceShare
+};
 
 }  // namespace
 
@@ -83,29 +97,33 @@ bool MemoryWatch::evict_caches(std::int64_t wanted_room) {
 /// Lists the consumers, those of the largest share first, and the largest first within a share.
 /// REQUIRES: the node's sessions_mutex is held.
 std::vector<MemoryWatch::Consumer> MemoryWatch::list_consumers(const ResourceShare* only) const {
+    // A group's own limit is not about the node's memory.
+    auto pinned =
+        PinnedBytes(only ? std::vector<MemoryPin::Record>() : MemoryPin::list()).by_holder;
     std::vector<Consumer> consumers;
-    std::map<const ResourceShare*, std::int64_t> in_sessions;
+    std::map<const ResourceShare*, std::int64_t> in_sessions, uncharged;
     for (const auto& [id, session] : node_.sessions) {
         const ResourceShare* share = memory_share_of(*session.use);
         if (only && share != only) continue;
-        const std::int64_t bytes =
-            session.use->memory.bytes() + uncharged_statement_bytes(*session.use);
-        consumers.push_back({share, &session, bytes});
-        in_sessions[share] += bytes;
+        const std::int64_t charged = session.use->memory.bytes();
+        const std::int64_t others = uncharged_statement_bytes(*session.use);
+        consumers.push_back(
+            {share, &session, charged + others + pinned[session.use], pinned[session.use]});
+        in_sessions[share] += charged + pinned[session.use];
+        uncharged[share] += others;
     }
+    // Sessions can be charged for the same notifications, so their sum may exceed what the share holds.
+    const auto held_by = [&](const ResourceShare* share) {
+        return share ? share->memory_bytes + pinned[share] : in_sessions[share];
+    };
     for (const ResourceShare* share : node_.fragments.shares())
         if (!only || share == only)
-            consumers.push_back({share, nullptr, share->memory_bytes - in_sessions[share]});
-    // Sessions can be charged for the same notifications, so their sum may exceed what the share holds.
+            consumers.push_back({share, nullptr, held_by(share) - in_sessions[share]});
+    std::map<const ResourceShare*, std::int64_t> totals;
     for (Consumer& consumer : consumers)
-        consumer.share_bytes = consumer.share && memory_samples::is_enabled()
-                                   ? consumer.share->memory_bytes.load()
-                                   : in_sessions[consumer.share];
-    std::map<const ResourceShare*, std::int64_t> ranks;
-    for (const Consumer& consumer : consumers)
-        ranks[consumer.share] =
-            std::max({ranks[consumer.share], consumer.share_bytes, consumer.bytes});
-    for (Consumer& consumer : consumers) consumer.share_bytes = ranks[consumer.share];
+        consumer.share_bytes =
+            totals.try_emplace(consumer.share, held_by(consumer.share) + uncharged[consumer.share])
+                .first->second;
     std::ranges::sort(consumers, std::greater(), [](const Consumer& consumer) {
         return std::pair(consumer.share_bytes, consumer.bytes);
     });
@@ -152,8 +170,10 @@ bool MemoryWatch::relieve(std::int64_t lack, const ResourceShare* only) {
         const auto told = releasing_.find(session.process_id);
         const bool is_ending = session.cancel->reason() >= CancelReason::kIdleInTransactionTimeout;
         if (told != releasing_.end() && (is_ending || !told->second.passed())) continue;
-        const std::int64_t of_statement =
-            session.use->memory.growth() + uncharged_statement_bytes(*session.use);
+        const MemoryOwner& memory = session.use->memory;
+        const std::int64_t of_statement = memory.growth() +
+                                          uncharged_statement_bytes(*session.use) +
+                                          (memory.is_in_message() ? consumer.pinned_bytes : 0);
         if (told == releasing_.end() && of_statement > consumer.bytes / 2)
             session.cancel->cancel_for_memory();
         else if (!is_ending)

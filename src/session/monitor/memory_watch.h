@@ -23,6 +23,7 @@ class MemoryWatch {
         const ResourceShare* share = nullptr;
         const SessionEntry* session = nullptr;
         std::int64_t bytes = 0;
+        std::int64_t pinned_bytes = 0;  ///< the part of `bytes` that belongs to the node
         std::int64_t share_bytes = 0;
     };
 

@@ -12,6 +12,7 @@
 
 #include "common/assert.h"
 #include "common/fast_paths.h"
+#include "common/memory_pin.h"
 #include "common/prefetch.h"
 #include "common/scoped_value.h"
 #include "common/short_bytes.h"
@@ -195,7 +196,8 @@ class MemtableCursor : public rocksdb::MemTableRep::Iterator {
 /// RocksDB assumes that the iterator was allocated in an arena, whose header is not public, and only calls its
 /// destructor. Each destructor therefore frees the cursor that its thread destroyed previously.
 struct ArenaCursor final : MemtableCursor {
-    using MemtableCursor::MemtableCursor;
+    ArenaCursor(MemtableIndex& index, const std::atomic<std::int64_t>& obsolete_bytes)
+        : MemtableCursor(index), pin(&index, obsolete_bytes) {}
     ~ArenaCursor() override {
         struct Free {
             void operator()(void* memory) const { ::operator delete(memory); }
@@ -205,12 +207,21 @@ struct ArenaCursor final : MemtableCursor {
     }
     static void* operator new(std::size_t bytes) { return ::operator new(bytes); }
     static void operator delete(void*) {}
+
+    MemoryPin pin;
 };
 
 class BtreeMemtable final : public rocksdb::MemTableRep {
   public:
     using MemTableRep::MemTableRep;
 
+    rocksdb::KeyHandle Allocate(const std::size_t size, char** entry) override {
+        entry_bytes_ += size;
+        return MemTableRep::Allocate(size, entry);
+    }
+    void MarkFlushed() override {
+        obsolete_bytes_ = static_cast<std::int64_t>(entry_bytes_ + index_.bytes());
+    }
     void Insert(rocksdb::KeyHandle entry) override { index_.add(static_cast<const char*>(entry)); }
     bool Contains(const char* entry) const override {
         MemtableCursor cursor(index_);
@@ -226,13 +237,16 @@ class BtreeMemtable final : public rocksdb::MemTableRep {
         MemTableRep::Get(key, argument, wants_more);
     }
     Iterator* GetIterator(rocksdb::Arena*) override {
-        return cursor_of_get_ ? cursor_of_get_ : new ArenaCursor(index_);
+        return cursor_of_get_ ? cursor_of_get_ : new ArenaCursor(index_, obsolete_bytes_);
     }
     std::size_t ApproximateMemoryUsage() override { return index_.bytes(); }
 
   private:
     static inline thread_local Iterator* cursor_of_get_ = nullptr;
     mutable MemtableIndex index_;
+    std::size_t entry_bytes_ = 0;  // RocksDB has one writer at a time, and none after the flush
+    std::atomic<std::int64_t> obsolete_bytes_{
+        0};  // after the flush, only iterators keep the memtable
 };
 
 struct BtreeMemtableFactory final : rocksdb::MemTableRepFactory {

@@ -1,6 +1,6 @@
 #include "storage/segments/segment_store.h"
 
-#include "common/node_owned.h"
+#include "common/memory_pin.h"
 #include "common/process_memory.h"
 
 namespace aerolith {
@@ -117,7 +117,8 @@ SegmentPiece SegmentStore::first_piece(const SegmentRequest& request, const KeyS
         wake_();
     Entry read = entry;
     lock.unlock();
-    if (read.file) read.segment = load(read, request, piece.span);
+    read.segment = read.file ? load(read, request, piece.span)
+                             : pin_shared(read.segment, read.segment.get(), read.segment->memory());
     if (read.segment)
         piece.cursor.emplace(std::move(read.segment), std::move(read.delta), piece.span, at,
                              request.columns);
@@ -129,7 +130,6 @@ SegmentPtr SegmentStore::load(const Entry& entry, const SegmentRequest& request,
     const SegmentKeys& keys = *entry.segment->keys;
     const std::size_t rows = keys.find(span.end).row - keys.find(span.start).row;
     if (!request.reads_files || rows * kLoadedRowsPerWanted < keys.rows()) return nullptr;
-    const NodeOwned cached;
     Result<SegmentPtr> loaded = entry.file->load(*entry.segment, request.columns);
     if (loaded.ok()) return *std::move(loaded);
     options_.report(loaded.error());
