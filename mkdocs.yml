@@ -73,6 +73,7 @@ nav:
       - operations/destructive-commands.md
       - operations/access.md
       - operations/resource-groups.md
+      - operations/quotas.md
       - operations/memory.md
       - operations/security.md
       - operations/encryption.md

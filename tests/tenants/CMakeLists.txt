@@ -7,4 +7,5 @@ tenant_suite(log)
 if(NOT AEROLITH_SANITIZE)  # It measures resident memory.
   tenant_suite(memory)
 endif()
+tenant_suite(quotas)
 tenant_suite(resource_groups)
