@@ -35,7 +35,12 @@ class CronRun {
         Result<std::unique_ptr<Session>> login = log_in();
         std::unique_ptr<Session> session = login.ok() ? std::move(*login) : nullptr;
         return job_.run(session ? session->cancel_token() : no_session_, [&]() -> Status {
-            const CronResult claimed = TRY(claim(session ? session->process_id() : 0));
+            const std::int32_t process_id = session ? session->process_id() : 0;
+            Result<CronResult> attempt = claim(process_id, setting("cron.log_run") == "on");
+            // Above a storage quota, the run may be the one that frees space.
+            if (!attempt.ok() && attempt.error().state() == SqlState::kDiskFull)
+                attempt = claim(process_id, false);
+            const CronResult claimed = TRY(std::move(attempt));
             if (claimed.rows.empty()) return {};
             if (session) return execute(claimed.rows[0][0].as<std::string_view>(), *session);
             return record("failed", fmt::format("connection failed: {}", login.error().message()));
@@ -75,7 +80,7 @@ class CronRun {
     }
 
     /// Returns the command, or no row if another node has started this run or the job has changed.
-    Result<CronResult> claim(std::int32_t process_id) const {
+    Result<CronResult> claim(std::int32_t process_id, bool logs_run) const {
         return query(fmt::format(R"(
             WITH claimed AS (
                 UPDATE cron.job_state s SET started_until = {} FROM cron.job j
@@ -89,8 +94,7 @@ class CronRun {
                 FROM claimed WHERE {}
             ) SELECT command FROM claimed)",
                                  task_.due, task_.job_id, task_.previous, cron_literal(task_.user),
-                                 cron_literal(task_.database), task_.run_id, process_id,
-                                 setting("cron.log_run") == "on"));
+                                 cron_literal(task_.database), task_.run_id, process_id, logs_run));
     }
 
     Status execute(std::string_view command, Session& session) const {
