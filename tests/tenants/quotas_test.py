@@ -240,6 +240,10 @@ def test_database():
     owner.fails("53100", f"CREATE TABLE u AS {rows(1, 600)}")
     outside.sql("DROP DATABASE copy1")
     owner.sql(f"CREATE TABLE u AS {rows(1, 600)}")
+    node.database("shop").sql("CREATE EXTENSION pg_cron", "BEGIN", "SELECT cron.schedule('tidy', '1 seconds', 'DELETE FROM u')",
+                              "ALTER DATABASE shop STORAGE QUOTA '1kB'", "COMMIT")
+    owner.wait_for("SELECT count(*) FROM u", 0)
+    node.sql("DROP DATABASE shop (FORCE)")
 
 
 def test_ledger_history():

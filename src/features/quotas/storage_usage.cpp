@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "common/unmetered.h"
 #include "replication/ledger/ledger_sealer.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -25,6 +26,7 @@ struct UsageReader {
 }  // namespace
 
 Result<StorageInventoryPtr> StorageUsage::inventory(Timestamp at, CancelToken& cancel) {
+    const Unmetered of_node;  // it covers all tenants, and outlives the statement
     const std::uint64_t replacements = storage_.store().replacements();
     std::unique_lock lock(mutex_);
     const StorageInventoryPtr older =
@@ -68,6 +70,7 @@ Result<std::int64_t> StorageUsage::bytes_at(const KeySpan& span, Timestamp at,
             return growth.take_error();
     }
     if (!bytes) bytes = TRY(rows.logical_bytes(span, std::nullopt, at, cancel));
+    const Unmetered of_node;
     lock.lock();
     if (Size& size = sizes_[key]; size.at < at) size = {at, *bytes};
     return *bytes;
