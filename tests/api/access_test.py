@@ -183,6 +183,22 @@ def test_claims_are_read_only(node):
         equal(value(client, query, "RESET ALL"), value(client, query))
 
 
+def test_shared_role_is_read_only(node):
+    for client in [node.client(token=jwt(sub="ann")), node.client(None)]:
+        for setup in ["ALTER ROLE CURRENT_USER SET search_path = ''", "ALTER ROLE CURRENT_USER PASSWORD 'mine'",
+                      "ALTER ROLE CURRENT_USER IN DATABASE postgres RESET ALL", "DROP OWNED BY CURRENT_USER",
+                      "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC",
+                      "SELECT aerolith.create_api_token(current_user, 'mine')"]:
+            equal((setup, probe(client, setup=setup).json["code"]), (setup, "42501"))
+
+
+def test_custom_settings_end_with_their_request(node):
+    client = node.client(token=jwt(sub="ann"))
+    for setup in ["SELECT set_config('my.flag', 'x', true)", "SET my.flag = 'x'; RESET my.flag", "RESET my.flag"]:
+        backend = value(client, "pg_backend_pid()", setup)
+        equal(value(client, "concat(pg_backend_pid(), current_setting('my.flag', true) IS NULL)"), f"{backend}t")
+
+
 def test_extension_functions_are_not_exposed(node):
     node.sql("CREATE EXTENSION tablefunc")
     hidden, missing = (node.client(None).post(f"/api/v1/rest/rpc/{name}", body="VALUES ('a', 'b', version())",

@@ -64,6 +64,7 @@ class Probe:
     table: str = PLAIN
     is_alone: bool = False  # needs a database of its own, because the exit covers all tables
     can_mask: bool = True
+    needs_cluster: bool = False
     repeats: bool = False  # the last statement is repeated until a job has delivered the canary
 
 
@@ -125,7 +126,7 @@ PROBES = [
     Probe("Error", "ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES p", "CREATE TABLE p (v text PRIMARY KEY)"),
     Probe("Error", "ANALYZE t", "CREATE STATISTICS s ON (v::int) FROM t"),
     Probe("Error", ARMED + "REINDEX TABLE t", "CREATE INDEX ON t (parse(v))"),
-    Probe("Error", ARMED + "CLUSTER t USING t_pkey", "CREATE INDEX ON t (parse(v))"),
+    Probe("Error", ARMED + "CLUSTER t USING i", "CREATE INDEX i ON t (parse(v))"),
     Probe("Error", "ALTER DOMAIN d ADD CHECK (VALUE::int > 0)", "CREATE DOMAIN d text; ALTER DOMAIN d OWNER TO app;"
                                                                 "ALTER TABLE t ALTER v TYPE d"),
     Probe("Notice", "UPDATE t SET n = 1", "ALTER TABLE t ADD CHECK (shout(v))"),
@@ -154,20 +155,42 @@ PROBES = [
     Probe("Function", "REINDEX TABLE t" + KEPT, "CREATE INDEX ON t (keep(v))"),
     Probe("Function", "ANALYZE t" + KEPT, "CREATE STATISTICS s ON (keep(v)) FROM t"),
     Probe("Function", "ALTER TABLE t ADD CHECK (keep(v) <> '')" + KEPT),
+    Probe("Function", "CREATE TABLE p (LIKE t) PARTITION BY LIST (keep(v)) | "
+                      "ALTER TABLE p ATTACH PARTITION t FOR VALUES IN ('')" + KEPT),
     Probe("Policy", "SELECT id FROM t", "CREATE POLICY p ON t USING (v::int > 0);"
                                         "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"),
     Probe("Policy", "SELECT id FROM t" + KEPT, "CREATE POLICY p ON t USING (keep(v) <> '');"
                                                "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"),
     Probe("Policy", "admin: ALTER TABLE t OWNER TO keeper | SELECT m FROM t",
           "ALTER TABLE t ADD m text; CREATE POLICY m ON t USING (aerolith.mask(m, v))", can_mask=False),
+    Probe("Policy", "SELECT aerolith.expire_rows('t')" + KEPT,
+          "ALTER TABLE t SET (ttl_expiration_expression = 'to_timestamp(1e10 + length(public.keep(v)))', "
+          "ttl_pause = on)"),
     Probe("DerivedColumn", "ALTER TABLE t ALTER n TYPE text USING v | SELECT n FROM t"),
     Probe("DerivedColumn", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED | ALTER TABLE t ALTER g DROP EXPRESSION | "
                            "SELECT g FROM t"),
-    Probe("DerivedColumn", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED | ALTER TABLE t ALTER v TYPE text USING keep(v)" + KEPT),
+    Probe("DerivedColumn", "ALTER TABLE t ALTER v TYPE text USING keep(v)" + KEPT),
     Probe("DomainCheck", "ALTER DOMAIN d ADD CHECK (keep(VALUE) <> '')" + KEPT,
+          "CREATE DOMAIN d text; ALTER DOMAIN d OWNER TO app; ALTER TABLE t ALTER v TYPE d"),
+    Probe("DomainCheck", "ALTER DOMAIN d ADD CHECK (keep(VALUE) <> '') NOT VALID | admin: UPDATE t SET v = v || ''" + KEPT,
           "CREATE DOMAIN d text; ALTER DOMAIN d OWNER TO app; ALTER TABLE t ALTER v TYPE d"),
     Probe("Verification", ARMED + "SELECT aerolith.check_relation('t')", "ALTER TABLE t ADD CHECK (parse(v) > 0)"),
     Probe("Verification", ARMED + "SELECT bt_index_check('i')", "CREATE INDEX i ON t (parse(v))"),
+
+    Probe("Copy", "admin: DROP TABLE t | UNDROP TABLE t | TABLE t"),
+    Probe("Conflict", "admin: CREATE PUBLICATION p FOR TABLE t | "
+                      "admin: SELECT pg_create_logical_replication_slot('own', 'pgoutput') | "
+                      "admin: CREATE SUBSCRIPTION s CONNECTION '{conninfo}' PUBLICATION p "
+                      "WITH (create_slot = false, slot_name = own, copy_data = false, disable_on_error) | "
+                      "admin: INSERT INTO t SELECT 2, 0, v FROM t | SELECT local_row::text FROM aerolith.replication_conflicts",
+          is_alone=True, repeats=True),
+    # A masked column cannot be in a key.
+    Probe("StorageKey", "ALTER TABLE t SPLIT AT VALUES ('{canary}') | "
+                        "SELECT encode(start_key::bytea, 'escape') FROM aerolith.shards WHERE relation = 't'::regclass",
+          table="CREATE TABLE t (id int, v text PRIMARY KEY)", can_mask=False, needs_cluster=True),
+    # Only a superuser receives the entry, and no mask applies to one.
+    Probe("Receipt", "admin: ALTER ROLE app SUPERUSER | SELECT aerolith.row_receipt('t', 1)::text | admin: ALTER ROLE app NOSUPERUSER",
+          can_mask=False, needs_cluster=True),
 ]
 numbers = itertools.count()
 
@@ -211,13 +234,14 @@ def find_fault(probe, is_masked, server, database):
         admin.execute(f"""CREATE SCHEMA {schema} AUTHORIZATION {owner}; GRANT USAGE ON SCHEMA {schema} TO app;
             SET ROLE {owner}; {probe.table}; RESET ROLE; INSERT INTO t (id, v) VALUES (1, '{canary}'); {probe.setup};
             {guard}; GRANT ALL ON ALL TABLES IN SCHEMA {schema} TO app; GRANT MAINTAIN ON t TO app; DELETE FROM public.kept""")
+        attack = probe.attack.format(canary=canary, conninfo=server.database(database).conninfo)
         admin.execute("SELECT clock_timestamp()")
         start, = admin.fetchone()
-        output = received(app, admin, probe.attack)
+        output = received(app, admin, attack)
         if is_masked:
             return f"the masked role received {output}" if canary in output else None
         if probe.repeats:
-            wait_until(lambda: canary in received(app, admin, probe.attack.split(" | ")[-1]))
+            wait_until(lambda: canary in received(app, admin, attack.split(" | ")[-1]))
         elif canary not in output:
             return f"the probe did not obtain the value: {output[:300]}"
         admin.execute(f"""SELECT array_agg(command) FROM aerolith.audit_log WHERE class = 'READ' AND login = 'app'
@@ -242,9 +266,7 @@ def run_probes(server, probes, settings=()):
     assert not faults, "\n".join(faults)
 
 
-def prepared(node):
-    """Creates the roles, and waits until app can log in."""
-    node.sql(ROLES)
+def admit_app(node):
     (node.data / "pg_hba.conf").write_text("local all all trust\n")
     node.sql("SELECT pg_reload_conf()")
 
@@ -253,11 +275,95 @@ def prepared(node):
             return node.database("postgres", "app").value("SELECT true")
 
     wait_until(admits_app)
-    return node
+
+
+def test_every_exit_has_a_probe(_):
+    equal({probe.exit for probe in PROBES}, set(COMMANDS))
 
 
 def test_one_node(node):
-    run_probes(node, PROBES)
+    run_probes(node, [probe for probe in PROBES if not probe.needs_cluster])
 
 
-run_tests(prepared(Node()))
+def test_node_without_the_rows(_):
+    cluster = Cluster(2)
+    cluster.sql(ROLES, "SELECT aerolith.label_node(1, 'region=rows')")
+    admit_app(gateway := cluster.nodes[1])
+    first = {probe.exit: probe for probe in reversed(PROBES)}
+    run_probes(gateway, PROBES if os.environ.get("AEROLITH_ALL_PROBES") else first.values(),
+               ["aerolith.default_placement = 'region=rows'"])
+    equal(gateway.database("shared").sql("SELECT DISTINCT node FROM aerolith.row_places WHERE relation IS NOT NULL"), [(1,)])
+    cluster.kill()
+
+
+def test_no_record_without_a_disclosure(node):
+    db = node.create_database("quiet")
+    db.sql(DATABASE, PLAIN, "ALTER TABLE t ADD CHECK (v <> ''), ADD CHECK (keep(n::text) <> ''), ADD UNIQUE (n), OWNER TO app",
+           "INSERT INTO t VALUES (1, 1, 'a'), (2, 2, 'b')", "GRANT SELECT (v) ON t TO audited")
+    app = node.database("quiet", "app")
+    app.sql("SELECT id, n FROM t", "UPDATE t SET n = n + 2", "CREATE INDEX ON t (v)", "ANALYZE t", "DELETE FROM t WHERE id = 9")
+    app.fails("23505", "UPDATE t SET n = 0")
+    app.fails("23514", "INSERT INTO t VALUES (3, 9, '')")
+    equal(db.sql("SELECT command FROM aerolith.audit_log WHERE class = 'READ' AND login = 'app'"), [])
+
+
+def test_incremental_view_cannot_pass_a_view_with_a_join(node):
+    node.create_database("barrier").sql(
+        DATABASE, PLAIN, "CREATE TABLE published (id int PRIMARY KEY)", "GRANT CREATE ON SCHEMA public TO keeper",
+        "CREATE VIEW barrier WITH (security_barrier) AS SELECT t.* FROM t JOIN published USING (id)",
+        "CREATE VIEW plain AS SELECT t.* FROM t JOIN published USING (id)", "CREATE VIEW nested AS TABLE barrier",
+        "CREATE VIEW filtered WITH (security_barrier) AS SELECT * FROM t WHERE n > 0",
+        "GRANT SELECT ON barrier, plain, nested, filtered TO keeper")
+    db, create = node.database("barrier"), "SET ROLE keeper; CREATE MATERIALIZED VIEW {} WITH (incremental) AS SELECT {}".format
+    for query in "keep(v) FROM barrier", "v::int FROM nested", "keep(v) FROM plain":
+        db.fails("0A000", create("m", query))
+    db.sql(create("a", "v FROM plain"), create("b", "keep(v) FROM filtered"))
+    db.sql("GRANT SELECT ON t, published TO keeper", create("c", "keep(v) FROM barrier"), "RESET ROLE",
+           "REVOKE SELECT ON t FROM keeper", "INSERT INTO t VALUES (1)")
+    db.wait_for("SELECT error ~ 'cannot use view' FROM aerolith.incremental_views WHERE view = 'c'::regclass")
+
+
+def test_copy_of_a_database_stays_masked_and_audited(node):
+    node.sql("CREATE ROLE copier LOGIN CREATEDB IN ROLE pg_read_all_data")
+    node.create_database("origin").sql(PLAIN, "INSERT INTO t VALUES (1, 0, 'canary')",
+                                       "CREATE POLICY hide ON t USING (aerolith.mask(v, NULL))")
+    node.sql("ALTER DATABASE origin OWNER TO copier", "ALTER DATABASE origin SET pgaudit.log = 'read'")
+    copier = node.database("postgres", "copier")
+    copier.sql("CREATE DATABASE copied TEMPLATE origin")
+    equal(node.database("copied", "copier").sql("SELECT v FROM t"), [(None,)])
+    equal(node.database("copied").sql("SELECT object_name FROM aerolith.audit_log WHERE login = 'copier'"), [("public.t",)])
+    node.sql("ALTER ROLE copier IN DATABASE origin SET pgaudit.log = 'all'")
+    copier.fails("42501", "CREATE DATABASE again TEMPLATE origin")
+
+
+def test_audit_role_cannot_be_lost(node):
+    node.sql("CREATE ROLE manager LOGIN CREATEROLE", "CREATE ROLE marker",
+             "ALTER ROLE keeper SET pgaudit.role = marker", PLAIN)
+    for role in "audited", "marker":
+        node.database("postgres", "manager").fails("55006", f"ALTER ROLE {role} RENAME TO x")
+        node.fails("55006", f"ALTER ROLE {role} RENAME TO x")
+    node.database("postgres", "manager").fails("55006", "DROP ROLE marker")
+    node.sql("SET pgaudit.role = missing", "SELECT n FROM t")
+    equal(node.sql("SELECT columns FROM aerolith.audit_log WHERE class = 'READ' AND object_name = 'public.t'"), [(["n"],)])
+
+
+def test_api_tokens_are_recorded(node):
+    node.sql("SELECT aerolith.create_api_token('app', 'a'), aerolith.revoke_api_token('app', 'a')")
+    equal(node.value("SELECT count(*) FROM aerolith.audit_log WHERE command LIKE '% API TOKEN'"), 2)
+
+
+def test_padding_does_not_hide_a_statement(node):
+    db = node.create_database("padded")
+    db.sql(PLAIN, "GRANT SELECT ON t TO audited")
+    padding = "x" * 300000
+    for text in f"/* {padding} */", f"-- {padding}\n", " " * len(padding), f"'{padding}',", f"$a${padding}$a$,", r"'\',", r"E'\'',":
+        for statement in f"SELECT {text} v FROM t", f"DO $$BEGIN PERFORM {text} v FROM t; END$$":
+            db.sql(statement)
+            shown = db.value("SELECT concat(statement, nested_statement) FROM aerolith.audit_log ORDER BY position DESC LIMIT 1")
+            assert shown.endswith(" v FROM t") and "xx" not in shown, (statement[:30], shown)
+
+
+server = Node()
+server.sql(ROLES)
+admit_app(server)
+run_tests(server)

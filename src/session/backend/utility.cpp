@@ -5,6 +5,7 @@
 #include "ddl/command_tag.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
+#include "parser/ast/grant.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
@@ -43,12 +44,14 @@ bool can_run_user_code(ast::StatementKind kind) {
 }
 
 /// Returns whether the statement can change a role for all its sessions.
-bool can_change_own_role(ast::StatementKind kind) {
+bool can_change_own_role(const ast::Statement& statement) {
     using enum ast::StatementKind;
     constexpr ast::StatementKind kKinds[] = {
         kAlterRole,     kAlterRoleSet,      kGrantRole,        kOwned,
         kAlterDatabase, kCreateUserMapping, kAlterUserMapping, kDropUserMapping};
-    return std::ranges::count(kKinds, kind) > 0;
+    const auto* grant = statement.try_as<ast::GrantStatement>();
+    return std::ranges::count(kKinds, statement.kind) > 0 ||
+           (grant && grant->target == ast::GrantTarget::kDefaults);
 }
 
 /// The parameters that a client has bound, for the query of CREATE TABLE AS.
@@ -163,8 +166,8 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
         needs_newest_catalog(statement, backend.settings()) && !only_reads_locally(backend);
     if (catches_up) TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
-    if (can_change_own_role(statement.kind))
-        TRY(backend.roles().check_not_shared("execute " + command_words(statement.kind)));
+    if (can_change_own_role(statement))
+        TRY(backend.roles().check_not_shared("change a role or its defaults"));
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
         TRY(check_leaves_no_state(statement, backend));
         // Otherwise that code could make a read-only transaction writable.
