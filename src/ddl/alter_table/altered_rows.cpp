@@ -60,11 +60,11 @@ Result<std::unique_ptr<AlteredRows>> AlteredRows::make(const RelationPtr& before
     }
     TRY(rows->add_generated(*before));
     TRY(rows->add_checks(*before, values));
-    TRY(rows->expose(*before, values));
+    TRY(rows->expose(before, values));
     return rows;
 }
 
-Status AlteredRows::expose(const RelationDescriptor& before, const NewValues& values) {
+Status AlteredRows::expose(const RelationPtr& before, const NewValues& values) {
     NamedRowExpressions evaluated;
     for (const Check& check : checks_)
         evaluated.emplace(check.constraint->name, check.constraint->check);
@@ -85,12 +85,13 @@ Status AlteredRows::expose(const RelationDescriptor& before, const NewValues& va
                        (node.kind == ExprKind::kFunction && node.call().function->routine);
             });
         const std::set<ColumnId> read = columns_read_by(*value.value);
-        for (const ScanColumn& input : numbered_row(before))
+        for (const ScanColumn& input : numbered_row(*before))
             if (read.contains(input.id) && (input.number != number || has_effects))
                 copied.insert(input.number);
     }
     if (resolved_.empty()) return {};
-    TRY(disclose({ValueExit::kDerivedColumn, after_, std::move(copied)}, context_));
+    // The statement can drop an input.
+    TRY(disclose({ValueExit::kDerivedColumn, before, std::move(copied)}, context_));
     return expose_rows(after_, evaluated, context_);
 }
 

@@ -43,7 +43,7 @@ class AlteredRows {
     Status add_generated(const RelationDescriptor& before);
     Status add_checks(const RelationDescriptor& before, const NewValues& values);
     /// Discloses the values that the conversion and the checks pass on.
-    Status expose(const RelationDescriptor& before, const NewValues& values);
+    Status expose(const RelationPtr& before, const NewValues& values);
     Error null_in(std::int16_t column) const;
     Error violation_of(const ConstraintDescriptor& constraint) const;
 

@@ -123,6 +123,10 @@ class IncrementalChecker {
         collect_columns(expr, needed_);
         const Expr* fault = nullptr;
         walk(expr, [&](const Expr& node) {
+            query_.can_keep_rows |=
+                (node.kind == ExprKind::kFunction && node.call().function->routine) ||
+                (node.kind != ExprKind::kColumn && node.type.oid >= kFirstUserOid &&
+                 type_info(node.type.oid).kind == 'd');
             if (is_immutable_node(node)) return;
             if (depends_only_on_time_zone(node))
                 query_.uses_time_zone = true;

@@ -35,6 +35,8 @@ struct IncrementalQuery {
     /// view's columns and the tag.
     LogicalPtr output;
     bool uses_time_zone = false;
+    /// True if the query calls a user-defined function or uses a domain, and so could keep the rows that it is given.
+    bool can_keep_rows = false;
     ColumnId next_column = 0;
 };
 

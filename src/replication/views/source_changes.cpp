@@ -28,7 +28,10 @@ Result<bool> SourceChanges::read_transaction(ChangeReader& reader) {
         if (source == query_.sources.end()) continue;
         if (change->kind != Kind::kInsert) add(source->second, change->old_row, -1);
         if (change->kind != Kind::kDelete) add(source->second, change->new_row, 1);
-        if (bytes_ > context_.settings.hash_mem_bytes) TRY(spool());
+        if (bytes_ <= context_.settings.hash_mem_bytes) continue;
+        // A spooled row no longer cancels out, although no snapshot may ever have shown it.
+        if (query_.can_keep_rows) return false;
+        TRY(spool());
     }
     return true;
 }

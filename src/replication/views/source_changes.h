@@ -16,7 +16,7 @@ class SourceChanges {
         : query_(query), context_(context) {}
 
     /// Reads all transactions up to the context's snapshot. Returns false if a table has changed in a way that its rows
-    /// do not describe, so that the view must be rebuilt.
+    /// do not describe, or if they exceed memory and IncrementalQuery::can_keep_rows. The view must then be rebuilt.
     Result<bool> read(ChangeReader& reader);
     /// Returns the rows of each table that has changed.
     std::map<Oid, SpooledCte>& tables() { return tables_; }
