@@ -167,6 +167,7 @@ PROBES = [
           "ALTER TABLE t SET (ttl_expiration_expression = 'to_timestamp(1e10 + length(public.keep(v)))', "
           "ttl_pause = on)"),
     Probe("DerivedColumn", "ALTER TABLE t ALTER n TYPE text USING v | SELECT n FROM t"),
+    Probe("DerivedColumn", "ALTER TABLE t ALTER n TYPE text USING v, DROP v | SELECT n FROM t"),
     Probe("DerivedColumn", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED | ALTER TABLE t ALTER g DROP EXPRESSION | "
                            "SELECT g FROM t"),
     Probe("DerivedColumn", "ALTER TABLE t ALTER v TYPE text USING keep(v)" + KEPT),
@@ -321,6 +322,17 @@ def test_incremental_view_cannot_pass_a_view_with_a_join(node):
     db.sql("GRANT SELECT ON t, published TO keeper", create("c", "keep(v) FROM barrier"), "RESET ROLE",
            "REVOKE SELECT ON t FROM keeper", "INSERT INTO t VALUES (1)")
     db.wait_for("SELECT error ~ 'cannot use view' FROM aerolith.incremental_views WHERE view = 'c'::regclass")
+
+
+def test_incremental_view_passes_on_no_intermediate_rows(node):
+    db = node.create_database("spooled")
+    db.sql(DATABASE, PLAIN, "SET work_mem = '64kB'", "ALTER DATABASE spooled SET work_mem = '64kB'",
+           "CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT keep(v) FROM t", "INSERT INTO t VALUES (0, 0, 'first')")
+    db.wait_for("SELECT count(*) FROM m", 1)
+    db.sql("BEGIN", "INSERT INTO t SELECT i, 0, repeat('canary', 200) || i FROM generate_series(1, 300) i",
+           "DELETE FROM t", "INSERT INTO t VALUES (0, 0, 'last')", "COMMIT")
+    db.wait_for("TABLE m", "last")
+    equal(db.value("SELECT count(*) FROM kept WHERE v LIKE 'canary%'"), 0)
 
 
 def test_copy_of_a_database_stays_masked_and_audited(node):
