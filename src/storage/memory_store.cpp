@@ -190,14 +190,24 @@ Status MemoryStore::flush() {
 
 Status MemoryStore::compact(Family family, std::string_view lower, std::string_view upper,
                             std::atomic<bool>*) {
-    std::lock_guard lock(mutex_);
-    const auto is_garbage = [&](const auto& entry) {
-        bool inside = entry.first >= lower && (upper.empty() || entry.first < upper);
-        return inside && hooks_.is_garbage && hooks_.is_garbage(family, entry.first, entry.second);
-    };
-    std::erase_if(families_[static_cast<std::size_t>(family)], is_garbage);
+    if (!hooks_.is_garbage) return {};
+    const auto number = static_cast<std::size_t>(family);
     // As in RocksDB, the removal of flushed entries is durable at once.
-    std::erase_if(image_->families[static_cast<std::size_t>(family)], is_garbage);
+    for (FamilyMap* map : {&families_[number], &image_->families[number]}) {
+        std::unique_lock lock(mutex_);
+        std::vector<std::pair<std::string, std::string>> entries;
+        for (auto entry = map->lower_bound(lower);
+             entry != map->end() && (upper.empty() || entry->first < upper); ++entry)
+            entries.emplace_back(*entry);
+        lock.unlock();  // the hook may read the store
+        std::erase_if(entries, [&](const auto& entry) {
+            return !hooks_.is_garbage(family, entry.first, entry.second);
+        });
+        lock.lock();
+        for (const auto& [key, value] : entries)
+            if (const auto found = map->find(key); found != map->end() && found->second == value)
+                map->erase(found);
+    }
     return {};
 }
 

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "storage/cache/index_summary.h"
+#include "storage/mvcc/clone_store.h"
+
 namespace aerolith {
 
 void GarbageCollector::note_unflushed(Timestamp expiry) {
@@ -11,12 +14,37 @@ void GarbageCollector::note_unflushed(Timestamp expiry) {
     }
 }
 
+// The files do not tell which of their expired entries a clone needs. The index is compacted again once their number has
+// doubled, or its shares have changed.
+Result<std::vector<FileSummary>> GarbageCollector::summarize(Family family) {
+    std::vector<FileSummary> files = TRY(engine_.summarize_files(family));
+    const std::lock_guard lock(kept_mutex_);
+    std::erase_if(kept_, [this](const auto& each) {
+        return engine_.shares().digest_of(each.first.second) != each.second.readers;
+    });
+    std::map<std::uint32_t, std::uint64_t> expired;
+    for (const FileSummary& file : files)
+        for (const FileSummary::Index& index : file.indexes)
+            if (kept_.contains({family, index.index}))
+                expired[index.index] +=
+                    index.newest_garbage <= horizon_of_(index.index).value ? index.garbage : 0;
+    for (FileSummary& file : files) {
+        for (FileSummary::Index& index : file.indexes) {
+            const auto found = expired.find(index.index);
+            if (found == expired.end()) continue;
+            std::optional<std::uint64_t>& kept = kept_.at({family, index.index}).entries;
+            if (!kept) kept = found->second;
+            if (found->second <= 2 * *kept) index.garbage = 0;
+        }
+    }
+    return files;
+}
+
 Result<std::vector<GarbageRange>> GarbageCollector::plan(std::span<const std::string> prefixes) {
     std::vector<GarbageRange> ranges;
     for (const Family family : {Family::kRows, Family::kHistory})
-        std::ranges::move(
-            plan_garbage_collection(family, TRY(engine_.summarize_files(family)), horizon_of_),
-            std::back_inserter(ranges));
+        std::ranges::move(plan_garbage_collection(family, TRY(summarize(family)), horizon_of_),
+                          std::back_inserter(ranges));
     // Large values in the state family are chunks of large commits. They are stored in blob files, which are only
     // removed when their tombstones are compacted. That is cheap, because blobs are not rewritten.
     if (const std::uint64_t blob_bytes = engine_.statistics().blob_file_bytes; blob_bytes > 0) {
@@ -42,7 +70,8 @@ Result<std::size_t> GarbageCollector::collect(std::span<const std::string> prefi
                                               std::atomic<bool>* cancelled) {
     // No index has this id, so its horizon is the general one.
     constexpr std::uint32_t kAnyIndex = UINT32_MAX;
-    if (unflushed_expiry_.load() <= horizon_of_(kAnyIndex).value) {
+    if (unflushed_expiry_.load() <= horizon_of_(kAnyIndex).value ||
+        engine_.has_unflushed_changes()) {
         const Timestamp expiry{unflushed_expiry_.exchange(UINT64_MAX)};
         if (Status flushed = engine_.flush(); !flushed.ok()) {
             note_unflushed(expiry);
@@ -58,7 +87,12 @@ Result<std::size_t> GarbageCollector::collect(std::span<const std::string> prefi
             return tried.emplace(range.family, range.span.start).second;
         });
         if (next == ranges.end()) break;
+        const std::uint32_t index = index_of_key(next->span.start);
+        const std::uint64_t readers = engine_.shares().digest_of(index);
         TRY(engine_.compact(next->family, next->span.start, next->span.end, cancelled));
+        if (readers == 0 || (cancelled && cancelled->load())) continue;
+        const std::lock_guard lock(kept_mutex_);
+        kept_[{next->family, index}] = {readers, {}};
     }
     return tried.size();
 }

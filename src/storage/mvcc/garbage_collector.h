@@ -1,17 +1,22 @@
 #pragma once
 
+#include <map>
+#include <mutex>
+#include <optional>
 #include <span>
 
 #include "storage/mvcc/garbage_plan.h"
 
 namespace aerolith {
 
+class CloneStore;
+
 /// Frees the disk space of expired row versions, tombstones and erased ranges by compacting the ranges that
 /// plan_garbage_collection() selects. The plan comes from the files themselves, so it survives a restart.
 /// Thread-safe.
 class GarbageCollector {
   public:
-    GarbageCollector(OrderedStore& engine, HorizonOf horizon_of)
+    GarbageCollector(CloneStore& engine, HorizonOf horizon_of)
         : engine_(engine), horizon_of_(std::move(horizon_of)) {}
 
     /// Records that the memtable has old row versions or tombstones that become removable when the GC horizon passes
@@ -25,10 +30,19 @@ class GarbageCollector {
 
   private:
     Result<std::vector<GarbageRange>> plan(std::span<const std::string> prefixes);
+    /// Returns the files of the family, without the garbage that an earlier compaction has kept for clones.
+    Result<std::vector<FileSummary>> summarize(Family family);
 
-    OrderedStore& engine_;
+    CloneStore& engine_;
     const HorizonOf horizon_of_;
     std::atomic<std::uint64_t> unflushed_expiry_{UINT64_MAX};
+
+    struct KeptForClones {
+        std::uint64_t readers = 0;             // ShareMap::digest_of() before the compaction
+        std::optional<std::uint64_t> entries;  // expired, and still there after it
+    };
+    std::mutex kept_mutex_;
+    std::map<std::pair<Family, std::uint32_t>, KeptForClones> kept_;  // by index
 };
 
 }  // namespace aerolith

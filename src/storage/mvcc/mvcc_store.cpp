@@ -8,6 +8,7 @@
 #include "storage/cache/state_cache.h"
 #include "storage/encoding/key_reuse.h"
 #include "storage/mvcc/change_tracker.h"
+#include "storage/mvcc/clone_store.h"
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/garbage_collector.h"
 #include "storage/mvcc/history_reader.h"
@@ -51,13 +52,13 @@ void update_row_cache(RowCache& cache, std::span<const RowChange> changes) {
 MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> sync_log,
                      std::size_t row_cache_bytes)
     : sync_log_(std::move(sync_log)),
-      engine_(std::move(engine)),
+      engine_(std::make_unique<CloneStore>(std::move(engine), horizon_)),
       rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
       deleted_(std::make_unique<DeletedRanges>(*engine_)),
       newest_writes_(std::make_unique<NewestWrites>()),
       garbage_(std::make_unique<GarbageCollector>(
-          *engine_, [this](std::uint32_t index) { return horizon_.target_of(index); })),
+          clones(), [this](std::uint32_t index) { return horizon_.target_of(index); })),
       states_(std::make_unique<StateCache>()),
       watched_(watch_store(*engine_, *states_,
                            [this](const KeySpan& span) {
@@ -71,6 +72,10 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
 }
 
 MvccStore::~MvccStore() = default;
+
+CloneStore& MvccStore::clones() {
+    return static_cast<CloneStore&>(*engine_);
+}
 
 bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view value) {
     const Result<VersionHead> head = read_version_head(value);
@@ -185,6 +190,7 @@ bool MvccStore::may_have_changed(std::string_view key, Timestamp snapshot) const
 
 void MvccStore::expect_unordered_commits() {
     newest_writes_->disable();
+    clones().expect_several_logs();
 }
 
 Result<bool> MvccStore::keys_kept_since(std::string_view key, Timestamp at) {
@@ -253,6 +259,8 @@ Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
+    if (effect == WriteEffect::kShare) [[unlikely]]
+        return share(key, row, commit);
     if (key.starts_with(kJournalIndexPrefix)) {
         // Neither the caches nor the commit archive have the rows of journals.
         std::string stored(key);
@@ -285,6 +293,15 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
     return {};
 }
 
+Status ApplyBatch::share(std::string_view key, std::string_view row, Timestamp commit) {
+    SharedSpan span = TRY(SharedSpan::decode(key, row));
+    store_.watch_->note_row(key.substr(0, sizeof span.source), commit);
+    store_.newest_writes_->note(key, commit);
+    CloneStore::share(*batch_, span, commit);
+    shared_.emplace_back(std::move(span.keys), commit);
+    return {};
+}
+
 // The commit archive may not have the commits yet that created and superseded the version.
 Status ApplyBatch::copy_version(Family family, std::string_view key, std::string_view stored) {
     const VersionHead head = TRY(read_version_head(stored));
@@ -306,7 +323,9 @@ Status ApplyBatch::supersede(std::string_view key, Timestamp commit, std::string
             return {};
         }
     }
-    if (!TRY(store_.rows_->get(key, old_value_, Caching::kNoFill))) return {};
+    // A snapshot is about to replace the rows of a lost share.
+    if (store_.clones().is_lost(key) || !TRY(store_.rows_->get(key, old_value_, Caching::kNoFill)))
+        return {};
     VersionHead head = TRY(read_version_head(old_value_));
     // The version is from this same transaction, which was partly persisted before a crash.
     if (head.timestamp == commit) return {};
@@ -360,6 +379,12 @@ Result<bool> ApplyBatch::get_state(std::string_view name, std::string& value) co
 }
 
 void ApplyBatch::drop_prefix(std::string_view prefix) {
+    if (const std::uint32_t index = index_of_key(prefix);
+        prefix.size() == sizeof index && store_.clones().shares().next_read_of(index, {})) {
+        CloneStore::hide(*batch_, index);
+        dropped_.push_back(whole_index(index));
+        return;
+    }
     erase_span(dropped_for_good_.emplace_back(KeySpan::of_prefix(prefix)));
 }
 
@@ -393,6 +418,10 @@ Status ApplyBatch::commit() {
     store_.deleted_->written(changes_);
     update_row_cache(*store_.rows_, changes_);
     for (const KeySpan& span : dropped_) store_.invalidate_rows(span);
+    for (const auto& [span, commit] : std::exchange(shared_, {})) {
+        store_.feed_->advance(commit);
+        store_.invalidate_rows(span);
+    }
     // If this fails, a compaction frees the space later.
     for (const KeySpan& span : std::exchange(dropped_for_good_, {}))
         for (const Family family : {Family::kRows, Family::kHistory})

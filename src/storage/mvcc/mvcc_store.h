@@ -39,15 +39,18 @@ namespace aerolith {
 /// kInsertNew: the key has no live row. The log entry records this so that applying it needs no read.
 /// kMove: a deletion whose tombstone stores the row's new key, for transactions that waited for the row.
 /// kReplaceKeepingKeys: an update under FOR NO KEY UPDATE, which does not conflict with FOR KEY SHARE locks.
+/// kShare: the key and the row are a SharedSpan, whose rows are inserted without being copied.
 enum class WriteEffect : std::uint8_t {
     kInsertNew = 0,
     kReplace = 1,
     kDelete = 2,
     kMove = 3,
-    kReplaceKeepingKeys = 4
+    kReplaceKeepingKeys = 4,
+    kShare = 5
 };
 
 class ChangeTracker;
+class CloneStore;
 class DeletedRanges;
 class GarbageCollector;
 class MvccStore;
@@ -73,6 +76,8 @@ class ApplyBatch {
     Status ingest(const StagedCommit& staged, Timestamp commit);
     /// Adds a new version of `key` at timestamp `commit`, and moves the version that it supersedes to the history.
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit);
+    /// Returns whether the batch has a WriteEffect::kShare. Its rows cannot be written again before commit().
+    bool has_shares() const { return !shared_.empty(); }
     void put_state(std::string_view name, std::string_view value) {
         batch_->put(Family::kState, name, value);
     }
@@ -119,6 +124,7 @@ class ApplyBatch {
     void move_to_history(std::string_view key, const Version& old, Timestamp superseded,
                          std::string_view moved_to);
     void put(Family family, std::string_view key, const Version& version);
+    Status share(std::string_view key, std::string_view row, Timestamp commit);
     void erase_span(const KeySpan& span);
     void put_gathered();
 
@@ -133,6 +139,7 @@ class ApplyBatch {
     std::vector<RowChange> changes_;
     std::vector<KeySpan> dropped_;
     std::vector<KeySpan> dropped_for_good_;
+    std::vector<std::pair<KeySpan, Timestamp>> shared_;
     Arena arena_;
     std::string old_value_;
     std::string history_key_;
@@ -230,6 +237,7 @@ class MvccStore {
 
     /// Returns the underlying store, wrapped so that direct writes to it invalidate the caches.
     OrderedStore& engine() { return *watched_; }
+    CloneStore& clones();
     SegmentStore& segments() { return *segments_; }
     ChangeTracker& watch() { return *watch_; }
     WriteFeed& feed() { return *feed_; }

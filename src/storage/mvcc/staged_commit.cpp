@@ -2,11 +2,15 @@
 
 #include "common/short_bytes.h"
 #include "storage/cache/index_summary.h"
+#include "storage/mvcc/clone_store.h"
 
 namespace aerolith {
 
 StagedCommitWriter::StagedCommitWriter(MvccStore& store, std::optional<Timestamp> commit)
-    : engine_(store.engine()), commit_(commit), staging_(engine_.new_staging()) {}
+    : engine_(store.engine()),
+      clones_(store.clones()),
+      commit_(commit),
+      staging_(engine_.new_staging()) {}
 
 bool StagedCommitWriter::accepts(std::string_view key) const {
     return spans_.empty() || compare_short(key, last_key_) > 0;
@@ -21,7 +25,7 @@ Status StagedCommitWriter::add(WriteEffect effect, std::string_view key, std::st
         old_rows_.reset();
     }
     last_key_ = key;
-    if (effect != WriteEffect::kInsertNew)
+    if (effect != WriteEffect::kInsertNew && !clones_.is_lost(key))
         TRY(supersede(key, effect == WriteEffect::kMove ? row : std::string_view()));
     char head[VersionHead::kBytes];
     VersionHead{{staging_.placeholder},
@@ -32,8 +36,12 @@ Status StagedCommitWriter::add(WriteEffect effect, std::string_view key, std::st
 }
 
 Status StagedCommitWriter::supersede(std::string_view key, std::string_view moved_to) {
-    if (!old_rows_) {
-        old_rows_ = engine_.iterate(Family::kRows, key, index_span_of(key).end, Caching::kNoFill);
+    // An iterator fails when it reaches a lost share.
+    if (const bool is_single = clones_.shares().has_lost();
+        is_single || !old_rows_ || std::exchange(has_read_single_, false)) {
+        has_read_single_ = is_single;
+        const KeySpan keys = is_single ? KeySpan::of_key(key) : index_span_of(key);
+        old_rows_ = engine_.iterate(Family::kRows, key, keys.end, Caching::kNoFill);
         old_rows_->seek(key);
     }
     // A step costs a small fraction of a seek, which reads a block of every level.

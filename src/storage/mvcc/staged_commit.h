@@ -32,9 +32,11 @@ class StagedCommitWriter {
     Status supersede(std::string_view key, std::string_view moved_to);
 
     OrderedStore& engine_;
+    const CloneStore& clones_;
     const std::optional<Timestamp> commit_;
     StoreStaging staging_;
     std::unique_ptr<StoreIterator> old_rows_;
+    bool has_read_single_ = false;  // `old_rows_` covers only one key
     std::vector<KeySpan> spans_;
     std::string last_key_, history_key_;
 };
