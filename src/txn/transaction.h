@@ -477,6 +477,7 @@ class Transaction {
     SavepointId next_savepoint_ = 1;
     std::vector<Timestamp> pinned_;
     std::vector<std::uint32_t> dropped_indexes_;
+    std::string shares_;  // the encoded writes of PutKind::kShare
     // Used by the commit: the transaction being prepared, or the key of the prepared transaction being ended
     const PreparedHold* prepares_ = nullptr;
     std::string ends_prepared_;

@@ -208,7 +208,9 @@ Result<std::string> Transaction::effects(bool with_rows) {
                      ledger_key(session_.locks_.database, LedgerRow::kHead),
                      ledger_head_,
                      {}});
-    return builder.take();
+    std::string entry = builder.take();
+    entry += shares_;
+    return entry;
 }
 
 Status Transaction::propose_writes(const CommitOptions& options) {

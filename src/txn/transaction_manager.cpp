@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/commands/drop_index.h"
+#include "storage/mvcc/clone_store.h"
 #include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/history_floor.h"
@@ -159,6 +160,7 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
     horizon_.store(std::max(candidate, old).value);
     for (SessionSlot* slot : sessions_)
         candidate = std::min(candidate, Timestamp{slot->oldest_snapshot_.load()});
+    candidate = std::min(candidate, store_.clones().oldest_unflushed_read());
     std::map<std::uint32_t, Timestamp> earlier;
     const auto hold_back = [&](std::uint32_t index, Timestamp to) {
         to = std::max(to, store_.gc_horizon().target_of(index));

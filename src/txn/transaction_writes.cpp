@@ -1,4 +1,5 @@
 // The Transaction methods that buffer writes.
+#include "cluster/commands/write_transaction.h"
 #include "cluster/shards/shard_map.h"
 #include "common/assert.h"
 #include "txn/byzantine/commit_basis.h"
@@ -57,6 +58,11 @@ static Result<std::optional<std::size_t>> replaced_bytes(
 
 Status Transaction::put(std::string_view key, std::string_view row, PutKind kind) {
     TRY(ensure_writable());
+    if (kind == PutKind::kShare) [[unlikely]] {
+        ASSERT(savepoints_.empty() && !basis_);
+        append_write(shares_, {WriteEffect::kShare, std::nullopt, key, row, {}});
+        return {};
+    }
     if (row.size() > WriteBuffer::kMaxRowBytes) {
         return error(SqlState::kProgramLimitExceeded, "row is too big: size {}, maximum size {}",
                      row.size(), WriteBuffer::kMaxRowBytes);

@@ -1,11 +1,13 @@
 #include "cluster/commands/change_ownership.h"
 
 #include "storage/encoding/fields.h"
+#include "storage/mvcc/clone_store.h"
 
 namespace aerolith {
 
 /// Returns whether the store has exactly the given newest versions, as a member of the former owner usually does.
 static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) {
+    if (store.clones().has_lost(wanted.span)) return false;
     const auto rows = store.engine().iterate(Family::kRows, wanted.span.start, wanted.span.end);
     rows->seek(wanted.span.start);
     for (const auto& [is_history, key, stored] : wanted.versions) {

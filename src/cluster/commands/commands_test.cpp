@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(EmptyBatch, "damaged and unknown entries are refused") {
     }
     CHECK(apply_entry(std::string("\xFF\x00", 2), context).error().message() ==
           "log entry has unknown command id 255");
-    entry[WriteTransactionBuilder::kEmptyBytes] = 5;
+    entry[WriteTransactionBuilder::kEmptyBytes] = 6;
     CHECK(apply_entry(entry, context).error().message() ==
           "log entry has a write of an unknown type");
 }

@@ -5,7 +5,9 @@
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/state_names.h"
+#include "storage/cache/index_summary.h"
 #include "storage/encoding/fields.h"
+#include "storage/mvcc/shared_span.h"
 
 namespace aerolith {
 
@@ -61,11 +63,38 @@ static Result<const SpanSet*> skipped_keys(ApplyContext& context) {
     return &*skipped;
 }
 
+/// Returns whether this node may have given up rows of the source, whose fate other logs decide too.
+static Result<bool> may_lack_source(const SharedSpan& span, ApplyContext& context) {
+    if (const auto horizon =
+            TRY(context.read_state(state_names::group_snapshot_horizon(context.group())));
+        horizon && TRY(ByteReader(*horizon).get<std::uint64_t>()) > span.at.value)
+        return true;
+    return TRY(skipped_keys(context))->first_within(span.source_keys()) ||
+           TRY(context.read_state(state_names::erased_index(span.source))) ||
+           TRY(context.read_state(state_names::kTakeover));
+}
+
+static Status apply_share(const SharedSpan& span, Timestamp commit, ApplyContext& context) {
+    if (TRY(context.read_state(state_names::erased_index(index_of_key(span.keys.start)))))
+        return {};
+    SpanSet owned;
+    owned.add(span.keys);
+    owned.remove(*TRY(skipped_keys(context)));
+    for (const KeySpan& keys : owned) {
+        SharedSpan part{keys, span.source, span.at};
+        if (TRY(may_lack_source(part, context))) part.source = 0;
+        TRY(context.write(WriteEffect::kShare, keys.start, part.encode(), commit));
+    }
+    return {};
+}
+
 static Status apply_writes(std::string_view writes, Timestamp commit, ApplyContext& context) {
     if (writes.empty()) return {};
     const SpanSet* skipped = TRY(skipped_keys(context));
     return for_each_write(
-        writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {
+        writes, [&](WriteEffect effect, std::string_view key, std::string_view row) -> Status {
+            if (effect == WriteEffect::kShare)
+                return apply_share(TRY(SharedSpan::decode(key, row)), commit, context);
             return skipped->contains(key) ? Status() : context.write(effect, key, row, commit);
         });
 }

@@ -41,12 +41,13 @@ Status WriteTransaction::apply(ApplyContext& context) const {
     return {};
 }
 
-Result<EncodedWrite> read_write(ByteReader& reader) {
+Result<EncodedWrite> read_write(ByteReader& reader, bool allows_shares) {
     const std::string_view rest = reader.rest();
     EncodedWrite write;
     const auto first = TRY(reader.get<std::uint8_t>());
     write.effect = static_cast<WriteEffect>(first & ~kNamesVersion);
-    if (write.effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
+    if (write.effect > (allows_shares ? WriteEffect::kShare : WriteEffect::kReplaceKeepingKeys))
+        return unknown_effect();
     if (first & kNamesVersion) write.replaces = Timestamp{TRY(reader.get<std::uint64_t>())};
     write.key = TRY(reader.get_string());
     if (write.effect != WriteEffect::kDelete) write.row = TRY(reader.get_string());

@@ -43,8 +43,9 @@ struct EncodedWrite {
     std::string_view bytes;  ///< the complete encoding of the write
 };
 
-/// Reads the next write. Returns an error if it is truncated or has an unknown effect.
-Result<EncodedWrite> read_write(ByteReader& reader);
+/// Reads the next write. Returns an error if it is truncated or has an unknown effect. WriteEffect::kShare counts as
+/// unknown unless `allows_shares`, because the checks of byzantine mode cannot verify it.
+Result<EncodedWrite> read_write(ByteReader& reader, bool allows_shares = false);
 
 /// Appends the encoding of the write. Ignores `write.bytes`.
 void append_write(std::string& out, const EncodedWrite& write);
@@ -56,7 +57,7 @@ Status for_each_write(std::string_view writes, const auto& then) {
         const auto first = TRY(reader.get<std::uint8_t>());
         if (first & kNamesVersion) TRY(reader.get<std::uint64_t>());
         const auto effect = static_cast<WriteEffect>(first & ~kNamesVersion);
-        if (effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
+        if (effect > WriteEffect::kShare) return unknown_effect();
         const std::string_view key = TRY(reader.get_string());
         std::string_view row;
         if (effect != WriteEffect::kDelete) row = TRY(reader.get_string());

@@ -67,7 +67,7 @@ Result<RowWrite> proven_write(std::string_view entry, const RowProof& proof) {
     std::optional<RowWrite> found;
     ByteReader reader(writes);
     while (!reader.at_end()) {
-        const EncodedWrite write = TRY(read_write(reader));
+        const EncodedWrite write = TRY(read_write(reader, true));
         if (write.key != proof.key) continue;
         const bool deleted =
             write.effect == WriteEffect::kDelete || write.effect == WriteEffect::kMove;

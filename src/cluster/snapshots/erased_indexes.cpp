@@ -18,10 +18,10 @@ Status sweep_erased_indexes(MvccStore& store) {
         const KeySpan index = KeySpan::of_prefix(rows->key().substr(0, sizeof(std::uint32_t)));
         from = index.end;
         if (!TRY(is_erased_index(store, load_big<std::uint32_t>(index.start.data())))) continue;
-        const auto batch = store.engine().new_batch();
-        for (const Family family : {Family::kRows, Family::kHistory})
-            batch->erase_range(family, index.start, index.end);
-        TRY(store.engine().write(*batch));
+        const std::lock_guard lock(store.apply_mutex());
+        ApplyBatch batch(store, false);
+        batch.drop_prefix(index.start);
+        TRY(batch.commit());
     }
     return rows->status();
 }

@@ -55,6 +55,8 @@ Result<bool> GroupCopy::advance() {
     if (is_deleted_) return false;
     if (const RaftNode leader = replica_->status().leader; replica_->needs_state())
         TRY(installer_.start(host_.others(), leader == replica_->self() ? 0 : leader));
+    else if (replica_->has_rows() && TRY(lacks_cloned_rows(host_.store, group_)))
+        find_complete_copy();
     else
         watch_membership();
     return false;
@@ -170,6 +172,17 @@ Result<bool> GroupCopy::change_witness_role() {
     return true;
 }
 
+void GroupCopy::find_complete_copy() {
+    std::vector<RaftNode> others;
+    for (const RaftMember& member : replica_->status().configuration)
+        if (member.role == RaftRole::kVoter && member.id != replica_->self())
+            others.push_back(member.id);
+    if (others.empty()) return;
+    idle_index_ = replica_->applied_index();
+    successors_ = {others[complete_copy_attempts_++ % others.size()]};
+    ask_next_successor();
+}
+
 // A dormant replica that applies entries is being promoted. So is a planned member, which can wait for its first entry
 // for longer than it took to copy the rows.
 void GroupCopy::watch_membership() {
@@ -200,6 +213,20 @@ void GroupCopy::ask_next_successor() {
 // keeps its vote, but confirms no copy of its own.
 Status GroupCopy::take_position(std::string_view response) {
     const AppliedState theirs = TRY(decode_applied(response));
+    if (TRY(lacks_cloned_rows(host_.store, group_))) {
+        if (theirs.index < idle_index_) return {};
+        if (replica_->status().leader == replica_->self()) {
+            replica_->transfer_leadership(successors_.back(), [](RaftOutcome) {});
+        } else if (replica_->suspend_unless_past(UINT64_MAX)) {
+            host_.report(
+                Severity::kLog,
+                fmt::format(
+                    "replacing the local copy of commit group {}, which lacks rows of a clone",
+                    group_));
+            TRY(erase());
+        }
+        return {};
+    }
     const bool becomes_witness = replica_->planned_witness() == replica_->self();
     if (theirs.index < idle_index_ || !is_voter(theirs.configuration, successors_.back()) ||
         (is_voter(theirs.configuration, replica_->self()) && !becomes_witness))

@@ -55,6 +55,8 @@ class GroupCopy final : private SnapshotTarget {
 
     /// Makes a replica without rows a witness, or the reverse, as the directory specifies. Returns whether it did.
     Result<bool> change_witness_role();
+    /// Asks another voter for its position, before a copy with lost shares is given up.
+    void find_complete_copy();
     void watch_membership();
     void ask_next_successor();
     Status take_position(std::string_view response);
@@ -86,6 +88,7 @@ class GroupCopy final : private SnapshotTarget {
     std::int64_t idle_since_ = 0;
     std::vector<RaftNode> successors_;       // voters that have yet to confirm their copy
     std::optional<StateResponse> position_;  // of the last of them
+    std::size_t complete_copy_attempts_ = 0;
 };
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/state_names.h"
+#include "storage/mvcc/clone_store.h"
 
 namespace aerolith {
 
@@ -17,6 +18,12 @@ std::vector<std::unique_lock<std::mutex>> hold_commit_groups(const NodeReplicas&
     return held;
 }
 
+Result<bool> lacks_cloned_rows(MvccStore& store, std::uint64_t group) {
+    if (!store.clones().shares().has_lost()) return false;
+    return std::ranges::any_of(TRY(GroupOwnership::read(store, group)).held(),
+                               [&](const KeySpan& span) { return store.clones().has_lost(span); });
+}
+
 Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all,
                                                      MvccStore& store,
                                                      const MinAppliedIndexes& least,
@@ -25,7 +32,8 @@ Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const
     SnapshotExport::Sources sources;
     {
         const auto held = hold_commit_groups(all);
-        if (!replica.has_rows() || is_overtaken(TRY(read_handover_clocks(store)), group))
+        if (!replica.has_rows() || is_overtaken(TRY(read_handover_clocks(store)), group) ||
+            TRY(lacks_cloned_rows(store, group)))
             return no_rows_of_group(group);
         TRY(check_applied(store, least));
         for (const std::string& prefix :
@@ -47,7 +55,8 @@ Result<std::string> durable_group_position(RaftReplica& replica, MvccStore& stor
     std::string applied;
     {
         const auto held = replica.hold();
-        if (!replica.has_rows() || replica.planned_witness() == replica.self())
+        if (!replica.has_rows() || replica.planned_witness() == replica.self() ||
+            TRY(lacks_cloned_rows(store, replica.group())))
             return no_rows_of_group(replica.group());
         TRY(store.get_state(state_names::applied(replica.group()), applied));
     }

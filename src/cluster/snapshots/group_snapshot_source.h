@@ -27,5 +27,7 @@ Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const
 Result<std::string> durable_group_position(RaftReplica& replica, MvccStore& store);
 /// Returns the error (57P03) of a node that cannot answer for the group.
 Error no_rows_of_group(std::uint64_t group);
+/// Returns whether this node's copy of the group has a lost share (StoredShare), and so needs a snapshot.
+Result<bool> lacks_cloned_rows(MvccStore& store, std::uint64_t group);
 
 }  // namespace aerolith

@@ -141,14 +141,13 @@ Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& hea
                may_share_batch(entries[count - 1], entries[count]) &&
                !reads_own_batch(entries[0], entries[count]))
             ++count;
-        TRY(apply_batch(entries.first(count),
-                        head_of ? head_of(entries[count - 1].index) : Digest{}));
-        entries = entries.subspan(count);
+        entries = entries.subspan(TRY(apply_batch(entries.first(count), head_of)));
     }
     return {};
 }
 
-Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Digest& head) {
+Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries,
+                                              const HeadOf& head_of) {
     // A salvaged group may have no applied state yet, and then starts anywhere in its log.
     DEBUG_ASSERT(applied_.index == 0 || entries.front().index == applied_.index + 1);
     DEBUG_ASSERT(entries.back().index == entries.front().index + entries.size() - 1);
@@ -166,7 +165,9 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     std::optional<CommitChecker> checker;
     std::vector<CommitDecision> decisions;
     if (is_checked(entries[0])) checker.emplace(store_, context, origins_, guards_);
-    for (const LogRecord& entry : entries) {
+    std::size_t count = 0;
+    while (count < entries.size() && !batch.has_shares()) {
+        const LogRecord& entry = entries[count++];
         context.set_index(entry.index);
         // A new leader stages everything again.
         if (std::exchange(next.term, entry.term) != entry.term) ingester_.discard_all();
@@ -192,8 +193,8 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
         if (context.origins().size() > originated) origins_->committed_in(entry.term);
         originated = context.origins().size();
     }
-    next.index = entries.back().index;
-    next.head = head;
+    next.index = entries[count - 1].index;
+    next.head = head_of ? head_of(next.index) : Digest{};
     next.commit = std::max(applied_.commit, context.last_commit());
     batch.put_state(state_names::applied(group_), encode_applied(next));
     TRY(batch.commit());
@@ -207,7 +208,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     if (checker) report_decisions(decisions);
     if (map_changed && on_shard_map_) on_shard_map_();
     report_digests(context);
-    return {};
+    return count;
 }
 
 void StateMachine::report_decisions(const std::vector<CommitDecision>& decisions) {

@@ -107,7 +107,8 @@ class StateMachine {
 
   private:
     Result<AppliedState> read(bool durable) const;
-    Status apply_batch(std::span<const LogRecord> entries, const Digest& head);
+    /// Applies the entries, or those up to the first that creates a clone. Returns their number.
+    Result<std::size_t> apply_batch(std::span<const LogRecord> entries, const HeadOf& head_of);
     Status begin_groups(const std::set<std::uint64_t>& groups, const LogRecord& entry,
                         const RaftConfiguration& members, ApplyBatch& batch);
     void report_decisions(const std::vector<CommitDecision>& decisions);

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/drop_index.h"
 #include "storage/cache/row_cache.h"
+#include "storage/mvcc/clone_store.h"
 #include "storage/mvcc/garbage_collector.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/cleanup/retention.h"
@@ -14,6 +15,8 @@ void Maintenance::run() {
     (void)recycle_log();
     (void)log_.prepare();
     (void)remove_dropped_indexes();
+    constexpr std::size_t kCheckedShares = 16, kCopiedChunks = 32;
+    (void)store_.clones().unshare_diverged(store_.apply_mutex(), kCheckedShares, kCopiedChunks);
     store_.row_cache().sweep();
 }
 
@@ -65,11 +68,16 @@ Status Maintenance::erase_retention(std::uint32_t index) {
 
 Status Maintenance::vacuum(bool keep_history, std::span<const std::string> prefixes,
                            std::atomic<bool>* cancelled, bool is_full) {
+    // The history shows how much of a clone has changed, so this precedes its removal.
+    CloneStore& clones = store_.clones();
+    TRY(clones.unshare_diverged(store_.apply_mutex(), SIZE_MAX, SIZE_MAX, cancelled));
+    if (clones.has_unflushed_changes()) TRY(clones.flush());
     (void)transactions_.advance_horizon(keep_history);
     // Only the leader can purge dropped indexes, and it does so periodically.
     if (Status purged = remove_dropped_indexes();
         !purged.ok() && purged.error().state() != SqlState::kCannotConnectNow)
         return purged;
+    if (clones.has_unflushed_changes()) TRY(clones.flush());
     if (!is_full) {
         TRY(store_.garbage().collect(prefixes, SIZE_MAX, cancelled));
         return {};

@@ -89,7 +89,9 @@ class CommitCoordinator {
         open_.begin()->second.certification = certification_;
         TRY(collect_votes());
         DEBUG_ASSERT(accepted_.size() == participants.size());
-        if (participants.size() > 1 || !writes_.parts().empty()) resolve(time_);
+        if (participants.size() > 1 || !writes_.parts().empty() ||
+            !writes_.cloning_groups().empty())
+            resolve(time_);
         host_.commits.count_commit();
         remember_for_receipt();
         (void)host_.system.reach(time_, cancel_);  // the next snapshot waits again
@@ -408,10 +410,11 @@ class CommitCoordinator {
         if (commit) await_parts(*commit);
     }
 
-    // The client should find its rows unlocked. The transaction is committed even if this wait is interrupted.
+    // The client should find its rows unlocked, and a clone needs the transaction's snapshot until it is applied. The transaction is committed even if this wait is interrupted.
     void await_parts(OracleTime commit) {
         std::map<GroupId, FinishCommit> requests;
         for (const auto& [group, parts] : writes_.parts()) requests[group] = {{id_, commit}};
+        for (const GroupId group : writes_.cloning_groups()) requests[group] = {{id_, commit}};
         while (!requests.empty() && !cancel_.is_cancelled() && !host_.system.stopped()) {
             const auto answers = groups_.client().ask_all(requests, cancel_);
             if (!answers.ok()) return;

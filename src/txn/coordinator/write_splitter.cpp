@@ -1,6 +1,7 @@
 #include "txn/coordinator/write_splitter.h"
 
 #include "runtime/failpoint.h"
+#include "storage/mvcc/shared_span.h"
 
 namespace aerolith {
 
@@ -12,8 +13,10 @@ Status WriteSplitter::extract(CommitRequest& request, std::vector<GroupId> locke
     request.entry = entry.substr(0, entry.size() - writes.size());
     std::vector<EncodedWrite> to_journal;
     for (ByteReader reader(writes); !reader.at_end();) {
-        const EncodedWrite write = TRY(read_write(reader));
-        if (is_journal_key(write.key))
+        const EncodedWrite write = TRY(read_write(reader, true));
+        if (write.effect == WriteEffect::kShare)
+            shares_ += write.bytes;
+        else if (is_journal_key(write.key))
             to_journal.push_back(write);
         else if (const GroupId group = routes.group_of(write.key); group != kSystemGroup)
             TRY(add(group, write));
@@ -115,6 +118,20 @@ Result<std::map<GroupId, std::string>> WriteSplitter::take_unstaged() {
                                             value,
                                             {}});
     }
+    cloning_groups_.clear();
+    for (ByteReader reader(shares_); !reader.at_end();) {
+        const EncodedWrite write = TRY(read_write(reader, true));
+        const SharedSpan span = TRY(SharedSpan::decode(write.key, write.row));
+        const GroupId group = groups_.routes().group_of(write.key);
+        for (const KeySpan& keys : {span.keys, span.source_keys()})
+            if (const auto piece = groups_.routes().first_piece(keys);
+                piece.group != group || piece.span.end != keys.end)
+                return Error(SqlState::kSerializationFailure,
+                             "could not clone a table because its rows have moved")
+                    .hint("The transaction might succeed if retried.");
+        unstaged_[group] += write.bytes;
+        cloning_groups_.insert(group);
+    }
     ++attempts_;
     return std::exchange(unstaged_, {});
 }
@@ -140,7 +157,8 @@ Status WriteSplitter::add_again(std::string_view writes) {
 
 Status WriteSplitter::route(std::string_view writes) {
     for (ByteReader reader(writes); !reader.at_end();) {
-        const EncodedWrite write = TRY(read_write(reader));
+        const EncodedWrite write = TRY(read_write(reader, true));
+        if (write.effect == WriteEffect::kShare) continue;  // take_unstaged() adds it again
         if (!is_journal_key(write.key))
             append_write(unstaged_[groups_.routes().group_of(write.key)], write);
         else if (!is_unstamped_journal_key(write.key))

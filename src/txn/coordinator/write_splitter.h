@@ -23,8 +23,10 @@ class WriteSplitter {
     /// Routes encoded writes that a group has rejected. Fails like extract().
     Status add_again(std::string_view writes);
     /// Removes and returns the writes that are not staged. Fails with 40001 if the group with the transaction's chunks
-    /// has lost all its keys.
+    /// has lost all its keys, or if a clone and its source are in different groups.
     Result<std::map<GroupId, std::string>> take_unstaged();
+    /// Returns the groups that have writes with WriteEffect::kShare in the last result of take_unstaged().
+    const std::set<GroupId>& cloning_groups() const { return cloning_groups_; }
     /// Returns CommitShare::parts for each group that has any.
     const std::map<GroupId, std::vector<std::uint32_t>>& parts() const { return parts_; }
     /// Returns LoggedWrites::hash() of a staged part. REQUIRES: byzantine mode.
@@ -54,6 +56,8 @@ class WriteSplitter {
     const std::size_t part_bytes_ =
         std::min<std::size_t>(512u << 10, groups_.host().commits.large_commit_bytes() / 2);
     std::map<GroupId, std::string> unstaged_;
+    std::string shares_;  // the writes with WriteEffect::kShare, which are never staged
+    std::set<GroupId> cloning_groups_;
     std::map<GroupId, std::vector<std::uint32_t>> parts_;
     std::map<std::uint32_t, std::string> digests_;
     std::map<GroupId, AssignedGroups> assigned_;

@@ -2,6 +2,7 @@
 
 #include "common/tenant_registry.h"
 #include "runtime/pacing.h"
+#include "storage/mvcc/clone_store.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/gateway/key_owners.h"
 #include "txn/gateway/member_reads.h"
@@ -175,7 +176,8 @@ bool GroupRows::await_applied(GroupId group, RaftIndex index, std::chrono::milli
 std::optional<std::uint64_t> GroupRows::version_if_owned(GroupId group, const RowReadRequest& read,
                                                          std::uint64_t rewrites) {
     const auto clocks = cached_handover_clocks(store_);
-    if (!clocks.ok() || is_overtaken(**clocks, group)) return std::nullopt;
+    if (!clocks.ok() || is_overtaken(**clocks, group) || store_.clones().shares().has_lost())
+        return std::nullopt;
     const RaftIndex index = (*clocks)->contains(group) ? (*clocks)->at(group).index : 0;
     const std::lock_guard lock(mutex_);
     // The store's caches follow an entry's write, and precede the applied index.

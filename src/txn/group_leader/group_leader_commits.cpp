@@ -18,7 +18,7 @@ PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
     DEBUG_ASSERT(is_held(mutex_));
     const auto conflicts = [&](const PendingCommit& other) {
         return (commit.share.prepared_id && commit.share.prepared_id == other.share.prepared_id) ||
-               other.overwrites(commit);
+               other.overwrites(commit) || other.precedes_clone_of(commit);
     };
     if (commit.share.prepared_id || commit.is_large() || pending_.may_write_any(commit.keys)) {
         for (const auto& [id, other] : pending_)
@@ -47,6 +47,9 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             return commit->writes_in(keys_of_index(index));
         });
     };
+    const auto is_too_old = [&](const SharedSpan& clone) {
+        return is_checked_ || clone.at < std::max(ownership_.horizon, host_.store.horizon());
+    };
     for (Lock lock(mutex_); is_current();) {
         const GroupVote undecided{Kind::kUndecided, newest_};
         if (const auto own = pending_.find(request.id.transaction); own != pending_.end()) {
@@ -74,6 +77,8 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (!owns(*commit)) {
             refuse(std::exchange(commit, nullptr), Kind::kMoved);
+        } else if (std::ranges::any_of(commit->clones, is_too_old)) {
+            refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (awaits_move(*commit) || mode_change_ != ModeChange::kNone) {
             return undecided;
         } else if (!has_no_recall()) {

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/write_transaction.h"
 #include "runtime/wait.h"
+#include "storage/mvcc/shared_span.h"
 #include "txn/group_leader/spilled_key_locks.h"
 
 namespace aerolith {
@@ -22,8 +23,10 @@ struct PendingCommit {
     Phase phase = Phase::kMarked;
     std::vector<std::string_view> keys;  ///< sorted views into share.writes
     std::vector<JournalKind> records;    ///< the writes to the journal, which conflict with nothing
-    SpanSet staged;  ///< covers the keys of share.parts; all of its keys count as written
-    SpanSet reads;   ///< see CheckedShare
+    SpanSet
+        staged;  ///< covers the keys of share.parts and `clones`; all of its keys count as written
+    SpanSet reads;  ///< must be owned and cannot move; see CheckedShare and `clones`
+    std::vector<SharedSpan> clones;  ///< the writes with WriteEffect::kShare
     LockEpoch epoch;
     Timestamp expires;
     std::string certification;  ///< see RequestGroupVote
@@ -32,22 +35,30 @@ struct PendingCommit {
         waiters;  ///< woken when an entry is applied or the commit is withdrawn
 
     Status index_keys() {
-        TRY(for_each_write(share.writes,
-                           [this](WriteEffect, std::string_view key, std::string_view) {
-                               if (is_unstamped_journal_key(key))
-                                   records.push_back(journal_kind_of(key));
-                               else
-                                   keys.push_back(key);
-                               return Status();
-                           }));
+        TRY(for_each_write(
+            share.writes,
+            [this](WriteEffect effect, std::string_view key, std::string_view row) -> Status {
+                if (effect == WriteEffect::kShare)
+                    clones.push_back(TRY(SharedSpan::decode(key, row)));
+                else if (is_unstamped_journal_key(key))
+                    records.push_back(journal_kind_of(key));
+                else
+                    keys.push_back(key);
+                return Status();
+            }));
         std::ranges::sort(keys);
+        for (const SharedSpan& clone : clones) {
+            staged.add(clone.keys);
+            reads.add(clone.keys);
+            reads.add(clone.source_keys());
+        }
         return {};
     }
     void set_prepared() {
         phase = Phase::kPrepared;
         in_doubt_at = Deadline::after(4 * kGroupWaitSlice);
     }
-    bool is_large() const { return !share.parts.empty(); }
+    bool is_large() const { return !share.parts.empty() || !clones.empty(); }
     /// Returns whether the commit can stay pending for long without any failure. The system group stages its share last.
     bool is_slow() const {
         return is_large() &&
@@ -80,6 +91,12 @@ struct PendingCommit {
         return writes_any(other.keys) ||
                std::ranges::any_of(other.staged,
                                    [this](const KeySpan& span) { return writes_in(span); });
+    }
+    /// Returns whether this commit may still write rows that a clone of `other` starts with.
+    bool precedes_clone_of(const PendingCommit& other) const {
+        return std::ranges::any_of(other.clones, [this](const SharedSpan& clone) {
+            return time.timestamp <= clone.at && writes_in(clone.source_keys());
+        });
     }
     void wake() {
         for (const std::shared_ptr<Event>& waiter : std::exchange(waiters, {})) waiter->set();

@@ -3,6 +3,7 @@
 #include "cluster/raft/raft_configuration.h"
 #include "common/tenant_registry.h"
 #include "storage/mvcc/change_tracker.h"
+#include "storage/mvcc/clone_store.h"
 #include "txn/group_service/receipts.h"
 #include "txn/local_rows/execute_row_read.h"
 #include "txn/placement/group_health.h"
@@ -317,8 +318,8 @@ Result<std::string> GroupService::serve_measurement(GroupLeader& leader, std::st
         std::optional<RangeLoad>& load = answer.loads.emplace_back();
         if (!owned.covers(span)) continue;
         const Shard keys{{}, leader.group(), span.start, span.end};
-        load = {host_.store.engine().approximate_bytes(Family::kRows, span.start, span.end),
-                load_.per_second(keys), load_.middle(keys)};
+        // Shared rows take no space, unless the balancer moves them.
+        load = {host_.store.clones().own_bytes(span), load_.per_second(keys), load_.middle(keys)};
     }
     return encode_fields(answer);
 }
