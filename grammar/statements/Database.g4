@@ -1,6 +1,6 @@
 parser grammar Database;
 
-createDatabase : K_DATABASE word K_WITH? databaseOption* ;
+createDatabase : K_DATABASE word K_WITH? databaseOption* asOfClause? ;
 databaseOption : resourceGroupClause | (word | K_CONNECTION K_LIMIT) EQ? (signedNumber | K_DEFAULT | STRING | colLabel) ;
 alterDatabase
     : K_DATABASE word ( resetStatement | K_WITH? databaseOption+ | K_SET (K_TABLESPACE word | settingClause)

@@ -80,9 +80,9 @@ void copies_are_independent(Server& server, const std::string& dump) {
     expect_working_copy(server.conninfo(), "second");
 }
 
-void sessions_prevent_a_copy(const std::string& conninfo) {
+void sessions_allow_a_copy(const std::string& conninfo) {
     Client inside(in_database(conninfo, "model"));
-    Client(conninfo).expect_error("CREATE DATABASE busy TEMPLATE model", "55006");
+    Client(conninfo).ask("CREATE DATABASE busy TEMPLATE model");
     inside.ask("CREATE TEMP TABLE scratch (a int); CREATE DOMAIN pg_temp.passing AS int");
     inside.ask("CREATE DATABASE own TEMPLATE model");
     Client(in_database(conninfo, "own"))
@@ -129,7 +129,7 @@ void copy_in_cluster(const std::string& binary) {
     expect(dump_of_database(cluster.conninfo(other), "first") == dump, "another dump in a cluster");
     expect_working_copy(cluster.conninfo(other), "first");
     const Client inside(in_database(cluster.conninfo(other), "model"));
-    Client(cluster.conninfo(follower)).expect_error("CREATE DATABASE busy TEMPLATE model", "55006");
+    Client(cluster.conninfo(follower)).ask("CREATE DATABASE busy TEMPLATE model");
 }
 
 /// Both clusters have used the same OIDs and row ids, for different things.
@@ -206,7 +206,7 @@ void database_copy(const std::string& binary, const std::string&) {
     const auto server = start_server({.binary = binary, .options = {"--failpoints"}});
     const std::string dump = create_model(server->conninfo());
     copies_are_independent(*server, dump);
-    sessions_prevent_a_copy(server->conninfo());
+    sessions_allow_a_copy(server->conninfo());
     interrupted_copies_leave_nothing(*server, dump);
     copy_in_cluster(binary);
 }

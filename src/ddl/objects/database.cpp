@@ -68,12 +68,32 @@ Status cancel_automatic_jobs(Oid database, StatementContext& context) {
     return {};
 }
 
+/// Waits up to five seconds, as PostgreSQL does. Fails with 55006 if the database still has sessions or prepared
+/// transactions.
 Status await_no_sessions(const DatabaseDescriptor& database, StatementContext& context) {
     const auto count_sessions = [&]() -> Result<int> {
         TRY(cancel_automatic_jobs(database.oid, context));
         return context.sessions_in(database.oid);
     };
-    return await_unused(database, "database", count_sessions, context);
+    // Other nodes do not report when a session ends.
+    const Deadline deadline = Deadline::after(std::chrono::seconds(5));
+    int sessions = TRY(count_sessions());
+    for (double pause = 0.001; sessions > 0 && !deadline.passed();
+         pause = std::min(2 * pause, 0.05)) {
+        TRY(context.eval().sleep(pause));
+        sessions = TRY(count_sessions());
+    }
+    const std::vector<PreparedTransaction> all =
+        TRY(read_prepared_transactions(context.storage().store()));
+    const auto prepared = std::ranges::count(
+        all, database.oid, [](const PreparedTransaction& it) { return it.hold.database; });
+    if (sessions == 0 && prepared == 0) return {};
+    const std::int64_t users = sessions > 0 ? sessions : prepared;
+    return error(SqlState::kObjectInUse, "database \"{}\" is being accessed by other users",
+                 database.name)
+        .detail(fmt::format("There {} {} {}{} using the database.", users == 1 ? "is" : "are",
+                            users, sessions > 0 ? "other session" : "prepared transaction",
+                            users == 1 ? "" : "s"));
 }
 
 /// Both PostgreSQL strategies produce the same database, so the option is validated and ignored.
@@ -89,29 +109,6 @@ Status check_strategy(const ast::Option& option) {
 
 Error database_exists(std::string_view name) {
     return error(SqlState::kDuplicateDatabase, "database \"{}\" already exists", name);
-}
-
-Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
-                    const std::function<Result<int>()>& count_sessions, StatementContext& context) {
-    // Other nodes do not report when a session ends.
-    const Deadline deadline = Deadline::after(std::chrono::seconds(5));
-    int sessions = TRY(count_sessions());
-    for (double pause = 0.001; sessions > 0 && !deadline.passed();
-         pause = std::min(2 * pause, 0.05)) {
-        TRY(context.eval().sleep(pause));
-        sessions = TRY(count_sessions());
-    }
-    const std::vector<PreparedTransaction> all =
-        TRY(read_prepared_transactions(context.storage().store()));
-    const auto prepared = std::ranges::count(
-        all, database.oid, [](const PreparedTransaction& it) { return it.hold.database; });
-    if (sessions == 0 && prepared == 0) return {};
-    const std::int64_t users = sessions > 0 ? sessions : prepared;
-    return error(SqlState::kObjectInUse, "{} \"{}\" is being accessed by other users", noun,
-                 database.name)
-        .detail(fmt::format("There {} {} {}{} using the database.", users == 1 ? "is" : "are",
-                            users, sessions > 0 ? "other session" : "prepared transaction",
-                            users == 1 ? "" : "s"));
 }
 
 Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,

@@ -15,11 +15,6 @@ struct NewDatabase {
 Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,
                                           StatementContext& context);
 
-/// Waits up to five seconds, as PostgreSQL does, for `count_sessions` to return 0. Fails with 55006 if the database
-/// still has sessions or prepared transactions. `noun` is "database" or "source database" and is used in the message.
-Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
-                    const std::function<Result<int>()>& count_sessions, StatementContext& context);
-
 /// Returns the 42P04 error "database ... already exists".
 Error database_exists(std::string_view name);
 

@@ -1,98 +1,30 @@
 #include "session/feature.h"
-#include "backup/cluster_contents.h"
 #include "ddl/access/disclose.h"
 #include "ddl/objects/database.h"
+#include "ddl/utility_binder.h"
+#include "executor/expression/evaluator.h"
+#include "features/database_copy/template_source.h"
 #include "features/support/databases/copy_database.h"
-#include "features/support/databases/database_source.h"
 #include "session/routines/routine_calls.h"
 #include "session/state/session_context.h"
 #include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
-#include "storage/mvcc/ledger_keys.h"
-#include "txn/writes/storage_meter.h"
+#include "session/system_time.h"
 
 namespace aerolith {
 
 namespace {
 
-/// The template of CREATE DATABASE: a database of this cluster, read at one snapshot and without locks.
-class TemplateSource final : public DatabaseSource {
-  public:
-    TemplateSource(DatabasePtr database, DatabaseDescriptor copy)
-        : database_(std::move(database)), copy_(std::move(copy)) {}
-
-    Result<DatabaseImage> read_image(SessionContext& session) override {
-        Transaction& transaction = session.transaction();
-        snapshot_ = TRY(transaction.begin_statement());
-        transaction.pin(snapshot_);
-        RowBuffer row;
-        if (!TRY(transaction.get(
-                snapshot_, session.store().descriptor_key(ObjectClass::kDatabase, database_->oid),
-                row)))
-            return error(SqlState::kInvalidCatalogName, "template database \"{}\" does not exist",
-                         database_->name);
-        DatabaseImage image{TRY(decode_database(row.view()))};
-        TRY(scan_entries(transaction, snapshot_, keys_of_database(kDescriptorIndex, database_->oid),
-                         session.cancel_token(),
-                         [&](std::string_view key, std::string_view bytes) -> Result<bool> {
-                             TRY(image.add_row(key, bytes));
-                             return true;
-                         }));
-        TRY(read_sequences(image, session));
-        if (StorageMeter* meter = transaction.session().storage_meter)
-            TRY(meter->charge_copy(transaction, copy_, database_->oid, snapshot_.timestamp));
-        return image;
-    }
-
-    Result<Oid> map_role(Oid role) const override { return role; }
-
-    Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
-                        SessionContext& session) override {
-        bool has_ledger = false;
-        for (const KeySpan& span : spans) {
-            // The commit group of the blocks may be down, which must not stop the copy of a database without any.
-            if (!has_ledger && load_big<std::uint32_t>(span.start.data()) == kLedgerBlockIndex)
-                continue;
-            TRY(scan_entries(session.transaction(), snapshot_, span, session.cancel_token(),
-                             [&](std::string_view key, std::string_view row) -> Result<bool> {
-                                 has_ledger |= key.starts_with(kLedgerIndexPrefix);
-                                 TRY(sink(key, row, PutKind::kInsertNew));
-                                 return true;
-                             }));
-        }
-        return {};
-    }
-
-  private:
-    /// Sequences have no versions. Their state after the snapshot is at least as far as every value in
-    /// the rows, unless a session that has connected meanwhile has dropped or restarted the sequence.
-    Status read_sequences(DatabaseImage& image, SessionContext& session) const {
-        const CatalogStore store(session.transaction(), database_->oid);
-        std::vector<std::string> keys;
-        for (const RelationDescriptor& relation : image.relations) {
-            if (!relation.sequence || relation.temporary) continue;
-            TRY(session.cancel_token().check());
-            const std::int64_t first =
-                relation.sequence->restart.value_or(relation.sequence->start);
-            const SequenceState state = TRY(session.storage().sequences().state(
-                {relation.oid, relation.sequence->generation}, {.start = first}));
-            if (state.is_called || state.last_value != first) image.sequences[relation.oid] = state;
-            keys.push_back(store.descriptor_key(ObjectClass::kRelation, relation.oid));
-        }
-        if (!keys.empty()) TRY(session.storage().transactions().catch_up(session.cancel_token()));
-        for (const std::string& key : keys)
-            if (TRY(session.transaction().changed_since(snapshot_, key)))
-                return error(SqlState::kObjectInUse,
-                             "source database \"{}\" is being accessed by other users",
-                             database_->name)
-                    .detail("Another session has altered or dropped a sequence.");
-        return {};
-    }
-
-    const DatabasePtr database_;
-    const DatabaseDescriptor copy_;
-    Snapshot snapshot_;  // pinned until the session's transaction ends
-};
+Result<Timestamp> evaluate_template_time(const ast::Expr& time, SessionContext& session) {
+    UtilityBinder binder(session.bind_environment());
+    const ExprPtr bound = TRY(binder.coercer().resolve_unknown(
+        TRY(binder.bind_table_expression(time, nullptr, {}, ExprPlace::kSystemTime))));
+    const Value value = TRY(evaluate_scalar(*bound, *session.make_exec_context()));
+    if (value.is_null())
+        return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
+    const FormatSettings& format = session.eval().format();
+    return parse_system_time(printed_text(value, format), format);
+}
 
 /// Makes the copy as audited as its source, although PostgreSQL copies no settings. Fails with 42501 if the source has
 /// audit settings for single roles, unless a superuser copies it.
@@ -118,29 +50,22 @@ Status keep_audit_settings(const DatabaseDescriptor& source, DatabaseDescriptor&
 
 Result<std::string> execute_create_database(const ast::Statement& syntax, SessionContext& session) {
     const std::string command = "CREATE DATABASE";
+    const auto& statement = syntax.as<ast::CreateDatabaseStatement>();
     TRY(require_writable(command, session));
     // The copy commits on its own, so an enclosing statement could not roll it back.
     if (session.call_stack().is_running())
         return error(SqlState::kActiveSqlTransaction, "{} cannot be executed from a function",
                      command);
-    NewDatabase checked =
-        TRY(check_create_database(syntax.as<ast::CreateDatabaseStatement>(), session));
+    NewDatabase checked = TRY(check_create_database(statement, session));
     TRY(keep_audit_settings(*checked.source, checked.database, session));
     TRY(disclose({ValueExit::kCopy}, session));
+    std::optional<Timestamp> as_of;
+    if (statement.as_of) as_of = TRY(evaluate_template_time(*statement.as_of, session));
     // Earlier statements of a pipeline, such as DROP DATABASE, may hold locks that the copy needs.
     if (session.transaction().has_writes()) TRY(session.next_transaction());
-    // The sessions of background jobs have no client address, and do not prevent a copy.
-    const auto count_clients = [&]() -> Result<int> {
-        return static_cast<int>(std::ranges::count_if(
-            session.parts().cluster_sessions.list(session.cancel_token()),
-            [&](const ActivityRecord& other) {
-                return other.database == checked.source->oid && !other.client_address.empty() &&
-                       other.process_id != session.process().id;
-            }));
-    };
-    TRY(await_unused(*checked.source, "source database", count_clients, session));
-    TemplateSource source(checked.source, checked.database);
-    TRY(copy_database(source, std::move(checked.database), command, session));
+    TemplateSource source(checked, as_of, false, session);
+    TRY(copy_database(source, checked.database, command, session));
+    for (Error& warning : source.take_warnings()) warn(std::move(warning), session);
     return command;
 }
 

@@ -10,6 +10,7 @@ struct CreateDatabaseStatement : StatementOf<StatementKind::kCreateDatabase> {
     std::string_view name;
     /// Options such as owner, template and encoding. An option set to DEFAULT has the type Option::Type::kNone.
     List<Option> options;
+    const Expr* as_of = nullptr;  ///< The time in AS OF SYSTEM TIME; null if omitted.
 };
 
 /// ALTER DATABASE with either a list of options or one SET or RESET. RENAME and OWNER TO are separate statements

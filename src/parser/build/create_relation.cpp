@@ -238,6 +238,11 @@ const ast::Statement* create_database(BuildContext& b, Cursor c) {
     database->name = ident(b, c);
     c.accept(sql::K_WITH);
     database->options = rule_list(b, c, sql::RuleDatabaseOption, database_option);
+    if (c.is_rule(sql::RuleAsOfClause)) {
+        Cursor as_of = c.enter();
+        while (!as_of.is_rule(sql::RuleExpr)) as_of.skip();
+        database->as_of = expr_next(b, as_of);
+    }
     return database;
 }
 

@@ -8,10 +8,13 @@
 #include "ddl/objects/objects.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
+#include "features/support/databases/clone_layout.h"
 #include "features/support/databases/data_copier.h"
 #include "runtime/failpoint.h"
 #include "session/backend/backend.h"
 #include "session/jobs/job_session.h"
+#include "txn/cleanup/dropped_indexes.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 namespace {
@@ -173,7 +176,7 @@ class DatabaseCopier {
             for (const ColumnDescriptor& column : table->columns)
                 if (names_objects(column.type.oid)) statistics->columns.erase(column.number);
             TRY(session_.store().put(table->oid, *statistics));
-            if (!table->partition_key) rows += statistics->rows;
+            if (!table->partition_key) rows += estimated_rows_[old.oid] = statistics->rows;
         }
         job_.progress(0, static_cast<std::uint64_t>(rows));
         return {};
@@ -183,12 +186,30 @@ class DatabaseCopier {
         DataCopier copier(numbers_, session_, job_);
         for (const RelationDescriptor& table : image_.relations)
             if (table.has_rows() && session_.storage().cluster()) TRY(check_nodes(table, session_));
-        for (const RelationDescriptor& table : image_.relations)
-            if (table.has_rows())
-                TRY(create_copied_table_shards(table, session_.catalog(), session_));
+        TRY(create_shards());
         for (const RelationDescriptor& old : old_relations_)
-            if (old.has_rows()) TRY(copier.add_table(old, source_));
+            if (old.has_rows() && TRY(copier.add_table(old, source_)))
+                job_.advance(static_cast<std::uint64_t>(estimated_rows_[old.oid]));
         return copier.run(source_, image_.database.oid);
+    }
+
+    Status create_shards() {
+        const bool mirrors = source_.shareable_at() && session_.storage().cluster();
+        // The shards of a dropped table have been merged.
+        const auto dropped = TRY(read_dropped_indexes(session_.storage().store()));
+        std::map<IndexId, IndexId> sources;
+        for (std::size_t i = 0; i < old_relations_.size(); ++i) {
+            const RelationDescriptor &old = old_relations_[i], &table = image_.relations[i];
+            if (!table.has_rows()) continue;
+            if (!mirrors || (table.sharding.is_hashed() && dropped.contains(old.storage))) {
+                TRY(create_copied_table_shards(table, session_.catalog(), session_));
+                continue;
+            }
+            TRY(place_copied_table(table, session_));
+            for (const IndexId storage : old.storages())
+                sources[numbers_.object(storage)] = storage;
+        }
+        return sources.empty() ? Status() : place_like_sources(sources, session_);
     }
 
     /// The owner of a database can replace the objects in its public schema. No job may therefore start to run
@@ -236,6 +257,7 @@ class DatabaseCopier {
     Job& job_;
     DatabaseImage image_;
     std::vector<RelationDescriptor> old_relations_;  // with the OIDs of the source
+    std::map<Oid, double> estimated_rows_;           // by the OIDs of the source
     Renumbering numbers_;
     std::set<Oid> used_roles_;
     std::vector<SequenceId> set_sequences_;

@@ -2,12 +2,14 @@
 
 #include "backup/cluster_contents.h"
 #include "catalog/index_methods.h"
+#include "catalog/ledger_options.h"
 #include "catalog/value_bytes.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/sharding/storage_id.h"
 #include "executor/rows/table_writer.h"
+#include "features/support/databases/clone_layout.h"
 #include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
@@ -39,20 +41,33 @@ Vector translated_column(const Vector& column, std::size_t rows, const Renumberi
 
 }  // namespace
 
-Status DataCopier::add_table(const RelationDescriptor& old, const DatabaseSource& source) {
+Result<bool> DataCopier::add_table(const RelationDescriptor& old, const DatabaseSource& source) {
     const RelationPtr table = session_.catalog().relation(numbers_.object(old.oid));
     // A storage id that visit_image() has missed would let the copy write to its source.
     for (const IndexId storage : old.storages()) ASSERT(numbers_.contains(storage));
-    if (table->partition_key) return {};
+    if (table->partition_key) return false;
     // The entries of other indexes contain commit timestamps.
     const auto is_ordered = [](const IndexDescriptor& index) { return kind_of(index).is_ordered; };
     if (needs_translation(*table) ||
-        (source.is_from_future() && !std::ranges::all_of(table->indexes, is_ordered)))
-        return stage(old, table);
-    for (const IndexId storage : old.storages())
-        destinations_[storage] = {numbers_.object(storage), &session_.transaction(),
-                                  storage == old.storage};
-    return {};
+        (source.is_from_future() && !std::ranges::all_of(table->indexes, is_ordered))) {
+        TRY(stage(old, table));
+        return false;
+    }
+    // A row that is erased from a ledger table must not stay on disk for another database.
+    const std::optional<Timestamp> at =
+        ledger_table_id(old) == 0 ? source.shareable_at() : std::nullopt;
+    bool shares_all = true;
+    for (const IndexId storage : old.storages()) {
+        const IndexId own = numbers_.object(storage);
+        destinations_[storage] = {own, &session_.transaction(), storage == old.storage};
+        const ClonePlan plan = at ? plan_clone(own, storage, *at, session_)
+                                  : ClonePlan{{}, {KeySpan::of_prefix(index_prefix(storage))}};
+        for (const SharedSpan& span : plan.shared)
+            TRY(session_.transaction().put(span.keys.start, span.encode(), PutKind::kShare));
+        copied_.insert(copied_.end(), plan.copied.begin(), plan.copied.end());
+        shares_all = shares_all && plan.copied.empty();
+    }
+    return shares_all;
 }
 
 Status DataCopier::stage(const RelationDescriptor& old, const RelationPtr& table) {
@@ -66,9 +81,11 @@ Status DataCopier::stage(const RelationDescriptor& old, const RelationPtr& table
     staged->indexes.clear();
     staged->storage = TRY(new_storage_id(session_));
     destinations_[old.storage] = {staged->storage, staging_.get(), true};
+    copied_.push_back(KeySpan::of_prefix(index_prefix(old.storage)));
     if (old.overflow != 0) {
         staged->overflow = TRY(new_storage_id(session_));
         destinations_[old.overflow] = {staged->overflow, staging_.get()};
+        copied_.push_back(KeySpan::of_prefix(index_prefix(old.overflow)));
     }
     // Decoding fills these into the rows, which are translated afterwards.
     for (std::size_t i = 0; i < old.columns.size(); ++i)
@@ -82,8 +99,7 @@ Status DataCopier::run(DatabaseSource& source, Oid old_database) {
                                keys_of_database(kLargeObjectPageIndex, old_database),
                                keys_of_database(kLedgerIndex, old_database),
                                keys_of_database(kLedgerBlockIndex, old_database)};
-    for (const auto& [storage, destination] : destinations_)
-        spans.push_back(KeySpan::of_prefix(index_prefix(storage)));
+    spans.insert(spans.end(), copied_.begin(), copied_.end());
     std::ranges::sort(spans, {}, &KeySpan::start);
     TRY(source.read_entries(spans, std::bind_front(&DataCopier::write, this), session_));
     job_.advance(unreported_rows_);

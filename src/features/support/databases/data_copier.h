@@ -14,7 +14,8 @@ class SessionContext;
 /// Streams the rows, index entries and large objects of a DatabaseSource into the transaction of a session that is
 /// connected to the new database.
 ///
-/// Most tables are copied entry by entry under their new storage ids. A table whose values contain OIDs is first copied
+/// Most tables share the rows of their source (SharedSpan), or are copied entry by entry under their new storage ids.
+/// A table whose values contain OIDs is first copied
 /// into a scratch transaction, which never commits. Its rows are then read from there, given the new OIDs and inserted,
 /// which builds its indexes.
 class DataCopier {
@@ -24,9 +25,9 @@ class DataCopier {
     DataCopier(const Renumbering& numbers, SessionContext& session, Job& job)
         : numbers_(numbers), session_(session), job_(job) {}
 
-    /// Adds a table to copy. `old` is its descriptor in `source`.
-    /// REQUIRES: the session's catalog contains the new table.
-    Status add_table(const RelationDescriptor& old, const DatabaseSource& source);
+    /// Adds a table to copy. `old` is its descriptor in `source`. Returns whether it shares all its rows.
+    /// REQUIRES: the session's catalog contains the new table, and its shards exist.
+    Result<bool> add_table(const RelationDescriptor& old, const DatabaseSource& source);
     /// Copies the added tables, and the large objects of the source's database `old_database`.
     Status run(DatabaseSource& source, Oid old_database);
 
@@ -49,6 +50,7 @@ class DataCopier {
     SessionContext& session_;
     Job& job_;
     std::unordered_map<IndexId, Destination> destinations_;  // by the source's storage id
+    std::vector<KeySpan> copied_;                            // keys of the source
     std::vector<StagedTable> staged_;
     std::unique_ptr<SessionSlot> staging_slot_;
     std::unique_ptr<Transaction> staging_;

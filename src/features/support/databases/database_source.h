@@ -23,6 +23,10 @@ class DatabaseSource {
     /// Returns whether the source's commit timestamps can be above those of this cluster.
     virtual bool is_from_future() const { return false; }
 
+    /// Returns the timestamp of the source if it is in this cluster, so that the copy can share its rows. The session's
+    /// transaction must protect it from garbage collection.
+    virtual std::optional<Timestamp> shareable_at() const { return std::nullopt; }
+
     /// Receives one version of a key. A `row` of nullopt is a deletion. The same key may be passed again with
     /// PutKind::kReplace.
     using EntrySink = std::function<Status(std::string_view key,

@@ -44,6 +44,22 @@ struct PastContents {
     std::map<Oid, SequenceState> sequences;
 };
 
+/// The columns of a table that take their values from a sequence, whose state is gone.
+class SequenceColumns {
+  public:
+    /// `sequence` must outlive this object. Both relations are in `catalog`.
+    SequenceColumns(const RelationDescriptor& sequence, const RelationDescriptor& table,
+                    const Catalog& catalog);
+
+    bool empty() const { return positions_.empty(); }
+    /// Advances `last`, in the sequence's direction, to the values in `rows`, which have the table's live columns.
+    void raise_last(const Chunk& rows, std::optional<std::int64_t>& last) const;
+
+  private:
+    const SequenceDescriptor& sequence_;
+    std::vector<std::size_t> positions_;
+};
+
 /// Returns whether a type of the catalog `then` has the same OID in `now`, and accepts all the values that it accepted.
 bool type_lasts(Oid type, const Catalog& then, const Catalog& now);
 

@@ -302,25 +302,8 @@ class Revival {
     void note_values(const RelationDescriptor& relation, const RelationDescriptor& table,
                      const Chunk& rows) {
         if (contents_.sequences.contains(relation.oid)) return;
-        const SequenceDescriptor& sequence = *relation.sequence;
-        const RelationPtr owner = past_.catalog->relation(sequence.owner_table);
-        const std::string& name = owner->column(sequence.owner_column).name;
-        const bool is_of_owner =
-            table.oid == owner->oid || is_part_of(table, owner->oid, *past_.catalog);
-        auto values = rows.columns.begin();
-        for (const ColumnDescriptor& column : table.columns) {
-            if (column.dropped) continue;
-            const Vector& vector = *values++;
-            if (!(is_of_owner && column.name == name) &&
-                !depends_on(column.default_value, {relation.oid}))
-                continue;
-            for (std::size_t row = 0; row < rows.size; ++row) {
-                const std::optional<std::int64_t> value = integer_in(vector.value(row));
-                if (!value || *value < sequence.minimum || *value > sequence.maximum) continue;
-                std::int64_t& last = last_values_.try_emplace(relation.oid, *value).first->second;
-                last = sequence.increment > 0 ? std::max(last, *value) : std::min(last, *value);
-            }
-        }
+        SequenceColumns(relation, table, *past_.catalog)
+            .raise_last(rows, last_values_[relation.oid]);
     }
 
     Status resume(const RelationDescriptor& old) {
@@ -329,8 +312,8 @@ class Revival {
         if (const auto known = contents_.sequences.find(old.oid);
             known != contents_.sequences.end()) {
             state = known->second;
-        } else if (const auto last = last_values_.find(old.oid); last != last_values_.end()) {
-            state.last_value = last->second;
+        } else if (const std::optional<std::int64_t> last = last_values_[old.oid]) {
+            state.last_value = *last;
         } else {
             warn(
                 error(SqlState::kWarning, "sequence \"{}\" restarts from its start value",
@@ -355,10 +338,36 @@ class Revival {
     std::map<Oid, std::vector<std::string>> taken_;  // these names, by past schema
     ReferenceMap references_{past_, session_};
     DependentObjects dependents_;
-    std::map<Oid, std::int64_t> last_values_;  // by sequence
+    std::map<Oid, std::optional<std::int64_t>> last_values_;  // by sequence
 };
 
 }  // namespace
+
+SequenceColumns::SequenceColumns(const RelationDescriptor& sequence,
+                                 const RelationDescriptor& table, const Catalog& catalog)
+    : sequence_(*sequence.sequence) {
+    const RelationPtr owner = catalog.relation(sequence_.owner_table);
+    const bool is_of_owner =
+        owner && (table.oid == owner->oid || is_part_of(table, owner->oid, catalog));
+    std::size_t position = 0;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (column.dropped) continue;
+        if ((is_of_owner && column.name == owner->column(sequence_.owner_column).name) ||
+            depends_on(column.default_value, {sequence.oid}))
+            positions_.push_back(position);
+        ++position;
+    }
+}
+
+void SequenceColumns::raise_last(const Chunk& rows, std::optional<std::int64_t>& last) const {
+    for (const std::size_t position : positions_) {
+        for (std::size_t row = 0; row < rows.size; ++row) {
+            const std::optional<std::int64_t> value = integer_in(rows.columns[position].value(row));
+            if (!value || *value < sequence_.minimum || *value > sequence_.maximum) continue;
+            if (!last || (sequence_.increment > 0 ? *value > *last : *value < *last)) last = value;
+        }
+    }
+}
 
 Status recreate_tables(const PastTables& past, const PastContents& contents,
                        SessionContext& session, SessionTransaction& transaction,

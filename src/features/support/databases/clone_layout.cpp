@@ -1,0 +1,102 @@
+#include "features/support/databases/clone_layout.h"
+
+#include <deque>
+
+#include "ddl/statement_context.h"
+#include "storage/mvcc/share_map.h"
+#include "txn/gateway/commit_groups.h"
+#include "txn/node/cluster_node.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns the shards that overlap the index.
+std::span<const Shard> shards_of_index(const std::vector<Shard>& shards, IndexId index) {
+    const KeySpan keys = whole_index(index);
+    const std::size_t first = shard_at(shards, keys.start);
+    std::size_t end = first + 1;
+    while (end < shards.size() && shards[end].start < keys.end) ++end;
+    return std::span(shards).subspan(first, end - first);
+}
+
+/// Waits for as long as the new indexes keep arriving in the groups that the shard map assigns them to.
+Status await_clone_moves(const std::map<IndexId, IndexId>& sources, CommitGroups& groups,
+                         CancelToken& cancel) {
+    constexpr std::chrono::seconds kMaxPause{3};
+    Deadline deadline = Deadline::after(kMaxPause);
+    for (std::size_t fewest = SIZE_MAX; !deadline.passed();) {
+        const auto shards = groups.host().map.shards();
+        std::size_t moving = 0;
+        for (const auto& [clone, source] : sources)
+            for (const Shard& shard : shards_of_index(*shards, clone))
+                moving += groups.routes().group_of(
+                              std::max(shard.start, whole_index(clone).start)) != shard.group;
+        if (moving == 0 || !groups.routes().reroute(deadline, cancel).ok()) break;
+        if (moving < fewest) deadline = Deadline::after(kMaxPause);
+        fewest = std::min(fewest, moving);
+    }
+    return cancel.check();
+}
+
+}  // namespace
+
+Status place_like_sources(const std::map<IndexId, IndexId>& sources, StatementContext& context) {
+    CommitGroups& groups = *context.storage().transactions().rows().groups();
+    const auto shards = groups.host().map.shards();
+    const auto needs_shards = [&](const auto& each) {
+        const auto [own, theirs] =
+            std::pair(shards_of_index(*shards, each.first), shards_of_index(*shards, each.second));
+        return own.size() > 1 || theirs.size() > 1 || own[0].group != theirs[0].group;
+    };
+    std::deque<std::string> keys;
+    std::vector<ShardStart> fences, starts;
+    for (auto each = sources.begin(); each != sources.end(); ++each) {
+        if (!needs_shards(*each)) continue;
+        const auto [clone, source] = *each;
+        const std::span<const Shard> theirs = shards_of_index(*shards, source);
+        for (const Shard& shard : theirs) {
+            std::string start = std::max(shard.start, whole_index(source).start);
+            // The byte keeps the boundary from being automatic. The balancer would merge shards without rows of their own.
+            const std::string& like = keys.emplace_back(start + '\0');
+            set_index_id(start, clone);
+            starts.push_back({ShardStart::Group::kLike, keys.emplace_back(start), like});
+        }
+        // Adjacent indexes of one group move in one handover.
+        const auto next = std::next(each);
+        if (next == sources.end() || !needs_shards(*next) ||
+            theirs.back().end == whole_index(source + 1).start)
+            fences.push_back(
+                {ShardStart::Group::kSame, keys.emplace_back(whole_index(clone + 1).start), {}});
+    }
+    starts.insert(starts.begin(), fences.begin(), fences.end());
+    if (!starts.empty())
+        TRY(context.storage().cluster()->transactions().place_shards(starts,
+                                                                     context.cancel_token()));
+    if (!groups.routes().matches(*groups.host().map.shards()))
+        (void)groups.routes().refresh(context.cancel_token());
+    return await_clone_moves(sources, groups, context.cancel_token());
+}
+
+ClonePlan plan_clone(IndexId clone, IndexId source, Timestamp at, StatementContext& context) {
+    MvccStore& store = context.storage().store();
+    CommitGroups* groups = context.storage().transactions().rows().groups();
+    // The replicas of a group can agree only on the default retention. In byzantine mode, they check each row's write.
+    if (at < (groups ? store.horizon() : store.horizon_of(source)) ||
+        (groups && groups->host().byzantine))
+        return {{}, {whole_index(source)}};
+    if (!groups) return {{{whole_index(clone), source, at}}, {}};
+    ClonePlan plan;
+    for (const GroupRoutes::Piece& theirs : groups->routes().pieces(whole_index(source))) {
+        for (GroupRoutes::Piece& own : groups->routes().pieces(span_in_index(theirs.span, clone))) {
+            SharedSpan span{std::move(own.span), source, at};
+            if (own.group == theirs.group)
+                plan.shared.push_back(std::move(span));
+            else
+                plan.copied.push_back(span.source_keys());
+        }
+    }
+    return plan;
+}
+
+}  // namespace aerolith
