@@ -63,10 +63,18 @@ Result<std::string> execute_create_database(const ast::Statement& syntax, Sessio
     if (statement.as_of) as_of = TRY(evaluate_template_time(*statement.as_of, session));
     // Earlier statements of a pipeline, such as DROP DATABASE, may hold locks that the copy needs.
     if (session.transaction().has_writes()) TRY(session.next_transaction());
-    TemplateSource source(checked, as_of, false, session);
-    TRY(copy_database(source, checked.database, command, session));
-    for (Error& warning : source.take_warnings()) warn(std::move(warning), session);
-    return command;
+    // An attempt that shares rows fails if they move meanwhile. The last one copies them.
+    constexpr int kSharingAttempts = 4;
+    for (int attempt = 0;; ++attempt) {
+        const bool may_share = attempt < kSharingAttempts;
+        TemplateSource source(checked, as_of, may_share, session);
+        Status copied = copy_database(source, checked.database, command, session);
+        if (!copied.ok() && may_share && copied.error().state() == SqlState::kSerializationFailure)
+            continue;
+        TRY(std::move(copied));
+        for (Error& warning : source.take_warnings()) warn(std::move(warning), session);
+        return command;
+    }
 }
 
 }  // namespace
