@@ -104,6 +104,7 @@ void Tokenizer::run(std::string_view text, bool escapes) {
         }
     } catch (ParseFailure& failure) {
         error_ = std::move(failure.error);
+        if (!tokens_.empty()) at = std::max<std::size_t>(at, tokens_.back().end());
         push(sql::BAD, at, text.size());
     }
     push(SqlToken::kEnd, text.size(), text.size());
@@ -311,21 +312,29 @@ std::size_t Tokenizer::block_comment(std::size_t at) {
 
 // PostgreSQL's rules: the start of a comment ends an operator, and a multi-character operator may end in + or - only if
 // it contains one of ~!@#^&|`?%.
+// The whole run of operator characters is consumed, because matching it again for each token would take quadratic time.
 std::size_t Tokenizer::operator_token(std::size_t at, std::size_t end) {
-    std::string_view op = text_.substr(at, end - at);
-    std::size_t comment = std::min(op.find("--"), op.find("/*"));
-    if (comment == 0) {
-        if (op[0] == '/') return block_comment(at);
-        end = text_.find_first_of("\r\n", at);
-        return end == std::string_view::npos ? text_.size() : end;
+    while (at < end) {
+        std::size_t size = 0;
+        while (at + size < end && text_.substr(at + size, 2) != "--" &&
+               text_.substr(at + size, 2) != "/*")
+            ++size;
+        if (size == 0) {
+            at = text_[at] == '/' ? block_comment(at)
+                                  : std::min(text_.find_first_of("\r\n", at), text_.size());
+            continue;
+        }
+        std::string_view op = text_.substr(at, size);
+        if (op.find_first_of("~!@#^&|`?%") == std::string_view::npos) {
+            while (op.size() > 1 && (op.back() == '+' || op.back() == '-')) op.remove_suffix(1);
+        }
+        if (op.size() > 63) fail("operator too long", at, at + op.size());
+        push(operator_type(op), at, at + op.size());
+        for (std::size_t sign = at + op.size(); sign < at + size; ++sign)
+            push(operator_type(text_.substr(sign, 1)), sign, sign + 1);
+        at += size;
     }
-    op = op.substr(0, comment);
-    if (op.find_first_of("~!@#^&|`?%") == std::string_view::npos) {
-        while (op.size() > 1 && (op.back() == '+' || op.back() == '-')) op.remove_suffix(1);
-    }
-    if (op.size() > 63) fail("operator too long", at, at + op.size());
-    push(operator_type(op), at, at + op.size());
-    return at + op.size();
+    return at;
 }
 
 // Changes the type of keywords whose meaning depends on the neighboring tokens.

@@ -109,6 +109,7 @@ class Builder {
     const std::vector<SqlToken>& tokens_;
     const std::vector<SyntaxNode>& nodes_;
     StackGuard guard_;
+    mutable std::vector<std::size_t> line_starts_;  // offsets in text_, computed on first use
 };
 
 }  // namespace aerolith::plpgsql

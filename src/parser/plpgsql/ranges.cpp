@@ -47,8 +47,13 @@ std::string Builder::string_at(std::uint32_t token) const {
 }
 
 int Builder::line_of(std::uint32_t token) const {
-    return 1 +
-           static_cast<int>(std::count(text_.begin(), text_.begin() + tokens_[token].begin, '\n'));
+    if (line_starts_.empty()) {
+        std::size_t start = 0;
+        do line_starts_.push_back(start);
+        while ((start = text_.find('\n', start) + 1) != 0);
+    }
+    return static_cast<int>(std::ranges::upper_bound(line_starts_, tokens_[token].begin) -
+                            line_starts_.begin());
 }
 
 Sql Builder::sql_of(Range range) const {
