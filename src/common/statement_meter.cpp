@@ -109,7 +109,7 @@ const StatementUse* StatementMeter::running_use() {
 void StatementMeter::report_overflow() {
     StatementMeter* meter = current_meter();
     meter->overflows_ = true;
-    meter->credit_ = 0;
+    meter->credit_ = -1;  // also a stop point must look
 }
 
 void StatementMeter::restart() {

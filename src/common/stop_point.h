@@ -6,7 +6,7 @@ namespace aerolith {
 
 /// A cancellation point for long loops that neither allocate nor have an EvalContext. Throws StatementFailure if the
 /// running statement must be aborted. Costs a few nanoseconds; one call per 100 us of work is enough. The caller must
-/// not hold a std::mutex or a reference to a thread-local variable.
+/// not hold a std::mutex, because the scheduler may pause it here.
 void stop_point();
 
 /// Places stop points by the work that a loop has done, which its position in the input may not reflect. A step is

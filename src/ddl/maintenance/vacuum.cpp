@@ -2,6 +2,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/inheritance.h"
 #include "catalog/virtual_table.h"
+#include "common/stop_point.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/maintenance_access.h"
 #include "ddl/alter_table/row_copy.h"
@@ -336,6 +337,7 @@ Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
             continue;
         }
         for (const ast::Identifier& column : named.columns) {
+            stop_point();
             if (std::ranges::count(named.columns, column.name, &ast::Identifier::name) > 1)
                 return error(SqlState::kDuplicateColumn,
                              "column \"{}\" of relation \"{}\" appears more than once", column.name,

@@ -1,5 +1,6 @@
 #include "parser/ast/user_type.h"
 
+#include "common/stop_point.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/disclose.h"
@@ -402,6 +403,7 @@ Result<std::string> execute_create_type(const ast::CreateTypeStatement& statemen
     TypeDescriptor type;
     type.kind = statement.form == ast::UserTypeForm::kEnum ? 'e' : 'c';
     for (std::string_view label : statement.labels) {
+        stop_point();
         TRY(check_label(label));
         if (std::ranges::find(type.labels, label, &EnumLabel::name) != type.labels.end())
             return error(SqlState::kUniqueViolation,

@@ -1,6 +1,7 @@
 #include "planner/logical/expr.h"
 
 #include "functions/type_functions.h"
+#include "planner/logical/deep_trees.h"
 #include "planner/logical/operators.h"
 #include "types/type_info.h"
 
@@ -289,7 +290,12 @@ bool is_volatile(const Expr& expr) {
     return volatility_of(expr) == Volatility::kVolatile;
 }
 
+Expr::~Expr() {
+    destroy_if_deep(children);
+}
+
 bool same_expr(const Expr& left, const Expr& right) {
+    stop_point();
     if (left.kind != right.kind || left.type != right.type ||
         left.payload.index() != right.payload.index())
         return false;

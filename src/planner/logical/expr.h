@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/stop_point.h"
 #include "functions/function.h"
 #include "types/value.h"
 
@@ -222,6 +223,9 @@ struct Expr {
     Expr() = default;
     Expr(ExprKind kind, Type type, int location = -1)
         : kind(kind), type(type), location(location) {}
+    Expr(Expr&&) = default;
+    Expr& operator=(Expr&&) = default;
+    ~Expr();
 
     template <class T>
     T& get() {
@@ -284,6 +288,7 @@ void split_conjunction(ExprPtr condition, std::vector<ExprPtr>& out);
 /// plans of subqueries.
 template <class F>
 void walk(const Expr& expr, F&& visit) {
+    stop_point();
     visit(expr);
     for (const ExprPtr& child : expr.children) {
         if (child) walk(*child, visit);
@@ -315,6 +320,7 @@ const Expr* find_kind(const Expr& expr, std::initializer_list<ExprKind> kinds);
 /// Calls `visit(ExprPtr&)` for every node in post-order; `visit` may replace the node. Covers the same nodes as walk().
 template <class F>
 void rewrite(ExprPtr& expr, F&& visit) {
+    stop_point();
     for (ExprPtr& child : expr->children) {
         if (child) rewrite(child, visit);
     }

@@ -1,5 +1,7 @@
 #include "planner/logical/operators.h"
 
+#include "planner/logical/deep_trees.h"
+
 namespace aerolith {
 
 bool SetFunctionItem::unpacks_records() const {
@@ -411,6 +413,10 @@ bool changes_data(const LogicalOp& op) {
     return is_modify(op.kind) || std::ranges::any_of(op.children, [](const LogicalPtr& child) {
                return changes_data(*child);
            });
+}
+
+LogicalOp::~LogicalOp() {
+    destroy_if_deep(children);
 }
 
 bool deeper_than(const LogicalOp& plan, std::size_t levels) {

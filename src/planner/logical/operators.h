@@ -62,7 +62,7 @@ enum class LockWait : std::uint8_t { kBlock, kSkip, kError };
 /// it is then converted to a physical plan.
 struct LogicalOp {
     explicit LogicalOp(LogicalKind kind) : kind(kind) {}
-    virtual ~LogicalOp() = default;
+    virtual ~LogicalOp();
     virtual LogicalPtr clone() const = 0;
 
     LogicalKind kind;

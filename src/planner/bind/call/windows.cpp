@@ -19,6 +19,7 @@ namespace {
 
 const ast::WindowDefinition* find_window(const Scope& scope, std::string_view name,
                                          std::size_t known) {
+    stop_point();
     for (std::size_t i = 0; i < std::min(known, scope.windows.size()); ++i) {
         if (scope.windows[i].name == name) return &scope.windows[i];
     }

@@ -1,5 +1,6 @@
 #include "planner/bind/change/assignments.h"
 
+#include "common/stack_depth.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/change/target_columns.h"
 #include "planner/bind/context/bind_context.h"
@@ -92,6 +93,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                                                        const RelationDescriptor& table,
                                                        const Scope& scope) {
     std::vector<AssignmentTarget> bound;
+    std::size_t nested = 0;         // each partial assignment wraps the earlier ones
     std::set<std::int16_t> partly;  // columns of which only elements are written
     /// Returns the result of earlier partial assignments to the column, or else its old value.
     const auto take_current = [&](const ColumnDescriptor& column) {
@@ -137,6 +139,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                     "multiple-column assignment from a volatile subquery to an array element or "
                     "subfield",
                     assignment.target.location);
+            if (++nested > kMaxPlanDepth) return stack_depth_exceeded();
             partly.insert(column->number);
             ExprPtr whole = TRY(assign_part(context, take_current(*column), column->type, steps,
                                             std::move(value), target, scope));

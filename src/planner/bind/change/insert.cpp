@@ -1,5 +1,6 @@
 #include "planner/bind/change/insert.h"
 
+#include "common/stack_depth.h"
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/partition_identity.h"
@@ -263,6 +264,8 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
 Result<ExprPtr> insert_part(BindContext& context, ExprPtr whole, const ColumnDescriptor& column,
                             const ast::AssignmentTarget& part, ExprPtr value,
                             std::span<const std::int16_t> later) {
+    if (later.size() > kMaxPlanDepth)
+        return stack_depth_exceeded();  // each part wraps the earlier ones
     const PartTarget target{column.name, part.location, &part.steps.back()};
     const Type base = base_type(column.type);
     if (!whole) whole = make_constant(Value::null(base));

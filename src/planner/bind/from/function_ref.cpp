@@ -82,6 +82,7 @@ Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
     if (has_outputs) return refuse("redundant for a function with OUT parameters");
 
     for (const ast::ColumnDefinitionItem& definition : definitions) {
+        stop_point();
         if (std::ranges::count(definitions, definition.name, &ast::ColumnDefinitionItem::name) > 1)
             return error(SqlState::kDuplicateColumn, "column name \"{}\" specified more than once",
                          definition.name);

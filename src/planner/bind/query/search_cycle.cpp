@@ -37,6 +37,7 @@ Status SearchCycle::check_names() const {
                 return error(SqlState::kSyntaxError,
                              "{} column \"{}\" not in WITH query column list", clause, column.name)
                     .at(location);
+            stop_point();
             if (std::ranges::count(columns, column.name, &ast::Identifier::name) > 1)
                 return error(SqlState::kDuplicateColumn,
                              "{} column \"{}\" specified more than once", clause, column.name)

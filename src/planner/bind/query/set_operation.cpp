@@ -1,5 +1,6 @@
 #include "planner/bind/query/set_operation.h"
 
+#include "common/stack_depth.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/order_limit.h"
@@ -22,6 +23,7 @@ Result<SelectOutput> bind_set_operation(BindContext& context, const ast::SelectS
         chain.push_back(leftmost);
         leftmost = leftmost->left;
     }
+    if (chain.size() > kMaxPlanDepth) return stack_depth_exceeded();
     // INTERSECT and EXCEPT would need the rows of all iterations of a recursive query.
     auto bind_arm = [&](const ast::SelectStatement& arm, ast::SetOperation op, bool is_right,
                         bool all) {
