@@ -14,6 +14,8 @@
 #include "session/instance_parts.h"
 #include "session/monitor/scheduler_service.h"
 #include "storage/encryption/key_manager.h"
+#include "storage/mvcc/clone_store.h"
+#include "storage/mvcc/local_index_ids.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
@@ -176,6 +178,13 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
                "Number of commits that this node has sequenced, as leader or in single-node mode.");
     list.add("store_table_bytes", statistics.table_file_bytes, "B",
              "Size of RocksDB's table (SST) files.");
+    std::uint64_t shared_bytes = 0;
+    for (const StoredShare& share :
+         parts.storage->store().clones().shares().overlapping({{}, std::string(kFirstLocalKey)}))
+        shared_bytes += share.bytes;
+    list.add("store_shared_bytes", shared_bytes, "B",
+             "Estimated size of the rows that clones read from their templates instead of storing "
+             "them.");
     list.add("spill_file_bytes", statistics.spill_file_bytes, "B",
              "Size of the files with the uncommitted writes and row locks of large transactions.");
     list.count("tombstones_read", statistics.tombstones_read, "",

@@ -475,18 +475,20 @@ Status CloneStore::bypass_empty_source(const StoredShare& share) {
     });
 }
 
+Result<KeySpan> CloneStore::check_first_share(KeySpan& span, bool ends_any) {
+    std::unique_lock lock(change_mutex_);
+    std::vector<StoredShare> first = map_.overlapping(span, 1);
+    span.start = first.empty() ? span.end : first[0].keys.end;
+    if (first.empty() || first[0].is_lost()) return KeySpan();
+    TRY(bypass_empty_source(first[0]));
+    first = map_.overlapping(first[0].keys, 1);
+    lock.unlock();
+    return !first.empty() && (ends_any || has_diverged(first[0])) ? first[0].keys : KeySpan();
+}
+
 Status CloneStore::unshare_diverged(std::mutex& writers, std::size_t max_shares,
-                                    std::size_t max_chunks, const std::atomic<bool>* cancelled) {
-    std::unique_lock one_at_a_time(unshare_mutex_, std::defer_lock);
-    // A complete pass can take long, and the periodic ones must not wait for it.
-    if (max_shares == SIZE_MAX) {
-        one_at_a_time.lock();
-        next_checked_.clear();
-    } else if (!one_at_a_time.try_lock()) {
-        return {};
-    }
-    const auto find_next = [this] { return map_.overlapping(bounded_span(next_checked_, {}), 1); };
-    while (has_disk_space_ && !(cancelled && *cancelled)) {
+                                    std::size_t max_chunks) {
+    while (has_disk_space_) {
         if (unsharing_.start < unsharing_.end) {
             if (max_chunks-- == 0) break;
             std::this_thread::yield();  // std::mutex is not fair
@@ -495,18 +497,27 @@ Status CloneStore::unshare_diverged(std::mutex& writers, std::size_t max_shares,
             continue;
         }
         if (max_shares-- == 0) break;
-        std::unique_lock lock(change_mutex_);
-        std::vector<StoredShare> next = find_next();
-        if (next.empty()) {
-            next_checked_.clear();
+        KeySpan rest = bounded_span(next_checked_, {});
+        unsharing_ = TRY(check_first_share(rest, false));
+        next_checked_ = rest.start < rest.end ? rest.start : "";
+        if (next_checked_.empty()) break;
+    }
+    return {};
+}
+
+Status CloneStore::unshare(std::mutex& writers, KeySpan span, bool all,
+                           const std::atomic<bool>* cancelled) {
+    span = bounded_span(span.start, span.end);
+    for (KeySpan keys; has_disk_space_ && !(cancelled && *cancelled);) {
+        if (keys.start < keys.end) {
+            std::this_thread::yield();
+            const std::scoped_lock lock(writers, change_mutex_);
+            TRY(unshare_chunk(keys));
+        } else if (span.start < span.end) {
+            keys = TRY(check_first_share(span, all));
+        } else {
             break;
         }
-        next_checked_ = next[0].keys.end;
-        if (next[0].is_lost()) continue;
-        TRY(bypass_empty_source(next[0]));
-        next = map_.overlapping(next[0].keys, 1);
-        lock.unlock();
-        if (!next.empty() && has_diverged(next[0])) unsharing_ = next[0].keys;
     }
     return {};
 }

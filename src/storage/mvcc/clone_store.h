@@ -38,9 +38,11 @@ class CloneStore final : public OrderedStore {
 
     /// Checks the next `max_shares` shares, and replaces those that no longer save space or time by copies of their
     /// rows, for at most `max_chunks` chunks of 256 kB. The next call continues. `writers` is the mutex that excludes
-    /// the writers of rows. Returns early if `cancelled` is set.
-    Status unshare_diverged(std::mutex& writers, std::size_t max_shares, std::size_t max_chunks,
-                            const std::atomic<bool>* cancelled = nullptr);
+    /// the writers of rows. Only one thread may call it.
+    Status unshare_diverged(std::mutex& writers, std::size_t max_shares, std::size_t max_chunks);
+    /// Like unshare_diverged(), but at once for the shares in `span`, and with `all` also for those that have not
+    /// diverged. Returns early if `cancelled` is set.
+    Status unshare(std::mutex& writers, KeySpan span, bool all, const std::atomic<bool>* cancelled);
 
     void set_hooks(StoreHooks hooks) override;
     std::unique_ptr<StoreBatch> new_batch() override;
@@ -93,6 +95,9 @@ class CloneStore final : public OrderedStore {
     /// Returns whether a share needs an entry that the GC horizon has passed.
     Result<bool> is_needed(Family family, std::string_view key, std::string_view value);
     bool has_diverged(const StoredShare& share);
+    /// Returns the keys of the first share in `span` if it is to be ended, and otherwise an empty span. Removes the
+    /// share's keys from `span`.
+    Result<KeySpan> check_first_share(KeySpan& span, bool ends_any);
 
     // --- REQUIRES: change_mutex_ is held
     /// Calls `edit`, which changes map_ and adds the records to `batch`, and writes the batch.
@@ -117,7 +122,7 @@ class CloneStore final : public OrderedStore {
     std::map<std::uint32_t, std::uint64_t> unflushed_cuts_;  // by the index of a clone or a source
     std::map<std::uint64_t, Timestamp> unflushed_reads_;
 
-    std::mutex unshare_mutex_;  // acquired before the writers' mutex
+    // The progress of unshare_diverged()
     std::string next_checked_;
     KeySpan unsharing_;
 

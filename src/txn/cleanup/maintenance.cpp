@@ -70,7 +70,9 @@ Status Maintenance::vacuum(bool keep_history, std::span<const std::string> prefi
                            std::atomic<bool>* cancelled, bool is_full) {
     // The history shows how much of a clone has changed, so this precedes its removal.
     CloneStore& clones = store_.clones();
-    TRY(clones.unshare_diverged(store_.apply_mutex(), SIZE_MAX, SIZE_MAX, cancelled));
+    if (prefixes.empty()) TRY(clones.unshare(store_.apply_mutex(), {}, false, cancelled));
+    for (const std::string& prefix : prefixes)
+        TRY(clones.unshare(store_.apply_mutex(), KeySpan::of_prefix(prefix), is_full, cancelled));
     if (clones.has_unflushed_changes()) TRY(clones.flush());
     (void)transactions_.advance_horizon(keep_history);
     // Only the leader can purge dropped indexes, and it does so periodically.
