@@ -3,6 +3,7 @@ function(tenant_suite name)
   aerolith_suite(tenants.${name} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${server} ${ARGN})
 endfunction()
 
+tenant_suite(clones)
 tenant_suite(disclosure)
 tenant_suite(log)
 if(NOT AEROLITH_SANITIZE)  # It measures resident memory.
