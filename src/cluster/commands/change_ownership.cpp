@@ -7,7 +7,8 @@ namespace aerolith {
 
 /// Returns whether the store has exactly the given newest versions, as a member of the former owner usually does.
 static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) {
-    if (store.clones().has_lost(wanted.span)) return false;
+    // A share between two groups would have to be copied all at once when the node leaves that of the source.
+    if (!store.clones().shares().overlapping(wanted.span, 1).empty()) return false;
     const auto rows = store.engine().iterate(Family::kRows, wanted.span.start, wanted.span.end);
     rows->seek(wanted.span.start);
     for (const auto& [is_history, key, stored] : wanted.versions) {

@@ -97,6 +97,11 @@ bool ShareMap::is_hidden(std::uint32_t index) const {
     return hidden_.contains(index);
 }
 
+std::set<std::uint32_t> ShareMap::hidden() const {
+    const std::shared_lock lock(mutex_);
+    return hidden_;
+}
+
 std::vector<KeySpan> ShareMap::visible_parts(KeySpan span) const {
     std::vector<KeySpan> parts;
     const std::shared_lock lock(mutex_);

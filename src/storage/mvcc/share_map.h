@@ -53,6 +53,7 @@ class ShareMap {
     bool may_be_involved(std::uint32_t index) const { return flags_of(index) != 0; }
     bool has_lost() const { return lost_.load() > 0; }
     bool is_hidden(std::uint32_t index) const;
+    std::set<std::uint32_t> hidden() const;
 
     /// Returns the parts of `span` outside the hidden indexes.
     std::vector<KeySpan> visible_parts(KeySpan span) const;

@@ -1,5 +1,6 @@
 #include "txn/group_service/shard_mover.h"
 
+#include "storage/mvcc/clone_store.h"
 #include "txn/byzantine/handover_check.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
@@ -30,6 +31,14 @@ Result<SpanSet> ShardMover::movable_keys() {
         if (const KeySpan span = keys_of_index(index);
             keys.first_within(span) && !moves_although_dropped(span, directory))
             dropped_keys.add(span);
+    // A member that applies the move of an index before its purge copies all its rows into its clones.
+    constexpr std::chrono::seconds kPurgeLag{3};
+    std::map<std::uint32_t, Deadline> known = std::exchange(purged_sources_, {});
+    for (const std::uint32_t index : host_.store.clones().shares().hidden()) {
+        const Deadline& from = known.try_emplace(index, Deadline::after(kPurgeLag)).first->second;
+        purged_sources_.emplace(index, from);
+        if (!from.passed()) dropped_keys.add(keys_of_index(index));
+    }
     keys.remove(dropped_keys);
     return keys;
 }

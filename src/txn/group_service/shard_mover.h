@@ -48,6 +48,7 @@ class ShardMover {
     std::set<GroupId>
         announced_;  // added groups whose creation precedes a commit of the system group
     std::map<ShardId, Job> jobs_;
+    std::map<std::uint32_t, Deadline> purged_sources_;  // of clones, and when their keys may move
 };
 
 }  // namespace aerolith
