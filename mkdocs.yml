@@ -74,6 +74,7 @@ nav:
       - operations/access.md
       - operations/resource-groups.md
       - operations/quotas.md
+      - operations/overload.md
       - operations/memory.md
       - operations/security.md
       - operations/encryption.md

@@ -11,3 +11,4 @@ if(NOT AEROLITH_SANITIZE)  # It measures resident memory.
 endif()
 tenant_suite(quotas)
 tenant_suite(resource_groups)
+tenant_suite(scheduler)
