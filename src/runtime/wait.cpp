@@ -3,6 +3,7 @@
 #include <sched.h>
 
 #include <condition_variable>
+#include <thread>
 
 #include "common/assert.h"
 #include "runtime/fiber.h"
@@ -32,7 +33,7 @@ class WaitNode {
         leave();
         std::uintptr_t self = reinterpret_cast<std::uintptr_t>(this);
         if (!event.state_.compare_exchange_strong(self, 0, std::memory_order_acq_rel)) {
-            while (!event_finished_.load(std::memory_order_acquire)) sched_yield();
+            await_setter();
             return WaitResult::kReady;
         }
         return (causes_.load() & kCancel) ? WaitResult::kCancelled : WaitResult::kTimeout;
@@ -49,6 +50,18 @@ class WaitNode {
 
   private:
     enum Cause : unsigned { kEvent = 1, kCancel = 2, kTimer = 4 };
+
+    /// Waits until Event::set() no longer uses this object. The wakeup may have preempted the setter, and a yield does
+    /// not suffice to let a thread with idle priority run.
+    void await_setter() const {
+        constexpr int kYields = 8;
+        for (int tries = 0; !event_finished_.load(std::memory_order_acquire); ++tries) {
+            if (tries < kYields)
+                sched_yield();
+            else
+                std::this_thread::sleep_for(std::chrono::microseconds(20));
+        }
+    }
 
     void wake(Cause cause) {
         if (fiber_) {
