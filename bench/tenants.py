@@ -19,7 +19,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests" / "replication"))
 
-from servers import PG_BIN, WORK, Cluster, Node, run, spawn
+from servers import PG_BIN, WORK, TrustingCluster, TrustingNode, run, spawn
 
 SECONDS = int(os.environ.get("AEROLITH_BENCH_SECONDS", 5))
 ROWS, CORES = 100_000, len(os.sched_getaffinity(0))
@@ -150,8 +150,7 @@ def main():
     arguments = sys.argv[2:]
     parts = (neighbor, weights, overload, writes)
     for size in [int(word) for word in arguments if word.isdigit()] or (1, 6):
-        options = [f"--max-connections={200 * CORES}"]
-        server = Node(*options) if size == 1 else Cluster(size, *options, timeout_scale=1)
+        server = TrustingNode() if size == 1 else TrustingCluster(size, timeout_scale=1)
         nodes = [server] if size == 1 else server.nodes
         server.sql("CREATE ROLE greedy LOGIN", "CREATE ROLE neighbor LOGIN", "CREATE TABLE t (id int PRIMARY KEY, n int, v text)",
                    f"INSERT INTO t SELECT i, 0, md5(i::text) FROM generate_series(1, {ROWS}) i", "ANALYZE t",

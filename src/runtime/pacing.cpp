@@ -49,9 +49,16 @@ BucketDebt cpu_debt(ShareSchedule& schedule) {
             [](const ShareSchedule& of) { return of.cpu_nanos_per_second(); }};
 }
 
+double io_rate_of(const ShareSchedule& schedule) {
+    return schedule.io_bytes_per_second();
+}
+
+double write_rate_of(const ShareSchedule& schedule) {
+    return ShareScheduler::instance().write_rate(schedule);
+}
+
 BucketDebt io_debt(ShareSchedule& schedule, std::uint64_t more_bytes = 0) {
-    return {schedule, schedule.io, [](const ShareSchedule& of) { return of.io_bytes_per_second(); },
-            static_cast<double>(more_bytes)};
+    return {schedule, schedule.io, io_rate_of, static_cast<double>(more_bytes)};
 }
 
 /// Blocks the thread, also under a fiber, while another thread takes its place in `pool`. Ends after `max_steps` steps.
@@ -76,6 +83,23 @@ Status wait_off(const BucketDebt& debt, WaitEvent event, const StatementUse& use
     const SchedulerWait shown(&use, event, use.tenant);
     while (!debt.is_paid()) TRY(pause_for(debt.next_step(), &cancel));
     return {};
+}
+
+/// Pays for `bytes` in installments, so that a cancellation leaves no debt, and the share's small commits do not queue
+/// behind a large one. Returns whether it had to wait.
+Result<bool> pay_in_advance(ShareSchedule& schedule, TokenBucket& bucket, BucketDebt::Rate rate,
+                            std::uint64_t bytes, WaitEvent event, const StatementUse& use) {
+    std::optional<Waiting> shown;  // in place of the commit's event
+    for (auto left = static_cast<double>(bytes); left > 0;) {
+        const double part = std::min(left, rate(schedule) * TokenBucket::kBurstSeconds / 2);
+        if (part <= 0) break;
+        left -= part;
+        const BucketDebt debt(schedule, bucket, rate, part);
+        if (debt.is_paid()) continue;
+        if (!shown) shown.emplace(event);
+        TRY(wait_off(debt, event, use));
+    }
+    return shown.has_value();
 }
 
 bool is_displaced_from_loops(Tenant* tenant) {
@@ -185,16 +209,11 @@ Status pace_commit(std::uint64_t bytes) {
     Tenant* tenant = tenant_of_statement(use);
     if (!tenant || bytes == 0) return {};
     ShareSchedule& schedule = ShareScheduler::of(tenant->share);
-    TRY(wait_off(io_debt(schedule, bytes), WaitEvent::kIoLimit, *use));
-    // The debt for a large commit must not delay later ones for long, because the pressure itself tracks its cost.
-    const double rate = ShareScheduler::instance().write_rate(schedule);
-    const BucketDebt debt(
-        schedule, schedule.writes,
-        [](const ShareSchedule& of) { return ShareScheduler::instance().write_rate(of); },
-        std::min(static_cast<double>(bytes), 10 * rate));
-    if (debt.is_paid()) return {};
-    ++ShareScheduler::instance().counters.delayed_commits;
-    return wait_off(debt, WaitEvent::kWriteThrottle, *use);
+    TRY(pay_in_advance(schedule, schedule.io, io_rate_of, bytes, WaitEvent::kIoLimit, *use));
+    if (TRY(pay_in_advance(schedule, schedule.writes, write_rate_of, bytes,
+                           WaitEvent::kWriteThrottle, *use)))
+        ++ShareScheduler::instance().counters.delayed_commits;
+    return {};
 }
 
 }  // namespace aerolith

@@ -285,6 +285,19 @@ class Cluster(Database):
             node.kill()
 
 
+class TrustingNode(Node):
+    """A Node that lets every role connect through its socket without a password."""
+
+    def start(self, wait=True):
+        self.data.mkdir(exist_ok=True)
+        (self.data / "pg_hba.conf").write_text("local all all trust\n")
+        super().start(wait)
+
+
+class TrustingCluster(Cluster):
+    node_class = TrustingNode
+
+
 def run_tests(*fixtures):
     """Calls the script's test_* functions in order with `fixtures`, until one fails, and exits.
 

@@ -9,7 +9,7 @@ import psycopg2
 import psycopg2.extensions
 
 sys.path += [str(Path(__file__).parents[1] / "replication")]
-from servers import HANG_TIMEOUT, WORK, Cluster, Node, equal, run_tests, wait_until
+from servers import HANG_TIMEOUT, WORK, TrustingCluster, TrustingNode, equal, run_tests, wait_until
 
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 100000000000)) x"
 LOOP = "DO $$BEGIN LOOP END LOOP; END$$"
@@ -187,7 +187,7 @@ def test_weights_count_and_sessions_do_not():
 
 def test_cluster():
     node.kill()
-    cluster = Cluster(3)
+    cluster = TrustingCluster(3)
     first = cluster.nodes[0]
     member(first, "capped", "cpu_cap = 1")
     first.sql(NUMBERS.format("WITH (sharding = hash, shards = 6)"))
@@ -210,5 +210,5 @@ def test_cluster():
     equal(first.value("SELECT sum(n) FROM one.t"), 4)
 
 
-node = Node()
+node = TrustingNode()
 run_tests()
