@@ -107,6 +107,13 @@ def test_abandoned_requests_are_cancelled(node):
     value(node.client())
 
 
+def test_disconnect_during_one_long_call(node):
+    matching = "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND pid <> pg_backend_pid()"
+    with send(node, request("repeat(chr(97), 30000000) LIKE chr(37) || repeat(chr(97) || chr(95), 500000) || chr(98)")):
+        node.wait_for(matching, 1)
+    node.wait_for(matching, 0)
+
+
 def test_disconnect_behind_unread_input(node):
     with send(node, request("pg_sleep(10000)")) as connection:
         node.wait_for(SLEEPERS, 1)
