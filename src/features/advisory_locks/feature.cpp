@@ -39,7 +39,7 @@ std::shared_ptr<HeldAdvisoryLocks::Tally> advisory_tally_of(Oid role) {
 Status check_advisory_limit(SessionContext& session, const LockTag& tag, std::uint8_t mode) {
     constexpr std::int64_t kLocksPerUnit = 512;
     HeldAdvisoryLocks& held = session.process().slot->locks().advisory_locks();
-    if (!held.tally()) held.count_in(advisory_tally_of(session.process().role));
+    if (!held.tally()) held.count_in(advisory_tally_of(session.session_role()));
     const std::int64_t limit =
         kLocksPerUnit * session.settings().integer("max_locks_per_transaction");
     if (held.tally()->load() < limit || held.session_count(tag, mode) > 0 ||
