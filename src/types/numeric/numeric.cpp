@@ -340,6 +340,12 @@ Result<Numeric> parse_numeric(std::string_view text) {
         if (!digits.empty()) digits.append(static_cast<std::size_t>(-scale), '0');
         scale = 0;
     }
+    // Converting the digits takes quadratic time, so their number is limited first. Rounding needs one beyond the scale.
+    if (std::ssize(digits) - scale > kNumericMaxWeightDigits) return numeric_overflow();
+    if (const int excess = scale - (kNumericMaxScale + 1); excess > 0) {
+        digits.resize(digits.size() - std::min(digits.size(), static_cast<std::size_t>(excess)));
+        scale -= excess;
+    }
     value.scale = scale;
     set_digits(value, digits);
     value.negative = negative && !value.is_zero();
