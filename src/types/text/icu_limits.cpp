@@ -68,7 +68,7 @@ struct StoppableCharacters : UCharIterator {
 class TailoringCost {
   public:
     void add_character(UChar32 code) {
-        constexpr double kContractionCost = 10;
+        constexpr double kContractionCost = 100;  // ICU rebuilds its table of contractions for each
         if (++length_ == 2) spellings_ *= kContractionCost;
         UErrorCode status = U_ZERO_ERROR;
         const icu::Normalizer2* nfd = icu::Normalizer2::getNFDInstance(status);
