@@ -60,6 +60,8 @@ def test_statements():
             node.fails("22023", f"ALTER RESOURCE GROUP a SET ({option})")
         node.fails("42601", "ALTER RESOURCE GROUP a SET (concurrency = 1, concurrency = 2)")
         node.fails("42710", "CREATE RESOURCE GROUP a")
+        node.fails("22023", "ALTER ROLE postgres SET aerolith.resource_group = 5")
+        assert "cannot execute DROP RESOURCE GROUP" in node.fails("25006", "BEGIN READ ONLY", "DROP RESOURCE GROUP a")
         for statement in ("CREATE RESOURCE GROUP none", "DROP RESOURCE GROUP default", 'ALTER RESOURCE GROUP a RENAME TO "default"'):
             node.fails("42939", statement)
         for statement in ("DROP RESOURCE GROUP b", "ALTER RESOURCE GROUP b RENAME TO c", "CREATE ROLE r RESOURCE GROUP b"):
@@ -94,8 +96,11 @@ def test_precedence():
 def test_a_member_cannot_leave():
     boss = member(node, "boss", "max_work_mem = '1MB'", "CREATEROLE CREATEDB")
     node.sql("CREATE ROLE free LOGIN", "CREATE ROLE granted LOGIN ROLE boss", "CREATE EXTENSION pg_cron",
-             "GRANT USAGE ON SCHEMA cron TO PUBLIC", f"CREATE FUNCTION definer() RETURNS name SECURITY DEFINER RETURN ({OWN_GROUP})")
-    boss.sql("CREATE ROLE child LOGIN", "ALTER ROLE child PASSWORD 'x'", "GRANT child TO boss", "CREATE DATABASE own",
+             "GRANT USAGE ON SCHEMA cron TO PUBLIC", "GRANT ALL ON SCHEMA public TO PUBLIC",
+             "GRANT CREATE ON DATABASE postgres TO granted",
+             f"CREATE FUNCTION definer() RETURNS name SECURITY DEFINER RETURN ({OWN_GROUP})")
+    boss.sql("CREATE TABLE public.expiring (t timestamptz PRIMARY KEY) WITH (ttl_expiration_expression = 't')",
+             "GRANT SELECT ON expiring TO granted", "CREATE ROLE child LOGIN", "ALTER ROLE child PASSWORD 'x'", "GRANT child TO boss", "CREATE DATABASE own",
              "ALTER ROLE boss RESET ALL", "ALTER ROLE child RESET ALL", "ALTER DATABASE own RESET ALL")
     equal([row for row in node.sql(MEMBERS) if row[0] == "boss"], [("boss", "boss", None), ("boss", "child", None), ("boss", None, "own")])
     for statement in (
@@ -105,10 +110,15 @@ def test_a_member_cannot_leave():
             "ALTER ROLE boss RESET aerolith.resource_group", "ALTER DATABASE own SET aerolith.resource_group TO DEFAULT",
             "ALTER ROLE boss IN DATABASE own SET aerolith.resource_group = of_role",
             "ALTER ROLE ALL IN DATABASE own RESET aerolith.resource_group",
-            "ALTER ROLE boss SET aerolith.resource_groups = 'ALTER RESOURCE GROUP boss RESET (max_work_mem)'",
-            "ALTER ROLE free PASSWORD 'x'", "ALTER ROLE free RENAME TO x", "GRANT free TO boss", "CREATE ROLE x IN ROLE free",
-            "SET ROLE granted; ALTER ROLE granted PASSWORD 'x'", "SET ROLE granted; SELECT cron.schedule('@daily', 'SELECT')"):
+            "ALTER ROLE boss SET aerolith.resource_groups = 'ALTER RESOURCE GROUP boss RESET (max_work_mem)'"):
         boss.fails("42501", statement)
+    for statement in (
+            "ALTER ROLE free PASSWORD 'x'", "ALTER ROLE free RENAME TO x", "GRANT free TO boss", "CREATE ROLE x IN ROLE free",
+            "SELECT aerolith.create_api_token('free', 'x')",
+            "SET ROLE granted; ALTER ROLE granted PASSWORD 'x'", "SET ROLE granted; SELECT cron.schedule('@daily', 'SELECT')",
+            "ALTER TABLE expiring OWNER TO granted", "REASSIGN OWNED BY boss TO granted",
+            "SET ROLE granted; CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT t FROM expiring"):
+        assert "is limited by resource group" in boss.fails("42501", statement), statement
     boss.fails("42704", "SET aerolith.resource_group = of_role")
     boss.fails("42704", "CREATE FUNCTION f() RETURNS int SET aerolith.resource_group = of_role RETURN 1")
     equal(boss.value("SET ROLE granted", "SHOW work_mem"), "1MB")

@@ -1,5 +1,6 @@
 #include "ddl/access/resource_group_access.h"
 
+#include "catalog/incremental_view.h"
 #include "catalog/resource_groups.h"
 #include "ddl/access/authorize.h"
 #include "ddl/errors.h"
@@ -64,7 +65,8 @@ Status assign_resource_group(std::string_view group, std::vector<std::string>& s
 
 Status set_resource_group(const ast::SetStatement& statement, std::vector<std::string>& settings,
                           StatementContext& context) {
-    if (statement.set_kind == ast::SetKind::kCurrent || statement.values.size() > 1)
+    if (statement.set_kind == ast::SetKind::kCurrent || statement.values.size() > 1 ||
+        (!statement.values.empty() && statement.values[0].constant->text.empty()))
         return error(SqlState::kInvalidParameterValue,
                      "parameter \"{}\" takes the name of one resource group",
                      kResourceGroupSetting);
@@ -96,7 +98,8 @@ Status check_same_resource_group(const RoleDescriptor& role, std::string_view ac
     const std::string_view current = resource_group_of(tenant, catalog);
     RoleGroups own = groups_of_role(*self);
     const RoleGroups other = groups_of_role(role);
-    if (other == own || other == RoleGroups{{kInvalidOid, current}}) return {};
+    if (!role.superuser && other == own) return {};
+    if (other == RoleGroups{{kInvalidOid, current}}) return {};
     own.emplace_back(tenant.database, current);
     for (const auto& [database, name] : own) {
         const auto group = catalog.objects<ResourceGroupDescriptor>().find(kInvalidOid, name);
@@ -108,6 +111,24 @@ Status check_same_resource_group(const RoleDescriptor& role, std::string_view ac
                                 self->name, name, role.name))
             .hint(
                 "Ask a superuser to do this, or to assign both roles to the same resource group.");
+    }
+    return {};
+}
+
+Status check_job_owners(std::span<const Oid> changed, const Catalog& before,
+                        StatementContext& context) {
+    const auto job_owner = [](const RelationPtr& relation) {
+        const bool has_job = relation && (relation->expiry || is_maintained_view(*relation));
+        return has_job ? relation->owner : kInvalidOid;
+    };
+    const Catalog& catalog = context.catalog();
+    for (const Oid object : changed) {
+        const RoleDescriptor* owner = catalog.role(job_owner(catalog.relation(object)));
+        if (!owner || owner->oid == job_owner(before.relation(object))) continue;
+        // Unlike a login, the job cannot leave this database.
+        if (owner->superuser || resource_group_of({owner->oid, context.database()}, catalog) !=
+                                    resource_group_of(tenant_of_session(context), catalog))
+            TRY(check_same_resource_group(*owner, "run a background job as", context));
     }
     return {};
 }

@@ -23,4 +23,9 @@ Status inherit_resource_group(std::vector<std::string>& settings, StatementConte
 Status check_same_resource_group(const RoleDescriptor& role, std::string_view action,
                                  StatementContext& context);
 
+/// Applies check_same_resource_group() to the owners of the `changed` relations that have got a background job or,
+/// having one, another owner since `before`.
+Status check_job_owners(std::span<const Oid> changed, const Catalog& before,
+                        StatementContext& context);
+
 }  // namespace aerolith

@@ -1,5 +1,7 @@
 #include "ddl/objects/resource_group.h"
 
+#include <boost/algorithm/string/case_conv.hpp>
+
 #include "catalog/resource_groups.h"
 #include "ddl/access/authorize.h"
 #include "ddl/drop/drop_plan.h"
@@ -8,7 +10,6 @@
 #include "ddl/objects/object_kind.h"
 #include "ddl/tables/storage_clauses.h"
 #include "functions/text/text_functions.h"
-#include "parser/ast/resource_group.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -16,6 +17,11 @@ namespace {
 
 using GroupStatement = ast::ResourceGroupStatement;
 using ResourceGroupPtr = std::shared_ptr<const ResourceGroupDescriptor>;
+
+std::string_view resource_group_verb(const GroupStatement& statement) {
+    if (statement.action == GroupStatement::Action::kCreate) return "create";
+    return statement.action == GroupStatement::Action::kDrop ? "drop" : "alter";
+}
 
 ResourceGroupPtr find_resource_group(std::string_view name, StatementContext& context) {
     return context.catalog().objects<ResourceGroupDescriptor>().find(kInvalidOid, name);
@@ -150,16 +156,16 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ResourceGroupDescriptor>) {
     return {};
 }
 
+std::string resource_group_tag(const ast::ResourceGroupStatement& statement) {
+    return boost::to_upper_copy(fmt::format("{} resource group", resource_group_verb(statement)));
+}
+
 Result<std::string> execute_resource_group(const ast::ResourceGroupStatement& statement,
                                            StatementContext& context) {
-    const bool creates = statement.action == GroupStatement::Action::kCreate;
-    const bool drops = statement.action == GroupStatement::Action::kDrop;
-    TRY(require_superuser(creates ? "create"
-                          : drops ? "drop"
-                                  : "alter",
-                          "resource group", statement.name, context));
+    TRY(require_superuser(resource_group_verb(statement), "resource group", statement.name,
+                          context));
     TRY(run_resource_group_statement(statement, context));
-    return fmt::format("{} RESOURCE GROUP", creates ? "CREATE" : drops ? "DROP" : "ALTER");
+    return resource_group_tag(statement);
 }
 
 std::string dump_resource_groups(const Catalog& catalog) {

@@ -3,6 +3,7 @@
 #include "common/clip_text.h"
 #include "ddl/command_tag.h"
 #include "ddl/objects/addresses.h"
+#include "ddl/objects/resource_group.h"
 #include "features/audit/audit_access.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/database.h"
@@ -98,6 +99,8 @@ std::string audited_command(const ast::Statement& statement, std::string_view te
     using enum ast::StatementKind;
     const auto is = [&](auto... kinds) { return ((statement.kind == kinds) || ...); };
     if (std::string tag = event_tag(statement); !tag.empty()) return tag;
+    if (const auto* group = statement.try_as<ast::ResourceGroupStatement>())
+        return resource_group_tag(*group);
     if (is(kAlterRoleSet)) return "ALTER ROLE";
     if (const auto* rename = statement.try_as<ast::RenameStatement>();
         rename && rename->object_type == ast::ObjectType::kRole)

@@ -3,6 +3,7 @@
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/command_tag.h"
+#include "ddl/objects/resource_group.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/grant.h"
@@ -179,7 +180,8 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
     UtilityHandler handler = find_utility(statement.kind);
     if (!handler) return not_supported(command_words(statement.kind));
     if (backend.transaction().read_only()) {
-        const std::string tag = event_tag(statement);
+        const auto* group = statement.try_as<ast::ResourceGroupStatement>();
+        const std::string tag = group ? resource_group_tag(*group) : event_tag(statement);
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction",
                      !tag.empty() ? tag : command_words(statement.kind));
