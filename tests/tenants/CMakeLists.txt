@@ -5,6 +5,7 @@ endfunction()
 
 tenant_suite(clones)
 tenant_suite(disclosure)
+tenant_suite(catalog)
 tenant_suite(log)
 if(NOT AEROLITH_SANITIZE)  # It measures resident memory.
   tenant_suite(memory)
