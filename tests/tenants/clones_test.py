@@ -83,8 +83,8 @@ def test_clones_share_rows_and_outlive_their_sources():
     node.kill()
 
 
-def test_as_of_system_time(node=None):
-    node = node or Node()
+def test_as_of_system_time():
+    node = Node()
     before = now(node)
     past = create_source(node, "past")
     past.sql("CREATE SEQUENCE spare", "SELECT nextval('spare')")
@@ -103,7 +103,7 @@ def test_as_of_system_time(node=None):
 
 
 def test_the_past_returns_nothing_that_another_role_has_taken_away():
-    node = Node()
+    node = Node("--auth", "trust")
     node.sql("CREATE ROLE tenant LOGIN CREATEDB", "CREATE DATABASE own OWNER tenant", "CREATE DATABASE open IS_TEMPLATE true")
     tenant, admin = node.database("own", "tenant"), node.database("own")
     tenant.sql("CREATE TABLE t AS SELECT 1")

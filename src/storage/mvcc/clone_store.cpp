@@ -150,6 +150,9 @@ std::unique_ptr<StoreIterator> CloneStore::iterate(Family family, std::string_vi
                                                    std::string_view upper, Caching caching) {
     if (!has_row_versions(family) || !map_.may_affect_reads(lower, upper)) [[likely]]
         return engine_->iterate(family, lower, upper, caching);
+    // Such an iterator looks up the versions of known rows. Its cost must not grow with the hidden indexes.
+    if (family == Family::kHistory && lower.empty() && upper.empty())
+        return engine_->iterate(family, lower, upper, caching);
     const KeySpan span = bounded_span(lower, upper);
     return read_consistently([&]() -> std::unique_ptr<StoreIterator> {
         std::vector<ShareChain> chains;
@@ -462,8 +465,8 @@ bool CloneStore::has_diverged(const StoredShare& share) {
 Status CloneStore::bypass_empty_source(const StoredShare& share) {
     const KeySpan source = share.source_keys();
     const std::vector<StoredShare> next = map_.overlapping(source, 1);
-    if (next.empty() || next[0].is_lost() || next[0].keys.start > source.start ||
-        next[0].keys.end < source.end)
+    if (next.empty() || next[0].is_lost() || next[0].commit > share.at ||
+        next[0].keys.start > source.start || next[0].keys.end < source.end)
         return {};
     const auto rows = engine_->iterate(Family::kRows, source.start, source.end, Caching::kNoFill);
     rows->seek(source.start);

@@ -216,7 +216,16 @@ class CloneModel {
                     found.emplace_back(batch.key(i), batch.value(i));
             } while (!batch.empty());
             if (direction == Direction::kReverse) std::ranges::reverse(found);
-            REQUIRE(found == expected);
+            const auto first = std::ranges::mismatch(found, expected);
+            const auto describe = [&](auto row, const auto& all) {
+                return row == all.end()
+                           ? std::string("the end")
+                           : fmt::format("{:x}/{} = {}", index_of_key(row->first),
+                                         row->first.substr(4, 2), row->second.substr(0, 5));
+            };
+            if (found != expected)
+                FAIL(fmt::format("at {}: {} instead of {}", at, describe(first.in1, found),
+                                 describe(first.in2, expected)));
         }
     }
 
@@ -254,7 +263,10 @@ TEST_CASE("clones behave like copies") {
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         CAPTURE(seed);
         CloneModel model(seed, seed % 20 == 0);
-        for (int step = 0; step < 400; ++step) model.step();
+        for (int step = 0; step < 400; ++step) {
+            CAPTURE(step);
+            model.step();
+        }
         model.check();
         model.finish();
     }

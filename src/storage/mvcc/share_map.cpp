@@ -139,6 +139,7 @@ void ShareMap::expand(const ShareChain& chain, const KeySpan& span,
         const StoredShare& share = next->second;
         const std::optional<KeySpan> keys = common_keys(share.keys, span);
         if (!keys) break;
+        if (!chain.sources.empty() && share.commit > chain.sources.back().at) continue;
         if (position < keys->start) out.push_back(part({position, keys->start}));
         position = keys->end;
         ShareChain longer = part(*keys);
