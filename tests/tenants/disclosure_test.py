@@ -22,8 +22,8 @@ from servers import Cluster, Node, equal, run_tests, wait_until
 COMMANDS = dict(re.findall(r'^EXIT\((\w+), "([^"]+)"', (Path(__file__).parents[2] / "src/catalog/exits.def").read_text(),
                            re.MULTILINE))
 
-ROLES = """CREATE ROLE audited; CREATE ROLE keeper;
-           CREATE ROLE app LOGIN REPLICATION IN ROLE pg_read_history, pg_read_all_data;
+ROLES = """CREATE ROLE audited; CREATE ROLE keeper IN ROLE pg_create_ledger;
+           CREATE ROLE app LOGIN REPLICATION IN ROLE pg_read_history, pg_read_all_data, pg_create_ledger;
            ALTER ROLE ALL SET pgaudit.role = audited"""
 # keep() stores its argument in a table of app, from where the probe fetches it.
 DATABASE = """
@@ -86,7 +86,14 @@ PROBES = [
     Probe("Query", "TABLE t1", table=PARTITIONED),
     Probe("Query", "SELECT v FROM t FOR SYSTEM_TIME ALL", table=LEDGER, is_alone=True),
     Probe("Query", "DELETE FROM t" + KEPT, "CREATE RULE r AS ON DELETE TO t DO ALSO INSERT INTO public.kept VALUES (OLD.v)"),
+    Probe("Query", "UPDATE t SET n = 1 RETURNING old.v"),
+    Probe("Query", "BEGIN | DECLARE c CURSOR FOR TABLE t | FETCH c | COMMIT"),
+    Probe("Query", "CREATE TEMP VIEW w AS TABLE t | CREATE TRIGGER k INSTEAD OF DELETE ON w FOR EACH ROW "
+                   "EXECUTE FUNCTION keep_row() | DELETE FROM w" + KEPT),
+    Probe("Query", "CREATE TABLE p (v text) | ALTER TABLE t INHERIT p | TABLE p"),
+    Probe("Query", "SELECT word FROM ts_stat('SELECT to_tsvector(''simple'', v) FROM t')"),
     Probe("History", "CREATE CHANGEFEED FOR TABLE t WITH (initial_scan = 'only')"),
+    Probe("History", "CREATE CHANGEFEED FOR TABLE t WITH (initial_scan = 'only')", table=PARTITIONED),
     Probe("History", "SELECT * FROM t AS OF SYSTEM TIME '-1us'", repeats=True),
     Probe("IncrementalView", "CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT v FROM t | TABLE m", repeats=True),
     Probe("Decoding", "SELECT pg_create_logical_replication_slot('s', 'test_decoding') | admin: UPDATE t SET n = 1 | "
@@ -144,6 +151,12 @@ PROBES = [
     Probe("Function", "UPDATE t SET n = 1" + KEPT, "CREATE TRIGGER k BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION keep_row()"),
     Probe("Function", "DELETE FROM t" + KEPT, "CREATE TRIGGER k AFTER DELETE ON t REFERENCING OLD TABLE gone EXECUTE FUNCTION keep_rows()"),
     Probe("Function", "UPDATE t SET n = 1", "CREATE TRIGGER k AFTER UPDATE ON t1 FOR EACH ROW EXECUTE FUNCTION tell()", PARTITIONED),
+    Probe("Function", "MERGE INTO t USING (SELECT 1 id) s ON t.id = s.id WHEN MATCHED THEN DELETE" + KEPT,
+          "CREATE CONSTRAINT TRIGGER k AFTER DELETE ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION keep_row()"),
+    Probe("Function", "UPDATE w SET n = 1" + KEPT, "CREATE VIEW w AS SELECT n FROM t; CREATE TRIGGER k BEFORE UPDATE ON t "
+                                                   "FOR EACH ROW WHEN (keep(OLD.v) = '') EXECUTE FUNCTION tell()"),
+    Probe("Function", "INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET n = 1" + KEPT,
+          "ALTER TABLE t ADD g text GENERATED ALWAYS AS (left(keep(v) || n::text, 1)) STORED"),
     Probe("Function", "DELETE FROM p" + KEPT, "CREATE TABLE p (n int PRIMARY KEY); INSERT INTO p VALUES (0);"
                                               "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES p ON DELETE CASCADE;"
                                               "CREATE TRIGGER k AFTER DELETE ON t FOR EACH ROW EXECUTE FUNCTION keep_row()"),
@@ -155,8 +168,8 @@ PROBES = [
     Probe("Function", "REINDEX TABLE t" + KEPT, "CREATE INDEX ON t (keep(v))"),
     Probe("Function", "ANALYZE t" + KEPT, "CREATE STATISTICS s ON (keep(v)) FROM t"),
     Probe("Function", "ALTER TABLE t ADD CHECK (keep(v) <> '')" + KEPT),
-    Probe("Function", "CREATE TABLE p (LIKE t) PARTITION BY LIST (keep(v)) | "
-                      "ALTER TABLE p ATTACH PARTITION t FOR VALUES IN ('')" + KEPT),
+    Probe("Function", "CREATE TABLE p (LIKE t) PARTITION BY RANGE (keep(v)) | "
+                      "ALTER TABLE p ATTACH PARTITION t FOR VALUES FROM ('a') TO ('z')" + KEPT),
     Probe("Policy", "SELECT id FROM t", "CREATE POLICY p ON t USING (v::int > 0);"
                                         "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"),
     Probe("Policy", "SELECT id FROM t" + KEPT, "CREATE POLICY p ON t USING (keep(v) <> '');"
@@ -180,9 +193,9 @@ PROBES = [
 
     Probe("Copy", "admin: DROP TABLE t | UNDROP TABLE t | TABLE t"),
     Probe("Conflict", "admin: CREATE PUBLICATION p FOR TABLE t | "
-                      "admin: SELECT pg_create_logical_replication_slot('own', 'pgoutput') | "
+                      "admin: SELECT pg_create_logical_replication_slot('{canary}', 'pgoutput') | "
                       "admin: CREATE SUBSCRIPTION s CONNECTION '{conninfo}' PUBLICATION p "
-                      "WITH (create_slot = false, slot_name = own, copy_data = false, disable_on_error) | "
+                      "WITH (create_slot = false, slot_name = {canary}, copy_data = false, disable_on_error) | "
                       "admin: INSERT INTO t SELECT 2, 0, v FROM t | SELECT local_row::text FROM aerolith.replication_conflicts",
           is_alone=True, repeats=True),
     # A masked column cannot be in a key.
@@ -245,7 +258,7 @@ def find_fault(probe, is_masked, server, database):
             wait_until(lambda: canary in received(app, admin, attack.split(" | ")[-1]))
         elif canary not in output:
             return f"the probe did not obtain the value: {output[:300]}"
-        admin.execute(f"""SELECT array_agg(command) FROM aerolith.audit_log WHERE class = 'READ' AND login = 'app'
+        admin.execute(f"""SELECT array_agg(command) FROM aerolith.audit_log WHERE class = 'READ' AND 'app' IN (login, role)
                           AND time >= %s AND coalesce(object_name LIKE '{schema}.%%', true)""", [start])
         commands = admin.fetchone()[0] or []
         return None if COMMANDS[probe.exit] in commands else f"the READ records are {commands}"
