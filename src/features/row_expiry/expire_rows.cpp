@@ -43,6 +43,7 @@ Result<Value> expire_rows(SessionContext& session, const std::vector<Value>& arg
     std::uint64_t deleted = 0;
     TRY(run_in_side_session(*catalog->databases().at(session.database()), *owner,
                             job->stored().record.number, session, [&](Backend& side) -> Status {
+                                TRY(side.features().check(&SessionHooks::start, false));
                                 deleted = TRY(run_expiry(*job, side, side.transaction_state(),
                                                          side.runner()));
                                 return {};
