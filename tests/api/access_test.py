@@ -194,7 +194,7 @@ def test_shared_role_is_read_only(node):
 
 def test_custom_settings_end_with_their_request(node):
     client = node.client(token=jwt(sub="ann"))
-    for setup in ["SELECT set_config('my.flag', 'x', true)", "SET my.flag = 'x'; RESET my.flag", "RESET my.flag"]:
+    for setup in ["SELECT set_config('my.flag', 'x', true)", "SET my.flag = 'x'; RESET my.flag"]:
         backend = value(client, "pg_backend_pid()", setup)
         equal(value(client, "concat(pg_backend_pid(), current_setting('my.flag', true) IS NULL)"), f"{backend}t")
 

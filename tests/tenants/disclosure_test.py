@@ -125,6 +125,12 @@ PROBES = [
                                     "ALTER TABLE t ALTER n SET NOT NULL, ADD FOREIGN KEY (n) REFERENCES p ON DELETE SET NULL"),
     Probe("Error", "INSERT INTO t VALUES (2, 0, '')", "CREATE EXTENSION IF NOT EXISTS btree_gist SCHEMA public;"
                                                       "ALTER TABLE t ADD EXCLUDE USING gist (n WITH =, v WITH <>)"),
+    Probe("Error", "DELETE FROM decoy" + KEPT, """CREATE EXTENSION IF NOT EXISTS btree_gist SCHEMA public;
+          ALTER TABLE t ADD EXCLUDE USING gist (n WITH =, v WITH <>);
+          CREATE TABLE decoy AS SELECT 1 a; CREATE POLICY m ON decoy USING (aerolith.mask(a, NULL));
+          CREATE FUNCTION catch() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE d text; BEGIN INSERT INTO t VALUES (2, 0, '');
+              EXCEPTION WHEN OTHERS THEN GET STACKED DIAGNOSTICS d = PG_EXCEPTION_DETAIL; PERFORM public.put(d); RETURN NULL; END$$;
+          ALTER FUNCTION catch OWNER TO app; CREATE TRIGGER k AFTER DELETE ON decoy EXECUTE FUNCTION catch()"""),
     Probe("Error", "ALTER TABLE t ALTER v TYPE int USING v::int"),
     Probe("Error", "ALTER TABLE t ADD CHECK (v::int > 0)"),
     Probe("Error", "CREATE INDEX ON t ((v::int))"),
@@ -253,10 +259,10 @@ def find_fault(probe, is_masked, server, database):
         start, = admin.fetchone()
         output = received(app, admin, attack)
         if is_masked:
-            return f"the masked role received {output}" if canary in output else None
+            return f"the masked role received {output[:300]!r}" if canary in output else None
         if probe.repeats:
             wait_until(lambda: canary in received(app, admin, attack.split(" | ")[-1]))
-        elif canary not in output:
+        elif canary not in output and canary.encode().hex() not in output:
             return f"the probe did not obtain the value: {output[:300]}"
         admin.execute(f"""SELECT array_agg(command) FROM aerolith.audit_log WHERE class = 'READ' AND 'app' IN (login, role)
                           AND time >= %s AND coalesce(object_name LIKE '{schema}.%%', true)""", [start])
@@ -312,10 +318,11 @@ def test_node_without_the_rows(_):
 
 def test_no_record_without_a_disclosure(node):
     db = node.create_database("quiet")
-    db.sql(DATABASE, PLAIN, "ALTER TABLE t ADD CHECK (v <> ''), ADD CHECK (keep(n::text) <> ''), ADD UNIQUE (n), OWNER TO app",
+    db.sql(DATABASE, PLAIN, "GRANT CREATE ON SCHEMA public TO app",
+           "ALTER TABLE t ADD CHECK (v <> ''), ADD CHECK (keep(n::text) <> ''), ADD UNIQUE (n), OWNER TO app",
            "INSERT INTO t VALUES (1, 1, 'a'), (2, 2, 'b')", "GRANT SELECT (v) ON t TO audited")
     app = node.database("quiet", "app")
-    app.sql("SELECT id, n FROM t", "UPDATE t SET n = n + 2", "CREATE INDEX ON t (v)", "ANALYZE t", "DELETE FROM t WHERE id = 9")
+    app.sql("SELECT id, n FROM t", "UPDATE t SET n = n + 2", "CREATE INDEX ON t (v)", "ANALYZE VERBOSE t, t", "DELETE FROM t WHERE id = 9")
     app.fails("23505", "UPDATE t SET n = 0")
     app.fails("23514", "INSERT INTO t VALUES (3, 9, '')")
     equal(db.sql("SELECT command FROM aerolith.audit_log WHERE class = 'READ' AND login = 'app'"), [])

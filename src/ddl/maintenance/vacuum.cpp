@@ -336,6 +336,7 @@ Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
             skip_non_table(table->name, statement, context);
             continue;
         }
+        if (options.analyze && may_vacuum(*table, context)) context.note_scanned(table);
         for (const ast::Identifier& column : named.columns) {
             stop_point();
             if (std::ranges::count(named.columns, column.name, &ast::Identifier::name) > 1)

@@ -1,7 +1,10 @@
 #include "features/subscriptions/apply_target.h"
 
+#include "catalog/exits.h"
 #include "catalog/inheritance.h"
 #include "catalog/key_equality.h"
+#include "ddl/access/authorize.h"
+#include "ddl/subscriptions/conflict_functions.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/triggers/row_triggers.h"
 #include "extensions/support/definitions.h"
@@ -370,6 +373,13 @@ Result<std::optional<AppliedRow>> ApplyTarget::call_resolver(
     if (written.empty())
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "table \"{}\" has no conflict_function", table_->name);
+    const Catalog& catalog = session_.catalog();
+    if (const RoutinePtr resolver =
+            catalog.routines().find(conflict_function_of(*table_, catalog))) {
+        Disclosure passed{ValueExit::kFunction, table_};
+        TRY(apply_masks(passed, {&resolver->descriptor.owner, 1}, authority_of(session_)));
+        TRY(session_.report_disclosures({&passed, 1}));
+    }
     // The lookup checks the privilege on the schema, and quotes the name.
     const Outcome name = TRY(run("SELECT $1::regprocedure::regproc::text",
                                  {Value::text(fmt::format("{0}({1}, {1}, {1})", written, name_))}));

@@ -112,7 +112,7 @@ Status Concealment::report(ValueExit exit, bool has_safe_message) {
 bool Concealment::admits_detail(Oid relation, std::span<const std::int16_t> columns) {
     if (!session_.roles().may_show(relation, columns)) return false;
     Disclosure detail{ValueExit::kError, session_.catalog().relation(relation)};
-    if (!detail.table || subject_) return true;  // conceal() removes the detail
+    if (!detail.table) return true;
     // 0 stands for an expression, whose inputs are not known here.
     if (std::ranges::count(columns, 0) == 0) detail.columns.emplace(columns.begin(), columns.end());
     return session_.report_disclosures({&detail, 1}).ok();
@@ -120,9 +120,10 @@ bool Concealment::admits_detail(Oid relation, std::span<const std::int16_t> colu
 
 bool Concealment::admits_notice(const Diagnostic& notice) {
     if (is_silent()) return false;
-    // The notices of pgaudit.log_client, which report() can cause, have no values.
-    if ((changed_.empty() && scanned_.empty()) || notice.message.starts_with("AUDIT: "))
-        return true;
+    if (changed_.empty() && scanned_.empty()) return true;
+    // Neither VERBOSE nor pgaudit.log_client, whose notices report() can cause, quotes a value. A function that imitates
+    // them has a record of its arguments.
+    if (notice.severity == Severity::kInfo || notice.message.starts_with("AUDIT: ")) return true;
     return report(ValueExit::kNotice, false).ok();
 }
 

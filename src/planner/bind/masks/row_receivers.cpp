@@ -19,7 +19,7 @@ bool calls_volatile_built_in(const BoundTree& tree) {
     });
 }
 
-/// Applies the masks of the functions' owners to `columns`. `action` words the error, unless it is empty.
+/// Applies the masks of the functions' owners to `columns`. `action` words the error for a trigger, and is otherwise empty.
 Result<PassedValues> pass_columns(const RelationPtr& table, const RowInputs::Columns& columns,
                                   const std::vector<RoutinePtr>& functions, std::string_view action,
                                   const BindEnvironment& environment) {
@@ -32,7 +32,8 @@ Result<PassedValues> pass_columns(const RelationPtr& table, const RowInputs::Col
             !leaves.ok())
             return leaves.take_error()
                 .detail(fmt::format("The mask applies to the owner of function {}.", function.name))
-                .hint("Review the function and give it to the table's owner, or stop using it.");
+                .hint(fmt::format("{}, or review the function and give it to the table's owner.",
+                                  action.empty() ? "Stop using the function" : "Drop the trigger"));
         passed.reach_other_role |=
             function.owner != environment.role && !authority.owns(function.owner, table->owner);
     }
