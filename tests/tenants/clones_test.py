@@ -11,7 +11,7 @@ from pathlib import Path
 import psycopg2
 
 sys.path.append(str(Path(__file__).parents[1] / "replication"))
-from servers import WORK, Cluster, Node, equal, is_failover_error, run_tests, wait_until
+from servers import WORK, Cluster, Node, TrustingNode, equal, is_failover_error, run_tests, wait_until
 
 ROWS = 2000
 CONTENT = "SELECT count(*), sum(hashtext(t::text)) FROM t"
@@ -103,7 +103,7 @@ def test_as_of_system_time():
 
 
 def test_the_past_returns_nothing_that_another_role_has_taken_away():
-    node = Node("--auth", "trust")
+    node = TrustingNode()
     node.sql("CREATE ROLE tenant LOGIN CREATEDB", "CREATE DATABASE own OWNER tenant", "CREATE DATABASE open IS_TEMPLATE true")
     tenant, admin = node.database("own", "tenant"), node.database("own")
     tenant.sql("CREATE TABLE t AS SELECT 1")
