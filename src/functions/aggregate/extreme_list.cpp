@@ -211,11 +211,30 @@ struct Folded {
 template <class T, Fold fold>
 constexpr AggregateCode kFold = kAggregateCode<Folded<T, fold>>;
 
+/// Makes room for `bytes` more at once. An arena keeps the buffers that a state outgrows, so doubling step by step would
+/// take up to four times the size of the result.
+void reserve_joined(ArenaStringBuffer& state, std::uint64_t bytes, Arena& arena) {
+    const std::uint64_t needed = state.size + bytes;
+    if (needed <= std::max<std::uint64_t>(2 * state.room, 1 << 20) ||
+        needed >= ArenaStringBuffer::kMaxBytes)
+        return;
+    char* larger = static_cast<char*>(arena.allocate(needed, 1));
+    if (state.size > 0) std::memcpy(larger, state.text, state.size);
+    state.text = larger;
+    state.room = static_cast<std::uint32_t>(needed);
+}
+
 /// Transition function of string_agg. There is no combine function, because a state does not keep the delimiter of its
 /// first value.
 Status update_joined(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                      std::byte* const* states, Arena& arena) {
     VectorView values = arguments[0].view(), delimiters = arguments[1].view();
+    std::uint64_t bytes = 0;  // for the group of the first rows
+    for (std::size_t row = 0; row < count && states[row] == states[0]; ++row)
+        for (const VectorView* part : {&values, &delimiters})
+            if (!values.is_null(row) && !part->is_null(row))
+                bytes += part->get<std::string_view>(row).size();
+    if (count > 0) reserve_joined(state_in<ArenaStringBuffer>(states[0]), bytes, arena);
     for (std::size_t row = 0; row < count; ++row) {
         if (values.is_null(row)) continue;
         auto& state = state_in<ArenaStringBuffer>(states[row]);
