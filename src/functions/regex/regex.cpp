@@ -10,6 +10,8 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kMaxCached = 32;
+constexpr std::size_t kMaxCachedPatternBytes =
+    256 * 1024;                                     // of the sources of all entries of a thread
 constexpr std::size_t kMaxKeptMemory = 512 * 1024;  // DFA memory kept per regex between matches
 
 struct Cached {
@@ -44,7 +46,10 @@ Regex::~Regex() {
     RegexSyntax syntax = TRY(parse_regex(pattern, options));
     std::shared_ptr<const Regex> regex(new Regex(std::move(syntax)));
     cache.push_front({std::string(pattern), options, encoding, regex});
-    if (cache.size() > kMaxCached) cache.pop_back();
+    std::size_t cached_bytes = 0;
+    for (const Cached& entry : cache) cached_bytes += entry.pattern.size();
+    for (; cache.size() > kMaxCached || cached_bytes > kMaxCachedPatternBytes; cache.pop_back())
+        cached_bytes -= cache.back().pattern.size();
     return regex;
 }
 

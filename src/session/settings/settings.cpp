@@ -186,7 +186,7 @@ const std::string& Settings::initial_value(const SettingSpec& spec) const {
 
 Status Settings::assign(const SettingSpec& spec, std::string value) {
     if (on_change) TRY(on_change(spec, value));
-    values_[std::string(spec.name)] = std::move(value);
+    values_[std::string(spec.name)].swap(value);  // assigning a short value would keep the buffer
     return {};
 }
 

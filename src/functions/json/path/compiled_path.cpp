@@ -9,6 +9,8 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kMaxCached = 32;
+constexpr std::size_t kMaxCachedPathBytes =
+    256 * 1024;  // of the sources of all entries of a thread
 
 std::string literal(JsonKind kind, std::string_view text = {}) {
     std::string bytes(1, static_cast<char>(kind));
@@ -92,7 +94,10 @@ struct Cached {
     for (PathStep& step : path->steps) step.is_plain = is_plain(step, path->steps);
     for (PathStep& step : path->steps) step.is_test = is_test(step, path->steps);
     cache.push_front({std::string(bytes), encoding, path});
-    if (cache.size() > kMaxCached) cache.pop_back();
+    std::size_t cached_bytes = 0;
+    for (const Cached& entry : cache) cached_bytes += entry.bytes.size();
+    for (; cache.size() > kMaxCached || cached_bytes > kMaxCachedPathBytes; cache.pop_back())
+        cached_bytes -= cache.back().bytes.size();
     return std::shared_ptr<const CompiledPath>(path);
 }
 
