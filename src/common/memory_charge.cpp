@@ -20,7 +20,6 @@ struct MemoryAccount {
 namespace {
 
 constinit std::atomic<std::int64_t> bytes_of_all_tenants{0};
-constinit std::atomic<std::uint32_t> tenant_generation{0};
 /// The head of a list through TenantMemory::next. Operator new adds to it, so it must not allocate or lock.
 constinit std::atomic<Tenant*> charged_tenants{nullptr};
 
@@ -67,7 +66,6 @@ MemoryCharge::MemoryCharge(const MemoryOwner* owner, Tenant* tenant, std::int64_
     account_ = owner ? open_account(owner->account_) : nullptr;
     tenant_ = tenant;
     bytes_ = bytes;
-    generation_ = tenant_generation.load(std::memory_order_relaxed);
     if (account_) account_->weight.fetch_add(bytes, std::memory_order_relaxed);
     if (!tenant) return;
     list_tenant(*tenant);
@@ -76,15 +74,13 @@ MemoryCharge::MemoryCharge(const MemoryOwner* owner, Tenant* tenant, std::int64_
 
 void MemoryCharge::release() noexcept {
     if (account_) account_->subtract(bytes_);
-    if (tenant_ && generation_ == tenant_generation.load(std::memory_order_relaxed))
-        add_to_tenant(*tenant_, -bytes_);
+    if (tenant_) add_to_tenant(*tenant_, -bytes_);
 }
 
 void MemoryCharge::swap(MemoryCharge& other) noexcept {
     std::swap(account_, other.account_);
     std::swap(tenant_, other.tenant_);
     std::swap(bytes_, other.bytes_);
-    std::swap(generation_, other.generation_);
 }
 
 std::int64_t MemoryCharge::total_bytes() {
@@ -103,12 +99,6 @@ std::int64_t MemoryCharge::largest_other(const ResourceShare& own) {
     for (const Tenant* tenant = charged_tenants.load(); tenant; tenant = tenant->memory.next)
         if (&tenant->share != &own) largest = std::max(largest, tenant->share.memory_bytes.load());
     return largest;
-}
-
-void MemoryCharge::detach_tenants() {
-    ++tenant_generation;
-    charged_tenants = nullptr;
-    bytes_of_all_tenants = 0;
 }
 
 }  // namespace aerolith

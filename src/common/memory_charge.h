@@ -37,8 +37,6 @@ class MemoryCharge {
     static std::vector<Tenant*> tenants();
     /// Returns the most memory that a share other than `own` holds.
     static std::int64_t largest_other(const ResourceShare& own);
-    /// Detaches all charges from their tenants. Must be called before the tenants are destroyed.
-    static void detach_tenants();
 
   private:
     void swap(MemoryCharge& other) noexcept;
@@ -47,7 +45,6 @@ class MemoryCharge {
     MemoryAccount* account_ = nullptr;
     Tenant* tenant_ = nullptr;
     std::int64_t bytes_ = 0;
-    std::uint32_t generation_ = 0;  // see detach_tenants()
 };
 
 /// Charges the calling thread's allocations to `use` for its lifetime, without aborting them. For work that is done

@@ -63,7 +63,7 @@ void update_memory_pressure() {
 }
 
 bool is_exhausted() {
-    return !has_room_for(limit_bytes() / 32);
+    return !has_room_for(share_budget::least_room());
 }
 
 }  // namespace aerolith::process_memory

@@ -22,6 +22,9 @@ constinit std::atomic<std::int64_t> unwritten_bytes{0};
 constinit std::atomic<std::int64_t> awaited_bytes{0}, claimed_bytes{0};
 constinit std::atomic<std::uint64_t> fruitless_rounds{0};
 
+constinit std::atomic<const ResourceShare*> heaviest_share{nullptr};
+constinit std::atomic<std::int64_t> heaviest_weight{0}, second_weight{0};
+
 /// Returns the memory for all shares together. The rest is for the program, memtables and what remains of the caches.
 std::int64_t capacity() {
     const std::int64_t limit = process_memory::limit_bytes();
@@ -49,7 +52,7 @@ std::int64_t small_growth() {
 
 /// Returns the free memory that a grant must leave, for allocations that cannot be refused.
 std::int64_t margin() {
-    return process_memory::limit_bytes() / 16 +
+    return process_memory::limit_bytes() / 12 +
            std::min(unwritten_bytes.load(std::memory_order_relaxed), MemoryCharge::total_bytes());
 }
 
@@ -74,7 +77,6 @@ bool await_room(const StatementUse& use, std::int64_t bytes, bool claims) {
     constexpr std::chrono::milliseconds kPause{4};
     constexpr int kMaxPauses = 1250;
     if (take_room(bytes)) return true;
-    if (bytes > process_memory::limit_bytes()) return false;
     const std::uint64_t last_round = fruitless_rounds.load() + kMaxFruitlessRounds;
     awaited_bytes += bytes + 1;
     if (claims) claimed_bytes += bytes + 1;
@@ -90,6 +92,12 @@ bool await_room(const StatementUse& use, std::int64_t bytes, bool claims) {
     return fits;
 }
 
+/// Returns whether another share would have to make room before `share` with `bytes`.
+bool is_outweighed(const ResourceShare& share, std::int64_t bytes) {
+    return MemoryCharge::largest_other(share) > bytes ||
+           (heaviest_share.load() == &share ? second_weight : heaviest_weight).load() > bytes;
+}
+
 Error over_budget(const ResourceShare& share, std::int64_t bytes, bool is_group_limit) {
     return Error(SqlState::kOutOfMemory, "out of memory")
         .detail(
@@ -103,12 +111,16 @@ Error over_budget(const ResourceShare& share, std::int64_t bytes, bool is_group_
 
 }  // namespace
 
+std::int64_t least_room() {
+    return process_memory::limit_bytes() / 16;
+}
+
 std::int64_t running_budget(const ResourceShare& share) {
     return std::min(group_limit(share), left_by_others(share) / 8 * 7);
 }
 
 std::int64_t retained_budget(const ResourceShare& share) {
-    return std::min(group_limit(share) / 4 * 3, left_by_others(share) / 2);
+    return std::min(group_limit(share) / 4 * 3, left_by_others(share) / 3);
 }
 
 bool is_half_used() {
@@ -124,13 +136,15 @@ bool is_granted(const StatementUse& use, std::int64_t bytes) {
 }
 
 Status request(const StatementUse& use, std::int64_t bytes) {
+    if (bytes / 2 > process_memory::limit_bytes())
+        return out_of_memory(static_cast<std::size_t>(bytes));
     const bool is_small = use.memory.growth() + bytes <= small_growth();
     bool claims = is_small;
     if (const Tenant* tenant = use.tenant.load(std::memory_order_acquire)) {
         const ResourceShare& share = tenant->share;
         const std::int64_t wanted = held_by(share) + bytes;
         if (wanted > group_limit(share)) return over_budget(share, bytes, true);
-        claims = is_small || MemoryCharge::largest_other(share) > wanted;
+        claims = is_small || is_outweighed(share, wanted + use.memory.retained());
         if (!claims && wanted > running_budget(share)) return over_budget(share, bytes, false);
     }
     if (await_room(use, bytes, claims)) return {};
@@ -157,8 +171,17 @@ Status check_retained(const ResourceShare& share, std::int64_t bytes) {
             "that aerolith.session_memory shows, or send smaller messages.");
 }
 
+void set_heaviest(const ResourceShare* share, std::int64_t weight, std::int64_t next_weight) {
+    heaviest_share = share;
+    heaviest_weight = weight;
+    second_weight = next_weight;
+}
+
 Demand demand() {
-    const auto with_margin = [](std::int64_t bytes) { return bytes > 0 ? bytes + margin() : 0; };
+    // The rest of margin() is gone after a few rounds, and no reason to release anything.
+    const auto with_margin = [](std::int64_t bytes) {
+        return bytes > 0 ? bytes + process_memory::limit_bytes() / 12 : 0;
+    };
     return {with_margin(awaited_bytes.load()), with_margin(claimed_bytes.load())};
 }
 

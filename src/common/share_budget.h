@@ -17,6 +17,8 @@ namespace aerolith::share_budget {
 /// A session that holds no more than this can always run a statement, and a message of this size is always received.
 inline constexpr std::int64_t kSessionAllowance = 512 * 1024;
 
+/// Returns the free memory below which the node takes memory from a share.
+std::int64_t least_room();
 /// Returns the bytes that `share` may hold while its statements run.
 std::int64_t running_budget(const ResourceShare& share);
 /// Returns the bytes that the sessions of `share` may keep between statements.
@@ -31,6 +33,9 @@ bool is_granted(const StatementUse& use, std::int64_t bytes);
 Status request(const StatementUse& use, std::int64_t bytes);
 /// Fails with 53200 if the sessions of `share` may not keep `bytes` in total between statements.
 Status check_retained(const ResourceShare& share, std::int64_t bytes);
+
+/// Reports the share that the node would take memory from first, with its weight, and the weight of the second.
+void set_heaviest(const ResourceShare* share, std::int64_t weight, std::int64_t next_weight);
 
 /// The memory for which statements wait in request().
 struct Demand {

@@ -1,6 +1,5 @@
 #include "common/tenant_registry.h"
 
-#include "common/memory_charge.h"
 #include "common/unmetered.h"
 
 namespace aerolith {
@@ -15,8 +14,7 @@ Oid TenantPolicy::group_of(TenantId tenant) const {
 }
 
 TenantRegistry::~TenantRegistry() {
-    MemoryCharge::detach_tenants();
-    // Threads charge CPU time to a tenant after its statement has ended, so the objects stay alive.
+    // CPU time and memory are charged to a tenant after its statement has ended, so the objects stay alive.
     struct Kept {
         decltype(shares_) shares;
         decltype(tenants_) tenants;

@@ -40,8 +40,15 @@ SCHEMA = """
 FILL = "SELECT length(set_config('my.a{}', repeat('x', {}), false))"
 
 
+class TrustingNode(GrpcNode):
+    def start(self, wait=True):
+        self.data.mkdir(exist_ok=True)
+        (self.data / "pg_hba.conf").write_text("local all all trust\nhost all app all trust\nhost all all all scram-sha-256\n")
+        super().start(wait)
+
+
 class MemoryCluster(Cluster):
-    node_class = GrpcNode
+    node_class = TrustingNode
 
 
 def peak_of(server):
@@ -163,15 +170,15 @@ def test_a_group_has_a_limit():
 
 def test_the_largest_share_makes_room():
     with session("app") as greedy, session("other") as other:
-        value(greedy, f"""DO $$BEGIN FOR i IN 1..{LIMIT * 9 // 20 // MB} LOOP
+        value(greedy, f"""DO $$BEGIN FOR i IN 1..{LIMIT // 2 // MB} LOOP
             PERFORM set_config('my.a' || i, repeat('x', {MB}), false); END LOOP; END$$""")
-        equal(value(other, f"SELECT length(repeat('x', {LIMIT * 2 // 5}))"), LIMIT * 2 // 5)
+        equal(value(other, f"SELECT length(repeat('x', {LIMIT // 5}))"), LIMIT // 5)
         await_end("app")
         assert "holds too much memory" in node.log.read_text()
 
 
 def test_connections_are_shared():
-    server = GrpcNode("--max-connections=20")
+    server = TrustingNode("--max-connections=20")
     server.sql("CREATE ROLE app LOGIN", "CREATE ROLE other LOGIN")
     with contextlib.closing(server.connect()) as admin, contextlib.ExitStack() as stack:
         while value(admin, "SELECT count(*) FROM aerolith.session_memory") > 1:
@@ -198,7 +205,7 @@ def test_attacks():
 
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 option = f"--memory-limit={LIMIT // MB}MB"
-nodes = MemoryCluster(NODES, option).nodes if NODES > 1 else [GrpcNode(option)]
+nodes = MemoryCluster(NODES, option).nodes if NODES > 1 else [TrustingNode(option)]
 node = nodes[0]
 node.sql("CREATE ROLE app LOGIN", "CREATE ROLE other LOGIN", "CREATE SCHEMA AUTHORIZATION app")
 node.database("postgres", "app").sql(

@@ -31,6 +31,12 @@ std::int64_t uncharged_statement_bytes(const StatementUse& use) {
                                                                                           : 0;
 }
 
+bool is_making_progress(const StatementUse& use) {
+    const WaitEvent event = use.wait_event.load();
+    return use.memory.is_in_message() && event != WaitEvent::kSleep &&
+           event != WaitEvent::kClientRead && event != WaitEvent::kClientWrite;
+}
+
 /// The memory of the node that sessions and shares keep from being freed. Each counts an object once.
 struct PinnedBytes {
     explicit PinnedBytes(const std::vector<MemoryPin::Record>& pins) {
@@ -50,13 +56,15 @@ void MemoryWatch::run_round() {
     const std::int64_t limit = process_memory::limit_bytes();
     const share_budget::Demand demand = share_budget::demand();
     process_memory::update_memory_pressure();
+    publish_heaviest();
     bool is_releasing = false;
     if (process_memory::is_short() || demand.bytes > 0) {
         is_releasing = evict_caches(demand.bytes);
-        const std::int64_t needed = std::max(demand.claimed_bytes, limit / 32);
+        const std::int64_t needed = std::max(demand.claimed_bytes, share_budget::least_room());
         if (!is_releasing && !process_memory::has_room_for(needed))
             is_releasing = relieve(needed - process_memory::room(), nullptr);
     } else {
+        ownerless_until_ = Deadline::never();
         regrow_block_caches(static_cast<std::size_t>(limit / 1024));
     }
     // The allowances of many sessions, and memory that cannot be refused, can take a group beyond its limit.
@@ -70,6 +78,21 @@ void MemoryWatch::run_round() {
         if (allowed > 0 && excess > 0) relieve(excess, group);
     }
     share_budget::end_round(is_releasing);
+}
+
+void MemoryWatch::publish_heaviest() {
+    // Below this, no share comes near its budget because of another.
+    if (MemoryCharge::total_bytes() < process_memory::limit_bytes() / 16 &&
+        !process_memory::is_short())
+        return share_budget::set_heaviest(nullptr, 0, 0);
+    const std::lock_guard lock(node_.sessions_mutex);
+    const std::vector<Consumer> consumers = list_consumers(nullptr);
+    if (consumers.empty()) return share_budget::set_heaviest(nullptr, 0, 0);
+    const Consumer& first = consumers.front();
+    const auto next = std::ranges::find_if(
+        consumers, [&](const Consumer& each) { return each.share != first.share; });
+    share_budget::set_heaviest(first.share, first.share_weight,
+                               next == consumers.end() ? 0 : next->share_weight);
 }
 
 /// Returns whether it has evicted enough to be worth measuring again.
@@ -88,9 +111,9 @@ bool MemoryWatch::evict_caches(std::int64_t wanted_room) {
     };
     const std::int64_t before = cached();
     bool has_shrunk = false;
-    if (const std::size_t bytes = lack(limit / 10)) segments.evict_lru(bytes);
-    if (const std::size_t bytes = lack(limit / 11)) has_shrunk = shrink_block_caches(bytes);
-    if (lack(limit / 16) > 0) node_.vectors->evict_one();
+    if (const std::size_t bytes = lack(limit / 8)) segments.evict_lru(bytes);
+    if (const std::size_t bytes = lack(limit / 9)) has_shrunk = shrink_block_caches(bytes);
+    if (lack(limit / 14) > 0) node_.vectors->evict_one();
     return has_shrunk || before - cached() > limit / 128;
 }
 
@@ -101,7 +124,7 @@ std::vector<MemoryWatch::Consumer> MemoryWatch::list_consumers(const ResourceSha
     auto pinned =
         PinnedBytes(only ? std::vector<MemoryPin::Record>() : MemoryPin::list()).by_holder;
     std::vector<Consumer> consumers;
-    std::map<const ResourceShare*, std::int64_t> in_sessions, uncharged;
+    std::map<const ResourceShare*, std::int64_t> in_sessions, uncharged, resting;
     for (const auto& [id, session] : node_.sessions) {
         const ResourceShare* share = memory_share_of(*session.use);
         if (only && share != only) continue;
@@ -111,6 +134,8 @@ std::vector<MemoryWatch::Consumer> MemoryWatch::list_consumers(const ResourceSha
             {share, &session, charged + others + pinned[session.use], pinned[session.use]});
         in_sessions[share] += charged + pinned[session.use];
         uncharged[share] += others;
+        resting[share] += is_making_progress(*session.use) ? session.use->memory.retained()
+                                                           : charged + pinned[session.use];
     }
     // Sessions can be charged for the same notifications, so their sum may exceed what the share holds.
     const auto held_by = [&](const ResourceShare* share) {
@@ -119,13 +144,14 @@ std::vector<MemoryWatch::Consumer> MemoryWatch::list_consumers(const ResourceSha
     for (const ResourceShare* share : node_.fragments.shares())
         if (!only || share == only)
             consumers.push_back({share, nullptr, held_by(share) - in_sessions[share]});
-    std::map<const ResourceShare*, std::int64_t> totals;
+    std::map<const ResourceShare*, std::int64_t> weights;
+    for (const auto& [share, bytes] : resting)
+        weights[share] = held_by(share) + uncharged[share] + std::min(bytes, held_by(share));
     for (Consumer& consumer : consumers)
-        consumer.share_bytes =
-            totals.try_emplace(consumer.share, held_by(consumer.share) + uncharged[consumer.share])
-                .first->second;
+        consumer.share_weight =
+            weights.try_emplace(consumer.share, held_by(consumer.share)).first->second;
     std::ranges::sort(consumers, std::greater(), [](const Consumer& consumer) {
-        return std::pair(consumer.share_bytes, consumer.bytes);
+        return std::pair(consumer.share_weight, consumer.bytes);
     });
     return consumers;
 }
@@ -139,15 +165,20 @@ bool MemoryWatch::relieve(std::int64_t lack, const ResourceShare* only) {
     });
     const std::vector<Consumer> consumers = list_consumers(only);
     // Otherwise the node itself has the memory, and ending sessions would harm them for nothing.
-    const std::int64_t least = only ? 0 : process_memory::limit_bytes() / 32;
-    if (consumers.empty() || consumers.front().share_bytes < least) return false;
+    const std::int64_t least = only ? 0 : process_memory::limit_bytes() / 16;
+    if (consumers.empty() || consumers.front().share_weight < least) return false;
     const ResourceShare* const share = consumers.front().share;
+    // A heavier share without consumers is probably freeing the memory of sessions that have just ended.
+    if (!only && share && MemoryCharge::largest_other(*share) > consumers.front().share_weight) {
+        if (ownerless_until_.is_never()) ownerless_until_ = Deadline::after(kReleaseTime);
+        if (!ownerless_until_.passed()) return true;
+    }
     // A share is relieved only until it is no longer the largest, but by one consumer at least.
     if (const auto next = std::ranges::find_if(
             consumers, [&](const Consumer& each) { return each.share != share; });
         next != consumers.end())
-        lack = std::clamp<std::int64_t>(consumers.front().share_bytes - next->share_bytes, 1,
-                                        std::max<std::int64_t>(lack, 1));
+        lack = std::clamp<std::int64_t>((consumers.front().share_weight - next->share_weight) / 2,
+                                        1, std::max<std::int64_t>(lack, 1));
     // Memory that is on its way back counts, whichever share releases it.
     bool is_releasing = !fragments_closed_until_.passed();
     if (is_releasing && !only) return true;
@@ -193,10 +224,13 @@ void MemoryWatch::end_session(const SessionEntry& session, std::int64_t bytes) {
 }
 
 Status check_retained_memory(Instance::Parts& node, const StatementUse& use) {
+    if (use.memory.retained() <= share_budget::kSessionAllowance) return {};
+    return check_retained_by_share(node, use);
+}
+
+Status check_retained_by_share(Instance::Parts& node, const StatementUse& use) {
     const ResourceShare* share = memory_share_of(use);
-    if (!share || use.memory.retained() <= share_budget::kSessionAllowance ||
-        share->memory_bytes.load() <= share_budget::retained_budget(*share))
-        return {};
+    if (!share || share->memory_bytes.load() <= share_budget::retained_budget(*share)) return {};
     std::int64_t retained = 0;
     {
         const std::lock_guard lock(node.sessions_mutex);

@@ -24,9 +24,12 @@ class MemoryWatch {
         const SessionEntry* session = nullptr;
         std::int64_t bytes = 0;
         std::int64_t pinned_bytes = 0;  ///< the part of `bytes` that belongs to the node
-        std::int64_t share_bytes = 0;
+        /// The bytes of the whole share. Those of sessions that are idle or wait for their clients count twice, so that
+        /// work in progress comes first.
+        std::int64_t share_weight = 0;
     };
 
+    void publish_heaviest();
     bool evict_caches(std::int64_t wanted_room);
     bool relieve(std::int64_t lack, const ResourceShare* only);
     std::vector<Consumer> list_consumers(const ResourceShare* only) const;
@@ -36,10 +39,13 @@ class MemoryWatch {
     /// The sessions that have been told to release memory, by process id, and until when they are waited for.
     std::map<std::int32_t, Deadline> releasing_;
     Deadline fragments_closed_until_{0};
+    Deadline ownerless_until_ = Deadline::never();
 };
 
 /// Fails with 53200 if the session of `use` holds more than its allowance, and the sessions of its share together keep
 /// more between statements than they may.
 Status check_retained_memory(Instance::Parts& node, const StatementUse& use);
+/// Like check_retained_memory(), but without an allowance. For requests that other sessions are charged for.
+Status check_retained_by_share(Instance::Parts& node, const StatementUse& use);
 
 }  // namespace aerolith
