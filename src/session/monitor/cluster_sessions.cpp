@@ -125,7 +125,7 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
     if (const auto sign = find_feature_part(&Feature::sign); sign && kind == SessionRequest::kSign)
         return sign(reader.rest(), parts_);
     if (const auto claims = find_feature_part(&Feature::quota_claims);
-        claims && kind == SessionRequest::kQuotaClaims && !reader.rest().empty())
+        claims && kind == SessionRequest::kQuotaClaims)
         return claims(reader.rest(), parts_);
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
         return serve_report_request(kind, reader.rest());

@@ -49,7 +49,7 @@ enum class SessionRequest : std::uint8_t {
     kSenders = 19,
     kSign = 24,
     kQuotaClaims = 30,
-    kTenants = 30
+    kTenants = 31
 };
 
 struct TenantRecord;
