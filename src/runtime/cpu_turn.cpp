@@ -28,7 +28,7 @@ struct ThreadTurn {
     /// Brief turns that have not been charged yet.
     struct Batch {
         Tenant* tenant = nullptr;
-        std::int64_t began_at = 0, nanos = 0, turns = 0;
+        std::int64_t began_at = 0, nanos = 0, elapsed_nanos = 0, turns = 0;
         const void* session = nullptr;
         bool has_several_sessions = false;
     } batch;
@@ -57,6 +57,7 @@ void charge_batch(ThreadTurn::Batch& batch, bool is_short, std::int64_t now) {
         schedule.cpu.take(static_cast<double>(batch.nanos), rate, now);
     if (is_short) {
         schedule.short_nanos.fetch_add(batch.nanos, std::memory_order_relaxed);
+        schedule.short_elapsed_nanos.fetch_add(batch.elapsed_nanos, std::memory_order_relaxed);
         schedule.short_turns.fetch_add(batch.turns, std::memory_order_relaxed);
         const void* before =
             batch.session ? schedule.last_session.exchange(batch.session) : nullptr;
@@ -76,7 +77,8 @@ void find_tenant(ThreadTurn& turn) {
 /// Returns the CPU time that it charges. REQUIRES: the turn has a tenant.
 std::int64_t charge_until_now(ThreadTurn& turn) {
     const std::int64_t now = system_clock().monotonic_nanos();
-    std::int64_t used = now - std::exchange(turn.since, now);
+    const std::int64_t elapsed = now - std::exchange(turn.since, now);
+    std::int64_t used = elapsed;
     const bool is_brief = used < kBriefNanos && turn.cpu_read_at != 0;
     if (is_brief)
         turn.cpu_nanos += used;
@@ -88,6 +90,7 @@ std::int64_t charge_until_now(ThreadTurn& turn) {
         charge_batch(batch, true, now);
     const bool is_new = std::exchange(batch.tenant, turn.tenant) != turn.tenant;
     batch.nanos += used;
+    batch.elapsed_nanos += elapsed;
     ++batch.turns;
     if (turn.session) {
         batch.has_several_sessions |= batch.session && batch.session != turn.session;

@@ -16,7 +16,7 @@ struct BalancedPair {
     /// Returns the sample of a share that uses `cores` in turns of `turn_micros`.
     static ShareBalance::Sample short_work(double cores, double turn_micros, bool is_several) {
         const double nanos = cores * kInterval;
-        return {100, nanos, nanos, nanos / (1000 * turn_micros), is_several};
+        return {100, nanos, nanos, nanos / (1000 * turn_micros), is_several, false, nanos};
     }
     void tick(const ShareBalance::Sample& of_first, const ShareBalance::Sample& of_second,
               int times = 1) {
@@ -71,6 +71,16 @@ TEST_CASE_FIXTURE(BalancedPair, "displacement divides the I/O threads by weight"
         of_first += part, of_second += 1 - part;
     }
     CHECK(of_first / of_second == doctest::Approx(3).epsilon(0.03));
+}
+
+TEST_CASE_FIXTURE(BalancedPair, "many sessions also give way to one session on another node") {
+    for (const bool is_several : {false, true}) {
+        auto work = short_work(0.4, 15, is_several);
+        work.has_remote_neighbor = true;
+        tick(work, {}, 16);
+        CHECK(first.is_displaced == is_several);
+        CHECK(first.is_sparse() == !is_several);
+    }
 }
 
 TEST_CASE("the loads of nodes add up to several shares only if the shares differ") {

@@ -82,7 +82,10 @@ void ShareScheduler::balance(double interval_nanos) {
             static_cast<double>(schedule->short_nanos.exchange(0)),
             static_cast<double>(schedule->short_turns.exchange(0)),
             schedule->has_several_sessions.exchange(false),
-            schedule->flow.queued > 0};
+            schedule->flow.queued > 0,
+            static_cast<double>(schedule->short_elapsed_nanos.exchange(0)),
+            peer_load_.sparse_share != kInvalidOid &&
+                peer_load_.sparse_share != schedule->share.id};
         balances.push_back(&schedule->balance);
     }
     balance_shares(balances, interval_nanos, static_cast<double>(cores()));
@@ -98,7 +101,8 @@ void ShareScheduler::update_load(double write_pressure, double interval_nanos, s
     std::int64_t weights = 0;
     for (const ShareSchedule* schedule : listed_) {
         if (!schedule->balance.is_active()) continue;
-        own_load_.add({schedule->share.id});
+        const Oid id = schedule->share.id;
+        own_load_.add({id, 0, schedule->balance.is_sparse() ? id : kInvalidOid});
         weights += schedule->flow.weight;
     }
     active_weights_ = weights;

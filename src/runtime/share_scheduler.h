@@ -28,7 +28,7 @@ struct ShareSchedule {
     ResourceShare& share;
     FairFlow flow;
     /// The short turns since the last tick; see ShareBalance.
-    std::atomic<std::int64_t> short_nanos{0}, short_turns{0};
+    std::atomic<std::int64_t> short_nanos{0}, short_elapsed_nanos{0}, short_turns{0};
     std::atomic<bool> has_several_sessions{false};
     std::atomic<const void*> last_session{nullptr};
     std::atomic<bool> is_displaced{false};
