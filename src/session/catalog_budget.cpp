@@ -6,6 +6,7 @@
 #include "ddl/catalog/statistics_cache.h"
 #include "executor/rows/table_format.h"
 #include "session/instance_parts.h"
+#include "session/uncommitted_definitions.h"
 
 namespace aerolith {
 namespace {
@@ -110,44 +111,50 @@ struct CatalogBudget::State {
         unpublish_unused_types();
     }
 
-    /// Ends a session of the role with the most outdated definitions. Its DDL on other nodes does not see that running
+    /// Ends sessions of the role with the most outdated definitions. Its DDL on other nodes does not see that running
     /// statements and prepared plans hold them on this one.
-    Status end_holding_session() {
+    Status end_holding_sessions() {
         const std::int64_t budget = catalog_memory::budget();
         const std::shared_ptr<const CatalogUsage> stored = TRY(usage());
         const CatalogPtr shared = TRY(node.catalog(kInvalidOid));
         Oid owner = kInvalidOid;
-        std::int64_t most = budget / 8, resident = 0;
-        for (const auto& [role, bytes] : catalog_memory::resident_by_owner()) {
+        std::int64_t most = budget / 8, excess = -budget;
+        for (const auto& [role, all] : catalog_memory::resident_by_owner()) {
             if (!is_ordinary_owner(role, *shared)) continue;
-            resident += bytes;
-            const std::int64_t excess = bytes - bytes_of_role(stored->by_owner, role);
-            if (excess > most) std::tie(owner, most) = std::pair(role, excess);
+            const std::int64_t bytes = all - UncommittedDefinitions::bytes_of(role),
+                               outdated = bytes - bytes_of_role(stored->by_owner, role);
+            excess += bytes;
+            if (outdated > most) std::tie(owner, most) = std::pair(role, outdated);
         }
-        if (owner == kInvalidOid || resident <= budget + budget / 4) {
+        if (owner == kInvalidOid || excess <= 0) {
             excess_since = 0;
             return {};
         }
-        // A session that has connected since then cannot be the cause.
-        if (excess_since == 0) excess_since = system_clock().wall_micros();
+        // After a large change, the statements that are running still have all earlier versions.
+        constexpr std::int64_t kGraceMicros = 2'000'000;
+        const std::int64_t now = system_clock().wall_micros();
+        if (excess_since == 0) excess_since = now, last_excess = 0;
+        if (excess > std::exchange(last_excess, excess)) grown_at = now;
+        if (now - excess_since < kGraceMicros && most <= budget && !process_memory::is_short())
+            return {};
         const AccessChecker authority(*shared, kInvalidOid);
         const std::lock_guard lock(node.sessions_mutex);
-        const SessionEntry* chosen = nullptr;
-        std::int64_t oldest = INT64_MAX;
+        std::multimap<std::int64_t, const SessionEntry*> by_age;
         for (const auto& [id, entry] : node.sessions) {
             Activity& activity = *entry.activity;
             const std::lock_guard inner(activity.mutex);
-            if (activity.backend_start > excess_since || activity.state_change >= oldest ||
-                entry.cancel->is_cancelled() || !authority.belongs_to(activity.role, owner))
-                continue;
-            oldest = activity.state_change;
-            chosen = &entry;
+            // A session that has connected since the excess last grew cannot be its cause.
+            if (activity.backend_start <= grown_at && !entry.cancel->is_cancelled() &&
+                authority.belongs_to(activity.role, owner))
+                by_age.emplace(activity.state_change, &entry);
         }
-        if (!chosen) return {};
-        chosen->cancel->cancel(CancelReason::kAdministrator);
-        node.report(Severity::kWarning,
-                    fmt::format("terminating process {}: outdated definitions of {} take {} kB",
-                                chosen->process_id, payer_name(owner, *shared), most >> 10));
+        for (const auto& [since, entry] : by_age) {
+            entry->cancel->cancel(CancelReason::kRetainsMemory);
+            node.report(Severity::kWarning,
+                        fmt::format("terminating process {}: outdated definitions of {} take {} kB",
+                                    entry->process_id, payer_name(owner, *shared), most >> 10));
+            if ((excess -= budget / 16) <= 0) break;
+        }
         return {};
     }
 
@@ -167,7 +174,7 @@ struct CatalogBudget::State {
         }
         after_release = std::min(after_release, resident);
         if (catalog_memory::resident_bytes() > budget)
-            (void)end_holding_session();
+            (void)end_holding_sessions();
         else
             excess_since = 0;
         if (!is_due) return;
@@ -187,6 +194,8 @@ struct CatalogBudget::State {
     std::int64_t after_release = 0;  // resident bytes
     std::uint64_t released_at = 0;   // a generation of the cache
     std::int64_t excess_since = 0;   // microseconds since 1970
+    std::int64_t grown_at = 0;       // microseconds since 1970
+    std::int64_t last_excess = 0;    // bytes
     Deadline next_round = Deadline::after(std::chrono::seconds(5));
     std::unique_ptr<Service> service;
 };
@@ -215,23 +224,26 @@ Status CatalogBudget::check_growth(Oid payer, std::int64_t growth, const Catalog
         return error(SqlState::kOutOfMemory, "out of catalog memory for the objects of {}",
                      payer_name(payer, catalog));
     };
-    if (needed > limit)
+    if (growth > 0 && needed > limit)
         return refuse()
             .detail(fmt::format("Their definitions would take {} kB, and the limit is {} kB.",
                                 needed >> 10, limit >> 10))
             .hint(
                 "Drop objects or shorten their definitions and comments, or have a superuser raise "
                 "aerolith.max_catalog_size. The view aerolith.catalog_memory shows the usage.");
+    const auto committed = [&] {
+        return catalog_memory::resident_bytes(payer) - UncommittedDefinitions::bytes_of(payer);
+    };
     const auto has_room = [&] {
-        return catalog_memory::resident_bytes(payer) <= limit + catalog_memory::budget() / 4;
+        return committed() <= std::max(limit, needed - growth) + catalog_memory::budget() / 8;
     };
     if (payer == kBootstrapRole || has_room()) return {};
     state_->release_outdated();
     if (has_room()) return {};
     return refuse()
-        .detail(fmt::format("With uncommitted and outdated versions, their definitions take {} kB.",
-                            catalog_memory::resident_bytes(payer) >> 10))
-        .hint("End the transactions and sessions that have changed or used the earlier versions.");
+        .detail(
+            fmt::format("With outdated versions, their definitions take {} kB.", committed() >> 10))
+        .hint("End the transactions and sessions that have used the earlier versions.");
 }
 
 std::shared_ptr<IdleCatalog> CatalogBudget::new_idle_catalog(Oid database) {

@@ -7,6 +7,7 @@
 #include "catalog/column_masks.h"
 #include "catalog/published_types.h"
 #include "ddl/catalog/past_catalog.h"
+#include "session/uncommitted_definitions.h"
 #include "types/user_defined/type_registry.h"
 
 namespace aerolith {
@@ -57,9 +58,14 @@ Status SessionCatalog::admit(Oid scope, DescriptorKey key, DefinitionCost cost) 
     if (payer == kBootstrapRole && asker != process_.role) return {};
     const std::int64_t growth = cost.bytes - (old.owner == cost.owner ? old.bytes : 0);
     // The temporary schemas belong to a superuser, and each session has only one.
-    if (growth <= 0 || (key.object_class == ObjectClass::kSchema && old.bytes == 0 && !is_copy &&
-                        cost.owner == kBootstrapRole))
+    if (key.object_class == ObjectClass::kSchema && old.bytes == 0 && !is_copy &&
+        cost.owner == kBootstrapRole)
         return {};
+    // Replacing a large definition leaves an outdated version.
+    if (growth <= 0)
+        return cost.bytes > catalog_memory::budget() / 1024
+                   ? process_.node.catalog_budget->check_growth(payer, 0, catalog)
+                   : Status();
     if (cost.bytes > std::max(old.bytes, catalog_memory::object_limit()))
         return error(SqlState::kProgramLimitExceeded, "definition of object is too large")
             .detail(fmt::format("It would take {} kB of memory, and the limit is {} kB.",
@@ -142,6 +148,7 @@ Status SessionCatalog::read_own_changes(bool only_new) {
     if (!only_new) {
         set_drafts(nullptr);
         own.catalog = TRY(committed(own.generation));
+        own.charge = std::make_shared<UncommittedDefinitions>(process_.use);
         all = transaction_->catalog_keys();
     }
     const std::span<const std::string> keys =
@@ -156,6 +163,7 @@ Status SessionCatalog::read_own_changes(bool only_new) {
                                                     object.oid),
                              now = own.catalog->costs.of(static_cast<char>(object.object_class),
                                                          object.oid);
+        own.charge->set(key, now);
         own.growth[catalog_payer(old.owner, scope, *before)] -= old.bytes;
         own.growth[catalog_payer(now.owner, scope, *before)] += now.bytes;
     }

@@ -13,6 +13,8 @@
 
 namespace aerolith {
 
+class UncommittedDefinitions;
+
 /// A session's view of the catalog, and its resolved search path. The view is the node's shared catalog, unless the
 /// transaction has changed the catalog or has an older snapshot.
 class SessionCatalog {
@@ -120,6 +122,7 @@ class SessionCatalog {
         std::uint64_t generation = 0;
         std::size_t changes = 0;  // number of store_->changes() included
         CatalogPtr catalog;
+        std::shared_ptr<UncommittedDefinitions> charge;
         BytesByRole growth;  // by payer, compared with the committed catalog
     };
     std::optional<OwnCatalog> own_catalog_;
