@@ -128,7 +128,8 @@ PROBES = [
     Probe("Error", "DELETE FROM decoy" + KEPT, """CREATE EXTENSION IF NOT EXISTS btree_gist SCHEMA public;
           ALTER TABLE t ADD EXCLUDE USING gist (n WITH =, v WITH <>);
           CREATE TABLE decoy AS SELECT 1 a; CREATE POLICY m ON decoy USING (aerolith.mask(a, NULL));
-          CREATE FUNCTION catch() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE d text; BEGIN INSERT INTO t VALUES (2, 0, '');
+          CREATE FUNCTION catch() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE d text; BEGIN
+              EXECUTE format('INSERT INTO %I.t VALUES (2, 0, 0)', TG_TABLE_SCHEMA);
               EXCEPTION WHEN OTHERS THEN GET STACKED DIAGNOSTICS d = PG_EXCEPTION_DETAIL; PERFORM public.put(d); RETURN NULL; END$$;
           ALTER FUNCTION catch OWNER TO app; CREATE TRIGGER k AFTER DELETE ON decoy EXECUTE FUNCTION catch()"""),
     Probe("Error", "ALTER TABLE t ALTER v TYPE int USING v::int"),
