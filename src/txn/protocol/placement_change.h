@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "cluster/shards/group_directory.h"
+#include "cluster/shards/shard_layout.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -17,11 +18,18 @@ struct PlacementChange {
         /// Sets the IndexRules of a table. Each span is an index, and the first is the table.
         kAssign = 7,
         /// Removes the nodes `lost`, and rebuilds their groups from surviving replicas; see plan_group_repairs().
-        kRepair = 8
+        kRepair = 8,
+        /// Sets `rules`, which have the default policy, and creates the shards `starts`, in one log entry.
+        kAssignMany = 9
     };
     struct Span {
         std::string_view start, end;
         void fields(auto& archive) { archive(start, end); }
+    };
+    struct Rule {
+        std::uint32_t index = 0;
+        IndexRule rule;
+        void fields(auto& archive) { archive(index, rule); }
     };
 
     Kind kind = Kind::kAssign;
@@ -38,6 +46,8 @@ struct PlacementChange {
     std::set<RaftNode> lost{};
     std::set<std::uint32_t>
         colocated{};  ///< for kAssign: the indexes that are divided like the table
+    std::vector<Rule> rules{};
+    std::vector<ShardStart> starts{};
 
     /// Returns the rule of an element of `spans`, which is not tentative. REQUIRES: each span begins with an index id.
     IndexRule rule_of(const Span& span) const {
@@ -50,7 +60,8 @@ struct PlacementChange {
     }
 
     void fields(auto& archive) {
-        archive(kind, is_transactional, spans, replicas, labels, node, to, index, lost, colocated);
+        archive(kind, is_transactional, spans, replicas, labels, node, to, index, lost, colocated,
+                rules, starts);
     }
 };
 

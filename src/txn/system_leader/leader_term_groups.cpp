@@ -90,11 +90,28 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
     return propose_change(encode_entry(entry));
 }
 
+static Status assign_many_indexes(const PlacementChange& order, GroupPlacement& placement,
+                                  const CommitGroupsHost& host) {
+    for (const PlacementChange::Rule& each : order.rules) {
+        if (!GroupLayout::is_data(keys_of_index(each.index).start) ||
+            each.rule.policy != ReplicaPolicy())
+            return FieldReader::corrupt();
+        placement.rules[each.index] = each.rule;
+    }
+    const std::set<std::uint64_t> down = TRY(find_down_groups(host));
+    placement.shards = TRY(place_shards(std::move(placement.shards), order.starts, false, down));
+    return {};
+}
+
 std::string LeaderTerm::take(RaftNode, const ChangePlacementRequest& request, CancelToken& cancel) {
     const PlacementChange& order = request.order;
     Status changed = FieldReader::corrupt();
     if (order.kind == PlacementChange::Kind::kAssign) changed = assign_indexes(order);
     if (order.kind == PlacementChange::Kind::kAssignHistory) changed = assign_history(order);
+    if (order.kind == PlacementChange::Kind::kAssignMany && uses_commit_groups())
+        changed = change_groups([&](GroupPlacement& placement) {
+            return assign_many_indexes(order, placement, parts_.rows->groups->host());
+        });
     if (order.kind == PlacementChange::Kind::kMove && uses_commit_groups())
         changed = move_group_replica(order);
     if (order.kind == PlacementChange::Kind::kRepair && uses_commit_groups())

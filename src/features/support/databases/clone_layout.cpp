@@ -2,10 +2,13 @@
 
 #include <deque>
 
+#include "ddl/sharding/replica_placement.h"
+#include "ddl/sharding/sharding.h"
 #include "ddl/statement_context.h"
 #include "storage/mvcc/share_map.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
+#include "txn/protocol/placement_change.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -39,9 +42,31 @@ Status await_clone_moves(const std::map<IndexId, IndexId>& sources, CommitGroups
     return cancel.check();
 }
 
+/// Adds the rules of a table with the default policy.
+void add_default_rules(const RelationDescriptor& table, const Catalog& catalog,
+                       PlacementChange& order) {
+    const Oid family = colocation_root(table, catalog);
+    for (const IndexId storage : table.storages()) {
+        IndexRule rule{{}, family, storage == table.storage};
+        for (const IndexDescriptor& index : table.indexes)
+            if (index.storage == storage && table.is_colocated(index))
+                rule.colocated_with = table.storage;
+        order.rules.push_back({storage, std::move(rule)});
+    }
+}
+
 }  // namespace
 
-Status place_like_sources(const std::map<IndexId, IndexId>& sources, StatementContext& context) {
+Status place_like_sources(std::span<const RelationDescriptor* const> tables,
+                          const std::map<IndexId, IndexId>& sources, StatementContext& context) {
+    PlacementChange order;
+    order.kind = PlacementChange::Kind::kAssignMany;
+    for (const RelationDescriptor* table : tables) {
+        if (table->replicas == 0 && table->placement.empty())
+            add_default_rules(*table, context.catalog(), order);
+        else
+            TRY(place_copied_table(*table, context));
+    }
     CommitGroups& groups = *context.storage().transactions().rows().groups();
     const auto shards = groups.host().map.shards();
     const auto needs_shards = [&](const auto& each) {
@@ -70,9 +95,10 @@ Status place_like_sources(const std::map<IndexId, IndexId>& sources, StatementCo
                 {ShardStart::Group::kSame, keys.emplace_back(whole_index(clone + 1).start), {}});
     }
     starts.insert(starts.begin(), fences.begin(), fences.end());
-    if (!starts.empty())
-        TRY(context.storage().cluster()->transactions().place_shards(starts,
+    order.starts = starts;
+    TRY(context.storage().cluster()->transactions().change_placement(order,
                                                                      context.cancel_token()));
+    if (!starts.empty()) TRY(groups.await_moves(starts, context.cancel_token()));
     if (!groups.routes().matches(*groups.host().map.shards()))
         (void)groups.routes().refresh(context.cancel_token());
     return await_clone_moves(sources, groups, context.cancel_token());

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <span>
 
 #include "catalog/descriptors.h"
 #include "storage/mvcc/shared_span.h"
@@ -9,10 +10,11 @@ namespace aerolith {
 
 class StatementContext;
 
-/// Gives each index the shard boundaries and commit groups of its source, and waits a limited time until the groups own
-/// the keys. `sources` has the ids of the sources by those of the new indexes. Takes effect immediately, and is not
-/// undone by a rollback. REQUIRES: the node is in a cluster.
-Status place_like_sources(const std::map<IndexId, IndexId>& sources, StatementContext& context);
+/// Places the new `tables` and their indexes with the shard boundaries and commit groups of their sources, and waits a
+/// limited time until the groups own the keys. `sources` has the ids of the sources by those of the new indexes. Takes
+/// effect immediately, and is not undone by a rollback. REQUIRES: the node is in a cluster.
+Status place_like_sources(std::span<const RelationDescriptor* const> tables,
+                          const std::map<IndexId, IndexId>& sources, StatementContext& context);
 
 /// The keys of a source index, divided by how a new index can get their rows.
 struct ClonePlan {

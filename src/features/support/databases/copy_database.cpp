@@ -197,6 +197,7 @@ class DatabaseCopier {
         const bool mirrors = source_.shareable_at() && session_.storage().cluster();
         // The shards of a dropped table have been merged.
         const auto dropped = TRY(read_dropped_indexes(session_.storage().store()));
+        std::vector<const RelationDescriptor*> mirrored;
         std::map<IndexId, IndexId> sources;
         for (std::size_t i = 0; i < old_relations_.size(); ++i) {
             const RelationDescriptor &old = old_relations_[i], &table = image_.relations[i];
@@ -205,11 +206,11 @@ class DatabaseCopier {
                 TRY(create_copied_table_shards(table, session_.catalog(), session_));
                 continue;
             }
-            TRY(place_copied_table(table, session_));
+            mirrored.push_back(&table);
             for (const IndexId storage : old.storages())
                 sources[numbers_.object(storage)] = storage;
         }
-        return sources.empty() ? Status() : place_like_sources(sources, session_);
+        return sources.empty() ? Status() : place_like_sources(mirrored, sources, session_);
     }
 
     /// The owner of a database can replace the objects in its public schema. No job may therefore start to run
