@@ -121,7 +121,7 @@ def metric(node, name):
 
 
 def terms(node):
-    return node.value("SELECT sum(term) FROM (SELECT max(term) AS term FROM aerolith.replicas GROUP BY consensus_group) x") or 0
+    return node.value("SELECT sum(term) FROM (SELECT max(term) AS term FROM aerolith.raft_groups GROUP BY consensus_group) x") or 0
 
 
 def overload(nodes):

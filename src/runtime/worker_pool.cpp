@@ -1,7 +1,6 @@
 #include "runtime/worker_pool.h"
 
 #include <pthread.h>
-#include <time.h>
 
 #include <list>
 
@@ -31,7 +30,6 @@ class WorkerPool::Threads {
         WorkerPool* pool = nullptr;  ///< null for a thread from outside
         Threads* seat_of = nullptr;
         std::uint64_t epoch = 0;  ///< in which the seat was taken
-        bool is_lowered = false;
     };
     [[gnu::noinline]] static Membership& membership() {
         asm volatile("");
@@ -65,13 +63,11 @@ class WorkerPool::Threads {
     /// `sleep` may be empty.
     void block(const StatementUse& use, const std::function<void()>& sleep) {
         constexpr std::chrono::milliseconds kCancelCheck{20};
-        constexpr std::int64_t kGuestSliceNanos = 2'000'000;
         const Unmetered unmetered;
         Tenant* tenant = use.tenant;
         FairFlow& flow = flow_of(tenant);
         Membership& own = membership();
         std::unique_lock lock(mutex_);
-        if (!own.pool) guest_nanos_ += kGuestSliceNanos;
         const bool is_seated = own.seat_of == this && own.epoch == epoch_;
         if (blocked_ < kMaxBlocked && !is_stopping_ && (sleep || !is_seated || !queue_.empty())) {
             release_seat();
@@ -94,7 +90,7 @@ class WorkerPool::Threads {
         }
         const bool lowers = lowers_priority;
         lock.unlock();
-        if (lowers) lower_priority();
+        if (lowers) lower_thread_priority();
     }
 
     void supervise(bool shared) {
@@ -102,12 +98,7 @@ class WorkerPool::Threads {
         constexpr int kCallsUntilStalled = 1, kLoweredCallsUntilStalled = 5;
         std::unique_lock lock(mutex_);
         is_shared = shared;
-        const std::int64_t now = system_clock().monotonic_nanos();
-        if (lowers_priority && is_starved(now)) {
-            normal_until_ = now + backoff_nanos_;
-            backoff_nanos_ = std::min(2 * backoff_nanos_, kMaxBackoffNanos);
-        }
-        set_lowered(shared && now >= normal_until_, now);
+        set_lowered(shared && may_lower_priority());
         stalled_calls_ = !queue_.empty() && begun_ == begun_before_ ? stalled_calls_ + 1 : 0;
         begun_before_ = begun_;
         if (stalled_calls_ >= (lowers_priority ? kLoweredCallsUntilStalled : kCallsUntilStalled) &&
@@ -132,8 +123,6 @@ class WorkerPool::Threads {
 
   private:
     static constexpr std::size_t kMaxBlocked = 256, kMaxUnseated = 64;
-    static constexpr std::int64_t kMinBackoffNanos = 2'000'000'000,
-                                  kMaxBackoffNanos = 32'000'000'000;
 
     struct BlockedThread {
         std::condition_variable signal;
@@ -157,10 +146,6 @@ class WorkerPool::Threads {
         // ShareScheduler::tick() wakes fibers while it holds the mutex that of() may need.
         ShareSchedule* known = tenant->share.schedule.load(std::memory_order_acquire);
         return (known ? *known : ShareScheduler::of(tenant->share)).flow;
-    }
-    static void lower_priority() {
-        membership().is_lowered = true;
-        lower_thread_priority();
     }
 
     void work(Worker& worker, std::uint64_t generation) {
@@ -195,9 +180,9 @@ class WorkerPool::Threads {
             }
             own.seat_of = this, own.epoch = epoch_;
             wake_worker();
-            const bool lowers = lowers_priority && !own.is_lowered;
+            const bool lowers = lowers_priority;
             lock.unlock();
-            if (lowers) lower_priority();
+            if (lowers) lower_thread_priority();
             begin_turn(entry.tenant, false);
             entry.task();
             entry.task = nullptr;
@@ -249,48 +234,14 @@ class WorkerPool::Threads {
         wake_worker();
     }
 
-    void set_lowered(bool lowers, std::int64_t now) {
-        if (lowers_priority.exchange(lowers) == lowers) return;
-        busy_since_ = now;
-        cpu_nanos_before_ = -1;
-        if (lowers) return;
-        // A thread cannot raise its priority, so the threads end after their tasks, and new ones replace them.
+    void set_lowered(bool lowers) {
+        if (!lowers_priority.exchange(lowers) || lowers) return;
+        restore_thread_priorities();
+        // That may not be permitted, so the threads end after their tasks, and new ones replace them.
         ++generation_;
         idle_ = 0;
         wake_.notify_all();
         free_all_seats();
-    }
-
-    /// Returns whether the threads have had work for a while, but hardly any CPU time. Other processes then keep all
-    /// cores busy.
-    bool is_starved(std::int64_t now) {
-        constexpr std::int64_t kPeriodNanos = 200'000'000, kStarvedBelowPercent = 2;
-        if (seated_ == 0 && queue_.empty()) {
-            cpu_nanos_before_ = -1;
-            return false;
-        }
-        if (cpu_nanos_before_ >= 0 && now - busy_since_ < kPeriodNanos) return false;
-        const std::int64_t total = cpu_nanos_of_threads();
-        const std::int64_t before = std::exchange(cpu_nanos_before_, total);
-        const std::int64_t period = now - std::exchange(busy_since_, now);
-        // The total falls when a thread ends.
-        if (before < 0 || total < before) return false;
-        if (100 * (total - before) < kStarvedBelowPercent * period) return true;
-        backoff_nanos_ = std::max(backoff_nanos_ - period, kMinBackoffNanos);
-        return false;
-    }
-
-    std::int64_t cpu_nanos_of_threads() {
-        std::int64_t total = guest_nanos_;
-        for (Worker& worker : workers_) {
-            clockid_t clock{};
-            timespec time{};
-            if (!worker.has_ended &&
-                pthread_getcpuclockid(worker.thread.native_handle(), &clock) == 0 &&
-                clock_gettime(clock, &time) == 0)
-                total += time.tv_sec * 1'000'000'000 + time.tv_nsec;
-        }
-        return total;
     }
 
     WorkerPool& pool_;
@@ -310,11 +261,6 @@ class WorkerPool::Threads {
     // The number of entries started so far, and that number at the last supervise().
     std::uint64_t begun_ = 0, begun_before_ = 0;
     int stalled_calls_ = 0;
-    // The period that is_starved() measures, and the threads' CPU time at its start, or -1 if none has begun.
-    std::int64_t busy_since_ = 0, cpu_nanos_before_ = -1;
-    std::int64_t guest_nanos_ =
-        0;  // an estimate of the CPU time of the threads from outside the pool
-    std::int64_t normal_until_ = 0, backoff_nanos_ = kMinBackoffNanos;
 };
 
 WorkerPool::WorkerPool(const std::string& name, std::size_t threads)
