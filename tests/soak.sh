@@ -1,0 +1,48 @@
+#!/bin/bash
+# soak.sh <build folder> <name> [rounds or seconds]: runs the long variant of a suite for ./dev soak.
+set -e
+build=$1
+declare -A default_rounds=([history]=600 [replication]=100 [memory]=20 [clones]=200 [stoppable]=5)
+
+soak_history() {
+    local seconds=${1:?how many seconds?}
+    echo "A cluster of three under faults for $seconds s"
+    "$build/tests/cluster/cluster_history" "$build/aerolith" 0 "$seconds"
+}
+
+soak_resize() {
+    local tables
+    for tables in plain hashed; do
+        echo "From three nodes to nine and back, under load, with $tables tables"
+        "$build/tests/cluster/cluster_resize" "$build/aerolith" 9 12 "$tables"
+    done
+}
+
+soak_replication() {
+    echo "Replication from PostgreSQL through six nodes to PostgreSQL: $1 kills"
+    AEROLITH_CHAIN_NODES=6 AEROLITH_CHAIN_KILLS=$1 /usr/bin/python3 -B tests/replication/chain_test.py "$build/aerolith"
+}
+
+soak_memory() {
+    for nodes in 1 6; do
+        echo "Attacks on the memory of $nodes node(s): $1 mixes"
+        AEROLITH_MEMORY_NODES=$nodes AEROLITH_MEMORY_ROUNDS=$1 \
+            /usr/bin/python3 -B tests/tenants/memory_test.py "$build/aerolith" attacks
+        AEROLITH_CATALOG_NODES=$nodes AEROLITH_CATALOG_ATTACKS=all \
+            /usr/bin/python3 -B tests/tenants/catalog_test.py "$build/aerolith"
+    done
+}
+
+soak_clones() {
+    echo "Clones: $((10 * $1)) seeds of the storage model, and $1 changes on six nodes"
+    AEROLITH_CLONE_SEEDS=$((10 * $1)) "$build/tests/lower_unit_tests" --test-case='clones behave*'
+    AEROLITH_CLONE_NODES=6 AEROLITH_CLONE_ROUNDS=$1 AEROLITH_SEED=${AEROLITH_SEED:-$RANDOM} \
+        /usr/bin/python3 -B tests/tenants/clones_test.py "$build/aerolith" random
+}
+
+soak_stoppable() {
+    echo "Cancelling calls and statements with large inputs: $1 rounds"
+    AEROLITH_ROUNDS=$1 /usr/bin/python3 -B tests/tenants/stoppable_test.py "$build/aerolith"
+}
+
+"soak_$2" "${3:-${default_rounds[$2]}}"
