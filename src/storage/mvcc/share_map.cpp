@@ -1,5 +1,6 @@
 #include "storage/mvcc/share_map.h"
 
+#include <algorithm>
 #include <mutex>
 
 #include "storage/cache/index_summary.h"
@@ -125,6 +126,14 @@ ShareMap::Shares::const_iterator ShareMap::first_ending_after(std::string_view k
 void ShareMap::add_chains(const KeySpan& span, std::vector<ShareChain>& chains) const {
     const std::shared_lock lock(mutex_);
     expand({span}, span, chains);
+}
+
+bool ShareMap::may_share(const KeySpan& span) const {
+    constexpr std::size_t kMaxSources = 64;
+    std::vector<ShareChain> chains;
+    add_chains(span, chains);
+    return std::ranges::all_of(
+        chains, [](const ShareChain& chain) { return chain.sources.size() < kMaxSources; });
 }
 
 void ShareMap::expand(const ShareChain& chain, const KeySpan& span,

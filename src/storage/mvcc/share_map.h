@@ -59,6 +59,9 @@ class ShareMap {
     std::vector<KeySpan> visible_parts(KeySpan span) const;
     /// Appends consecutive chains that cover `span`, whether it is hidden or not.
     void add_chains(const KeySpan& span, std::vector<ShareChain>& chains) const;
+    /// Returns whether `span` may become a source. Clones of clones can be created faster than their rows are copied, and
+    /// the stack and the time of a read grow with their number.
+    bool may_share(const KeySpan& span) const;
     /// Returns the first `limit` shares that overlap `span`.
     std::vector<StoredShare> overlapping(const KeySpan& span, std::size_t limit = SIZE_MAX) const;
     /// Returns the parts of the shared spans whose source keys are in `span`.

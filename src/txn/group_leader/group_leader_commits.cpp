@@ -1,6 +1,7 @@
 
 #include "cluster/shards/group_directory.h"
 #include "common/mutex_held.h"
+#include "storage/mvcc/clone_store.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/protocol/leader_errors.h"
 
@@ -47,8 +48,9 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             return commit->writes_in(keys_of_index(index));
         });
     };
-    const auto is_too_old = [&](const SharedSpan& clone) {
-        return is_checked_ || clone.at < std::max(ownership_.horizon, host_.store.horizon());
+    const auto cannot_share = [&](const SharedSpan& clone) {
+        return is_checked_ || clone.at < std::max(ownership_.horizon, host_.store.horizon()) ||
+               !host_.store.clones().shares().may_share(clone.source_keys());
     };
     for (Lock lock(mutex_); is_current();) {
         const GroupVote undecided{Kind::kUndecided, newest_};
@@ -77,7 +79,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (!owns(*commit)) {
             refuse(std::exchange(commit, nullptr), Kind::kMoved);
-        } else if (std::ranges::any_of(commit->clones, is_too_old)) {
+        } else if (std::ranges::any_of(commit->clones, cannot_share)) {
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (awaits_move(*commit) || mode_change_ != ModeChange::kNone) {
             return undecided;

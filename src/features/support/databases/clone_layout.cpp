@@ -5,7 +5,7 @@
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "ddl/statement_context.h"
-#include "storage/mvcc/share_map.h"
+#include "storage/mvcc/clone_store.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/cluster_node.h"
 #include "txn/protocol/placement_change.h"
@@ -42,6 +42,47 @@ Status await_clone_moves(const std::map<IndexId, IndexId>& sources, CommitGroups
     return cancel.check();
 }
 
+/// Returns the boundaries that give each new index the groups of its source. `keys` receives their keys.
+std::vector<ShardStart> mirror_shards(const std::vector<Shard>& shards,
+                                      const std::map<IndexId, IndexId>& sources,
+                                      std::deque<std::string>& keys) {
+    const auto needs_shards = [&](const auto& each) {
+        const auto own = shards_of_index(shards, each.first),
+                   theirs = shards_of_index(shards, each.second);
+        return own.size() > 1 || theirs.size() > 1 || own[0].group != theirs[0].group;
+    };
+    std::vector<ShardStart> ends, starts;
+    std::uint64_t last_group = 0;  // of the last of `starts`; 0 if its shard has ended
+    const auto start_like = [&](std::string key, IndexId clone) {
+        last_group = shards[shard_at(shards, key)].group;
+        // The byte keeps the boundary from being automatic. The balancer would merge shards without rows of their own.
+        const std::string& like = keys.emplace_back(key + '\0');
+        set_index_id(key, clone);
+        starts.push_back({ShardStart::Group::kLike, keys.emplace_back(std::move(key)), like});
+    };
+    for (auto each = sources.begin(); each != sources.end(); ++each) {
+        if (!needs_shards(*each)) continue;
+        const auto [clone, source] = *each;
+        const std::string first = whole_index(source).start, after = whole_index(source + 1).start;
+        const std::span<const Shard> theirs = shards_of_index(shards, source);
+        // Adjacent indexes of one group share a shard, and so move in one handover.
+        if (theirs[0].start == first || theirs[0].group != last_group ||
+            shards_of_index(shards, clone)[0].start > starts.back().key)
+            start_like(first, clone);
+        for (const Shard& shard : theirs.subspan(1)) start_like(shard.start, clone);
+        if (const auto next = std::next(each); next == sources.end() || !needs_shards(*next)) {
+            ends.push_back(
+                {ShardStart::Group::kSame, keys.emplace_back(whole_index(clone + 1).start), {}});
+            last_group = 0;
+        } else if (theirs.back().end == after) {
+            start_like(after, clone + 1);
+        }
+    }
+    // The keys after the indexes keep their groups only if they are cut off first.
+    starts.insert(starts.begin(), ends.begin(), ends.end());
+    return starts;
+}
+
 /// Adds the rules of a table with the default policy.
 void add_default_rules(const RelationDescriptor& table, const Catalog& catalog,
                        PlacementChange& order) {
@@ -68,37 +109,11 @@ Status place_like_sources(std::span<const RelationDescriptor* const> tables,
             TRY(place_copied_table(*table, context));
     }
     CommitGroups& groups = *context.storage().transactions().rows().groups();
-    const auto shards = groups.host().map.shards();
-    const auto needs_shards = [&](const auto& each) {
-        const auto [own, theirs] =
-            std::pair(shards_of_index(*shards, each.first), shards_of_index(*shards, each.second));
-        return own.size() > 1 || theirs.size() > 1 || own[0].group != theirs[0].group;
-    };
     std::deque<std::string> keys;
-    std::vector<ShardStart> fences, starts;
-    for (auto each = sources.begin(); each != sources.end(); ++each) {
-        if (!needs_shards(*each)) continue;
-        const auto [clone, source] = *each;
-        const std::span<const Shard> theirs = shards_of_index(*shards, source);
-        for (const Shard& shard : theirs) {
-            std::string start = std::max(shard.start, whole_index(source).start);
-            // The byte keeps the boundary from being automatic. The balancer would merge shards without rows of their own.
-            const std::string& like = keys.emplace_back(start + '\0');
-            set_index_id(start, clone);
-            starts.push_back({ShardStart::Group::kLike, keys.emplace_back(start), like});
-        }
-        // Adjacent indexes of one group move in one handover.
-        const auto next = std::next(each);
-        if (next == sources.end() || !needs_shards(*next) ||
-            theirs.back().end == whole_index(source + 1).start)
-            fences.push_back(
-                {ShardStart::Group::kSame, keys.emplace_back(whole_index(clone + 1).start), {}});
-    }
-    starts.insert(starts.begin(), fences.begin(), fences.end());
-    order.starts = starts;
+    order.starts = mirror_shards(*groups.host().map.shards(), sources, keys);
     TRY(context.storage().cluster()->transactions().change_placement(order,
                                                                      context.cancel_token()));
-    if (!starts.empty()) TRY(groups.await_moves(starts, context.cancel_token()));
+    if (!order.starts.empty()) TRY(groups.await_moves(order.starts, context.cancel_token()));
     if (!groups.routes().matches(*groups.host().map.shards()))
         (void)groups.routes().refresh(context.cancel_token());
     return await_clone_moves(sources, groups, context.cancel_token());
@@ -109,7 +124,8 @@ ClonePlan plan_clone(IndexId clone, IndexId source, Timestamp at, StatementConte
     CommitGroups* groups = context.storage().transactions().rows().groups();
     // The replicas of a group can agree only on the default retention. In byzantine mode, they check each row's write.
     if (at < (groups ? store.horizon() : store.horizon_of(source)) ||
-        (groups && groups->host().byzantine))
+        (groups && groups->host().byzantine) ||
+        !store.clones().shares().may_share(whole_index(source)))
         return {{}, {whole_index(source)}};
     if (!groups) return {{{whole_index(clone), source, at}}, {}};
     ClonePlan plan;
