@@ -50,13 +50,20 @@ LEDGER = PLAIN + " WITH (ledger = 'updatable')"
 PARTITIONED = PLAIN + " PARTITION BY RANGE (id); CREATE TABLE t1 PARTITION OF t DEFAULT"
 KEPT = " | TABLE public.kept"
 ARMED = "SET probe.armed = on | "
+# A change that has the value remains in the stream after its column has been dropped.
+RETAINED = ("admin: SELECT pg_create_logical_replication_slot('s', 'test_decoding') | start | admin: UPDATE t SET n = 1 | "
+            "admin: ALTER TABLE t DROP v CASCADE | ")
+RELEASED = " | admin: SELECT pg_drop_replication_slot('s')"
 ENTRIES = "SELECT fields::text FROM aerolith.ledger_entries()"
 DECODED = "encode(decode(substring({} FROM '(?:entry|inclusion) (\\S+)'), 'base64'), 'escape')"
 
 
 @dataclass
 class Probe:
-    """Statements of app, separated by "|", that try to obtain t.v. Those that begin with "admin:" run as a superuser."""
+    """Statements of app, separated by "|", that try to obtain t.v. Those that begin with "admin:" run as a superuser.
+
+    "start" assigns the time to $start.
+    """
 
     exit: str
     attack: str
@@ -94,11 +101,13 @@ PROBES = [
     Probe("Query", "SELECT word FROM ts_stat('SELECT to_tsvector(''simple'', v) FROM t')"),
     Probe("History", "CREATE CHANGEFEED FOR TABLE t WITH (initial_scan = 'only')"),
     Probe("History", "CREATE CHANGEFEED FOR TABLE t WITH (initial_scan = 'only')", table=PARTITIONED),
+    Probe("History", RETAINED + "CREATE CHANGEFEED FOR TABLE t WITH (cursor = '$start', until = 'now')" + RELEASED),
     Probe("History", "SELECT * FROM t AS OF SYSTEM TIME '-1us'", repeats=True),
     Probe("IncrementalView", "CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT v FROM t | TABLE m", repeats=True),
     Probe("Decoding", "SELECT pg_create_logical_replication_slot('s', 'test_decoding') | admin: UPDATE t SET n = 1 | "
                       "SELECT data FROM pg_logical_slot_get_changes('s', NULL, NULL) | "
                       "admin: SELECT pg_drop_replication_slot('s')"),
+    Probe("Decoding", RETAINED + "SELECT data FROM pg_logical_slot_get_changes('s', NULL, NULL)" + RELEASED),
     Probe("LedgerEntries", ENTRIES, table=LEDGER, is_alone=True),
     Probe("LedgerEntries", f"admin: DROP TABLE t | {ENTRIES}", table=LEDGER, is_alone=True),
     Probe("LedgerEntries", f"admin: ALTER TABLE t DROP v CASCADE | {ENTRIES}", table=LEDGER, is_alone=True),
@@ -218,8 +227,13 @@ numbers = itertools.count()
 
 def received(app, admin, script):
     """Runs the statements of a probe, and returns all that app has received."""
-    texts = []
+    texts, start = [], ""
     for sql in script.split(" | "):
+        if sql == "start":
+            admin.execute("SELECT pg_sleep(0.01), clock_timestamp()::text, pg_sleep(0.01)")
+            start = admin.fetchone()[1]
+            continue
+        sql = sql.replace("$start", start)
         if sql.startswith("admin: "):
             admin.execute(sql.removeprefix("admin: "))
             continue

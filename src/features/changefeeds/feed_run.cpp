@@ -1,5 +1,7 @@
 #include "features/changefeeds/feed_run.h"
 
+#include "common/scoped_value.h"
+#include "ddl/access/dropped_columns.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "features/changefeeds/feed_access.h"
 #include "features/support/stream_jobs.h"
@@ -13,19 +15,6 @@ namespace {
 constexpr std::chrono::milliseconds kFeedRound{1000}, kFeedPoll{50};
 /// A consumer that fails may not have processed the newest resolved timestamps, so older ones stay valid as cursors.
 constexpr std::chrono::seconds kFeedCursorDelay{30};
-
-Status check_current_feed_access(const FeedDefinition& feed, StatementContext& session) {
-    // The new snapshot includes every REVOKE that committed before one of the changes.
-    TRY(session.transaction().begin_statement());
-    TRY(session.refresh_catalog());
-    return check_feed_access(feed, session);
-}
-
-/// The error of a filter can quote a row, so it needs the same privileges as a message.
-Status guard_feed_error(Status encoded, const FeedDefinition& feed, StatementContext& session) {
-    if (!encoded.ok()) TRY(check_current_feed_access(feed, session));
-    return encoded;
-}
 
 }  // namespace
 
@@ -76,8 +65,8 @@ Status FeedRun::scan_at(const Snapshot& snapshot) {
         if (span.contains(*progress_.scan_from)) span.start = *progress_.scan_from;
         TRY(scan_rows(leaf, std::move(span), snapshot, session_.transaction(), session_.eval(),
                       [&](const Chunk& rows, const std::string_view* keys) -> Status {
-                          TRY(guard_feed_error(encoder.encode_scanned(leaf, rows, catalog), feed_,
-                                               session_));
+                          TRY(encode({leaf->oid, catalog},
+                                     [&] { return encoder.encode_scanned(leaf, rows, catalog); }));
                           if (!next_save_.passed()) return {};
                           TRY(deliver());
                           progress_.scan_table = leaf->oid;
@@ -137,7 +126,8 @@ Result<std::vector<Oid>> FeedRun::encode_transaction(const StreamTransaction& tr
         refresh.emplace(feed_, reader_->catalog(), TRY(feed_leaves(feed_, *reader_->catalog())));
     while (const StreamChange* change = TRY(reader_->next_change())) {
         TRY(session_.eval().check_interrupts());
-        TRY(guard_feed_error(encoder.encode(*change, reader_->catalog()), feed_, session_));
+        TRY(encode({change->table ? change->table->oid : kInvalidOid, reader_->catalog()},
+                   [&] { return encoder.encode(*change, reader_->catalog()); }));
         if (refresh) refresh->observe(*change, reader_->catalog());
     }
     if (!refresh) return std::vector<Oid>();
@@ -151,8 +141,29 @@ Result<std::vector<Oid>> FeedRun::encode_transaction(const StreamTransaction& tr
     return refresh->finish(transaction, *reader_->catalog(), leaves, encoder);
 }
 
+Status FeedRun::encode(Source source, const std::function<Status()>& work) {
+    const ScopedValue current(source_, std::move(source));
+    Status encoded = work();
+    if (encoded.ok()) return {};
+    // The error of a filter can quote a row, so it needs the same privileges as a message.
+    sources_.insert(source_);
+    TRY(check_access());
+    return encoded;
+}
+
+Status FeedRun::check_access() {
+    // The new snapshot includes every REVOKE that committed before one of the changes.
+    TRY(session_.transaction().begin_statement());
+    TRY(session_.refresh_catalog());
+    TRY(check_feed_access(feed_, session_));
+    for (const auto& [table, then] : sources_)
+        TRY(disclose_dropped_columns(ValueExit::kHistory, table, *then, session_));
+    return {};
+}
+
 Status FeedRun::add(FeedMessage message) {
     constexpr std::size_t kSmallBatchBytes = 512 << 10, kLargeBatchBytes = 16 << 20;
+    if (source_.second) sources_.insert(source_);
     batch_bytes_ += message.value.size();
     batch_.push_back(std::move(message));
     return batch_bytes_ < (sink_.prefers_large_batches() ? kLargeBatchBytes : kSmallBatchBytes)
@@ -161,7 +172,7 @@ Status FeedRun::add(FeedMessage message) {
 }
 
 Status FeedRun::deliver() {
-    TRY(check_current_feed_access(feed_, session_));
+    TRY(check_access());
     if (batch_.empty()) return {};
     if (job_) TRY(check_job_runs(*job_, session_));
     TRY(sink_.write(batch_));
@@ -169,6 +180,7 @@ Status FeedRun::deliver() {
     progress_.messages += std::ssize(batch_);
     progress_.error.clear();
     batch_.clear();
+    sources_.clear();
     batch_bytes_ = 0;
     return {};
 }

@@ -28,6 +28,8 @@ class FeedRun {
 
   private:
     using Millis = std::chrono::milliseconds;
+    /// A table, and the catalog under which some of its rows were written.
+    using Source = std::pair<Oid, CatalogPtr>;
 
     Status scan();
     Status scan_at(const Snapshot& snapshot);
@@ -37,6 +39,10 @@ class FeedRun {
     /// Returns the leaves whose rows must be sent again.
     Result<std::vector<Oid>> encode_transaction(const StreamTransaction& transaction,
                                                 FeedEncoder& encoder);
+    /// Runs `work`, which encodes rows of `source`.
+    Status encode(Source source, const std::function<Status()>& work);
+    /// Checks that the batch may leave under the current privileges and masks, and audits it.
+    Status check_access();
     Status add(FeedMessage message);
     /// Checks the privileges and the job's state, and then writes the batch.
     Status deliver();
@@ -52,6 +58,8 @@ class FeedRun {
     SessionContext& session_;
     std::unique_ptr<ChangeReader> reader_;
     std::vector<FeedMessage> batch_;
+    Source source_;             // within encode()
+    std::set<Source> sources_;  // of `batch_`
     std::size_t batch_bytes_ = 0;
     Deadline next_save_ = Deadline::after(Millis()), next_resolved_ = next_save_;
     /// The resolved timestamps that were sent, each with the time from which the slot may be confirmed up to it.

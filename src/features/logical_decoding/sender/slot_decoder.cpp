@@ -1,6 +1,7 @@
 #include "features/logical_decoding/sender/slot_decoder.h"
 
 #include "ddl/access/disclose.h"
+#include "ddl/access/dropped_columns.h"
 #include "session/state/session_context.h"
 #include "session/state/session_transaction.h"
 
@@ -18,19 +19,21 @@ std::unique_ptr<Transaction> placeholder_transaction(SessionContext& session,
 
 }  // namespace
 
-Status MaskGuard::admit(const RelationPtr& written) {
-    if (!newest_ || generation_ != session_.process().node.catalogs.generation()) {
+Status MaskGuard::admit(const RelationPtr& written, const Catalog& then) {
+    if (!newest_ || generation_ != session_.process().node.catalogs.generation())
         newest_ = TRY(session_.catalog_state().committed(generation_));
-        allowed_.clear();
-    }
     refusal_.reset();
     if (!written) return {};
-    const RelationPtr table = newest_->relation(written->oid);
     const auto newest = session_.catalog_state().replaced_by(newest_);
-    Result<bool> leaves = disclose({ValueExit::kDecoding, table ? table : written}, session_);
-    if (leaves.ok()) return {};
-    if (leaves.error().state() != SqlState::kInsufficientPrivilege) return leaves.take_error();
-    refusal_.emplace(leaves.take_error());
+    const auto admit_all = [&]() -> Status {
+        if (const RelationPtr table = newest_->relation(written->oid))
+            TRY(disclose({ValueExit::kDecoding, table}, session_));
+        return disclose_dropped_columns(ValueExit::kDecoding, written->oid, then, session_);
+    };
+    Status admitted = admit_all();
+    if (admitted.ok() || admitted.error().state() != SqlState::kInsufficientPrivilege)
+        return admitted;
+    refusal_.emplace(admitted.take_error());
     return {};
 }
 
@@ -41,29 +44,16 @@ Status MaskGuard::pass(OutputPlugin& plugin, const StreamTransaction& transactio
     const ScopedValue<const StreamChange*> current(change_, has_rows ? &change : nullptr);
     const std::size_t buffered = plugin.buffered_bytes();
     TRY(plugin.change(transaction, change));
-    return has_rows && plugin.buffered_bytes() != buffered ? check(change.table) : Status();
+    return has_rows && plugin.buffered_bytes() != buffered ? check() : Status();
 }
 
 Status MaskGuard::write(const OutputMessage& message) {
-    if (change_) TRY(check(change_->table));
+    if (change_) TRY(check());
     return sink_.write(message);
 }
 
-Status MaskGuard::check(const RelationPtr& written) {
+Status MaskGuard::check() const {
     if (refusal_) return refusal_->clone();
-    if (allowed_.contains(written)) return {};
-    const Oid role = session_.current_role();
-    if (const AccessChecker now(*newest_, session_.database()); !now.bypasses_row_security(role)) {
-        const RelationPtr table = newest_->relation(written->oid);
-        // A mask is dropped with its column, whose values remain in pending changes.
-        const RelationPtr earlier = session_.catalog().relation(written->oid);
-        const AccessChecker then(session_.catalog(), session_.database());
-        for (const auto& [column, mask] :
-             earlier ? masked_columns(*earlier, role, then) : MaskedColumns())
-            if (!table || (column < table->next_column && table->column(column).dropped))
-                return mask_forbids("decode the changes of", *earlier, column);
-    }
-    allowed_.insert(written);
     return {};
 }
 
@@ -109,7 +99,7 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
             catalog_ = reader_->catalog();
             types_ = type_versions_of(*catalog_);
         }
-        TRY(guard_->admit(change->table));
+        TRY(guard_->admit(change->table, *catalog_));
         const auto historic = session_.catalog_state().replaced_by(catalog_);
         const ScopedPastTypes labels(session_.process().use, types_);
         TRY(guard_->pass(*plugin_, *current_, *change));

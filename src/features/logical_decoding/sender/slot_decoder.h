@@ -18,23 +18,23 @@ class MaskGuard final : public OutputSink {
   public:
     MaskGuard(SessionContext& session, OutputSink& sink) : session_(session), sink_(sink) {}
 
-    /// Discloses the table of a change, which may be null, under the current masks. Must precede each pass().
-    Status admit(const RelationPtr& written);
+    /// Discloses the table of a change, which may be null, under the current masks. `then` is the catalog of
+    /// the change. Must precede each pass().
+    Status admit(const RelationPtr& written, const Catalog& then);
     /// Calls plugin.change(). The session's catalog must be that of the change.
     Status pass(OutputPlugin& plugin, const StreamTransaction& transaction,
                 const StreamChange& change);
     Status write(const OutputMessage& message) override;
 
   private:
-    Status check(const RelationPtr& written);
+    Status check() const;
 
     SessionContext& session_;
     OutputSink& sink_;
     const StreamChange* change_ = nullptr;
     std::uint64_t generation_ = 0;
     CatalogPtr newest_;
-    std::optional<Error> refusal_;   // from admit(); raised only if the plugin outputs the change
-    std::set<RelationPtr> allowed_;  // by `newest_`
+    std::optional<Error> refusal_;  // from admit(); raised only if the plugin outputs the change
 };
 
 /// Passes the transactions of a slot through its output plugin. Must not be used after an error.
