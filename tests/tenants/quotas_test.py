@@ -29,6 +29,16 @@ def noise(kilobytes):
     return f"(SELECT string_agg(md5(random()::text), '') FROM generate_series(1, {kilobytes * 32}))"
 
 
+def trusting(server):
+    """Lets all roles log in through the socket, and returns the server."""
+    for each in getattr(server, "nodes", [server]):
+        (each.data / "pg_hba.conf").write_text("local all all trust\nhost all all 127.0.0.1/32 scram-sha-256\n")
+        loaded = each.value("SELECT pg_conf_load_time()")
+        each.sql("SELECT pg_reload_conf()")
+        wait_until(lambda: each.value("SELECT pg_conf_load_time()") != loaded)
+    return server
+
+
 class Tenant:
     """A role with a schema, a table t and a quota. `app` is its access to the server."""
 
@@ -69,7 +79,7 @@ def check_growing_writes(server):
             "CREATE TEMP TABLE c AS TABLE t",
             "REFRESH MATERIALIZED VIEW m",
             "CREATE INDEX ON t (v)",
-            "CREATE INDEX ON t USING gin (string_to_array(n || v, ','))",
+            "CREATE INDEX ON t USING gin (string_to_array(regexp_replace(sha512(n::text::bytea)::text, '.{6}', '\\&,', 'g'), ','))",
             "ALTER TABLE t ADD w text DEFAULT repeat(md5(random()::text), 9)",
             f"INSERT INTO u VALUES (1, {noise(200)})",
             f"INSERT INTO d SELECT jsonb_object_agg(i, md5(i::text)) FROM generate_series(1, 6000) i",
@@ -77,7 +87,7 @@ def check_growing_writes(server):
             f"COMMENT ON TABLE t IS '{'x' * 100000}'",
             f"CREATE FUNCTION f() RETURNS text LANGUAGE sql AS $$SELECT '{'x' * 100000}'$$"):
         tenant.rejects("BEGIN", statement)  # before COMMIT
-    tenant.rejects("SET aerolith.min_online_alter_size = 0", "ALTER TABLE t ALTER n TYPE bigint")
+    tenant.rejects("SET aerolith.min_online_alter_size = 0", "ALTER TABLE t ADD r float DEFAULT random()")
     with contextlib.closing(app.connect()) as session:
         try:
             session.cursor().copy_expert("COPY u FROM STDIN", io.StringIO(f"1\t{'x' * 200}\n" * 1000))
@@ -240,8 +250,10 @@ def test_database():
     owner.fails("53100", f"CREATE TABLE u AS {rows(1, 600)}")
     outside.sql("DROP DATABASE copy1")
     owner.sql(f"CREATE TABLE u AS {rows(1, 600)}")
-    node.database("shop").sql("CREATE EXTENSION pg_cron", "BEGIN", "SELECT cron.schedule('tidy', '1 seconds', 'DELETE FROM u')",
-                              "ALTER DATABASE shop STORAGE QUOTA '1kB'", "COMMIT")
+    node.database("shop").sql("CREATE EXTENSION pg_cron", "SELECT cron.schedule('tidy', '1 seconds', 'DELETE FROM u WHERE i = 0')")
+    node.database("shop").wait_for("SELECT count(*) > 0 FROM cron.job_run_details")
+    node.sql("ALTER DATABASE shop STORAGE QUOTA '1kB'")
+    owner.sql("UPDATE u SET i = 0")
     owner.wait_for("SELECT count(*) FROM u", 0)
     node.sql("DROP DATABASE shop (FORCE)")
 
@@ -264,9 +276,10 @@ def test_jobs_api_and_metrics():
     node.client(name).post("/api/v1/rest/note", [{"v": "x" * 200}] * 600).expect(503, "53100")
     tenant.app.sql(f"INSERT INTO t {rows(1, 300)}")
     node.wait_for("SELECT error LIKE '%storage quota%' FROM aerolith.incremental_views")
-    tenant.limit("200kB")
+    tenant.limit("1MB")
     tenant.app.wait_for("SELECT count(*) FROM m", 300)
     tenant.app.sql("DROP MATERIALIZED VIEW m")
+    tenant.limit("100kB")
 
     source = node.database("source")
     source.sql(f"CREATE SCHEMA {name}", f"CREATE TABLE {name}.t (n int PRIMARY KEY, v text)", "CREATE PUBLICATION p FOR ALL TABLES")
@@ -288,7 +301,7 @@ def test_dump_and_backup():
     quotas = "SELECT name, quota_bytes, shared_quotas FROM aerolith.storage_usage ORDER BY 1, 2"
     (WORK / "dump.sql").write_text(run(PG_BIN / "pg_dumpall", "--schema-only", "-d", node.conninfo).replace("CREATE ROLE postgres;", ""))
     node.sql(f"BACKUP CLUSTER TO 'file://{WORK}/backup'")
-    dumped, restored = Node(), Node()
+    dumped, restored = Node(), trusting(Node())
     run(PG_BIN / "psql", "-X", "-v", "ON_ERROR_STOP=1", "-f", WORK / "dump.sql", dumped.conninfo)
     equal(dumped.sql(quotas), node.sql(quotas))
     restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/backup'")
@@ -300,7 +313,7 @@ def test_dump_and_backup():
 
 def test_cluster():
     node.kill()
-    cluster = Cluster(int(os.environ.get("AEROLITH_NODES", 3)))
+    cluster = trusting(Cluster(int(os.environ.get("AEROLITH_NODES", 3))))
     if "AEROLITH_NODES" in os.environ:
         check_growing_writes(cluster.nodes[-1])
     check_freeing_space(cluster.nodes[-1])
@@ -317,5 +330,5 @@ def test_cluster():
 
 
 HTTP_PORT = free_port()
-node = ApiNode("--http-port", HTTP_PORT)
+node = trusting(ApiNode("--http-port", HTTP_PORT))
 run_tests()
