@@ -1,4 +1,5 @@
-"""Tests storage quotas on one node and on a cluster. AEROLITH_NODES sets the size of the cluster."""
+"""Tests storage quotas on one node and on a cluster. AEROLITH_NODES sets the size of the cluster; from four on, it
+also runs in byzantine mode. AEROLITH_ROUNDS and AEROLITH_SEED choose the random changes whose size is measured."""
 
 import contextlib
 import io
@@ -82,7 +83,7 @@ def check_growing_writes(server):
             "CREATE INDEX ON t USING gin (string_to_array(regexp_replace(sha512(n::text::bytea)::text, '.{6}', '\\&,', 'g'), ','))",
             "ALTER TABLE t ADD w text DEFAULT repeat(md5(random()::text), 9)",
             f"INSERT INTO u VALUES (1, {noise(200)})",
-            f"INSERT INTO d SELECT jsonb_object_agg(i, md5(i::text)) FROM generate_series(1, 6000) i",
+            "INSERT INTO d SELECT jsonb_object_agg(i, md5(i::text)) FROM generate_series(1, 6000) i",
             "SELECT lo_from_bytea(0, repeat('x', 100000)::bytea)",
             f"COMMENT ON TABLE t IS '{'x' * 100000}'",
             f"CREATE FUNCTION f() RETURNS text LANGUAGE sql AS $$SELECT '{'x' * 100000}'$$"):
@@ -184,6 +185,14 @@ def check_exact_size(server, nodes):
     equal(tenant.used(nodes[-1]), before)
 
 
+def test_deletion_exempts_no_other_write():
+    tenant = Tenant(node)
+    tenant.app.sql(f"CREATE FUNCTION fill() RETURNS void LANGUAGE sql AS $$INSERT INTO {tenant.name}.t {rows(1, 2000)} WHERE current_setting('my.fill', true) = 'on'$$",
+                   f"CREATE FUNCTION key(int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN PERFORM {tenant.name}.fill(); RETURN $1; END'",
+                   "CREATE TABLE z AS SELECT 1 n", "CREATE INDEX ON z (key(n))")
+    tenant.rejects("SET my.fill = on", "DELETE FROM z")
+
+
 def test_node():
     check_growing_writes(node)
     check_freeing_space(node)
@@ -270,7 +279,7 @@ def test_ledger_history():
 def test_jobs_api_and_metrics():
     tenant = Tenant(node)
     name = tenant.name
-    node.sql("CREATE DATABASE source", f"CREATE TABLE public.note (v text)", f"ALTER TABLE note OWNER TO {name}")
+    node.sql("CREATE DATABASE source", "CREATE TABLE public.note (v text)", f"ALTER TABLE note OWNER TO {name}")
     tenant.app.sql("CREATE MATERIALIZED VIEW m WITH (incremental) AS TABLE t")
     tenant.limit("100kB")
     node.client(name).post("/api/v1/rest/note", [{"v": "x" * 200}] * 600).expect(503, "53100")
@@ -327,6 +336,13 @@ def test_cluster():
     tenant.app.sql(*(f"INSERT INTO t VALUES ({n}, 'x'); UPDATE t SET v = 'y' WHERE n = {n}" for n in range(20)))
     equal(cluster.value(renewals), before)
     check_exact_size(cluster, cluster.nodes)
+
+    if len(cluster.nodes) >= 4:
+        cluster.sql("ALTER CLUSTER SET replication TO byzantine")
+        for each in cluster.nodes:
+            each.wait_for("SELECT min(replication) FROM aerolith.certificates", "byzantine")
+        check_uncommitted_and_temporary(cluster, *cluster.nodes[-2:])
+        check_concurrent_writers(cluster, cluster.nodes)
 
 
 HTTP_PORT = free_port()
