@@ -69,6 +69,8 @@ def test_reflection_and_health(node):
     assert SERVICE in [each.name for each in node.reflect(list_services="").list_services_response.service]
     health = node.standard("grpc/health/v1/health.proto", "Health")
     equal([health.Check(service=name).status for name in ("", SERVICE)], [1, 1])
+    equal([next(health.Watch(service=name)).status for name in ("", "other")], [1, 3])
+    fails("NOT_FOUND", None, health.Check, service="other")
     with grpc.insecure_channel(f"127.0.0.1:{node.grpc_port}", [("grpc.enable_http_proxy", 0)]) as plain:
         fails("UNAVAILABLE", None, Stub(plain, node.files, SERVICE, basic("postgres")).List)
 

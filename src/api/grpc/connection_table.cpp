@@ -76,6 +76,8 @@ std::chrono::milliseconds ConnectionTable::limit_unauthenticated() {
     // The allowance grows with time, because a load balancer keeps its connection for health checks.
     constexpr std::int64_t kFirstBytes = 128 * 1024, kNanosPerByte = 1'000'000;
     constexpr std::int64_t kConnectionBytes = 64 * 1024;  // the library's state, with TLS
+    // A header of a dozen bytes can open a call of 10 kB, which stays if its client does not read the rejection.
+    const std::int64_t factor = process_memory::is_short() ? 800 : 1;
     const std::int64_t now = system_clock().monotonic_nanos();
     const std::lock_guard lock(mutex_);
     std::vector<std::pair<std::int64_t, decltype(entries_)::iterator>> open;
@@ -94,7 +96,7 @@ std::chrono::milliseconds ConnectionTable::limit_unauthenticated() {
             entries_.erase(at);
             continue;
         }
-        total += kConnectionBytes + bytes;
+        total += kConnectionBytes + factor * bytes;
         open.emplace_back(bytes, at);
     }
     const std::int64_t budget = process_memory::limit_bytes() / 16;
@@ -104,7 +106,7 @@ std::chrono::milliseconds ConnectionTable::limit_unauthenticated() {
         });
     for (const auto& [bytes, at] : open) {
         if (total <= budget) break;
-        total -= kConnectionBytes + bytes;
+        total -= kConnectionBytes + factor * bytes;
         shut_down_socket(at->second.socket, at->second.inode);
         entries_.erase(at);
     }

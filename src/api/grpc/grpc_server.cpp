@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <google/protobuf/stubs/logging.h>
 #include <grpcpp/ext/proto_server_reflection_plugin.h>
-#include <grpcpp/health_check_service_interface.h>
 #include <grpcpp/impl/codegen/server_callback_handlers.h>
 #include <grpcpp/impl/service_type.h>
 #include <grpcpp/resource_quota.h>
@@ -15,6 +14,7 @@
 #include <unistd.h>
 
 #include "api/grpc/call_reactor.h"
+#include "api/grpc/health_checks.h"
 #include "common/process_memory.h"
 #include "session/instance.h"
 
@@ -34,6 +34,23 @@ class RawService final : public grpc::Service {
             MarkMethodRawCallback(
                 index++, new Handler([&method, &host](grpc::CallbackServerContext* context) {
                     return start_call(method, *context, host);
+                }));
+        }
+    }
+};
+
+class HealthService final : public grpc::Service {
+  public:
+    explicit HealthService(HealthChecks& checks) {
+        using grpc::internal::RpcServiceMethod;
+        using Handler = grpc::internal::CallbackBidiHandler<grpc::ByteBuffer, grpc::ByteBuffer>;
+        for (const bool watches : {false, true}) {
+            AddMethod(
+                new RpcServiceMethod(watches ? HealthChecks::kWatchPath : HealthChecks::kCheckPath,
+                                     RpcServiceMethod::BIDI_STREAMING, nullptr));
+            MarkMethodRawCallback(
+                watches, new Handler([&checks, watches](grpc::CallbackServerContext* context) {
+                    return checks.start_call(*context, watches);
                 }));
         }
     }
@@ -88,7 +105,8 @@ class LibraryServer final : public GrpcServer {
             grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
             server_credentials(wire));
         set_transport_limits(options, builder);
-        server_ = builder.RegisterService(&service_).BuildAndStart();
+        server_ =
+            builder.RegisterService(&service_).RegisterService(&health_service_).BuildAndStart();
         if (!server_) return Error(SqlState::kConfigFileError, "could not start the gRPC server");
         report_health();
         health_ = thread_scheduler().start_service(
@@ -121,18 +139,14 @@ class LibraryServer final : public GrpcServer {
     void disconnect_all() override { grpc_server_cancel_all_calls(server_->c_server()); }
 
   private:
-    void report_health() {
-        const bool is_ready = host_.gateway.instance().check_ready().ok();
-        if (std::exchange(was_ready_, is_ready) == is_ready) return;
-        for (const char* service : {"", "aerolith.v1.Collections"})
-            server_->GetHealthCheckService()->SetServingStatus(service, is_ready);
-    }
+    void report_health() { checks_.set_serving(host_.gateway.instance().check_ready().ok()); }
 
     CallHost host_;
     RawService service_{collection_methods(), host_};
+    HealthChecks checks_;
+    HealthService health_service_{checks_};
     std::unique_ptr<grpc::Server> server_;
     std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
-    std::optional<bool> was_ready_;
     std::unique_ptr<Service> health_;
     std::chrono::milliseconds guard_pause_{1000};
     std::unique_ptr<Service> guard_;  // see ConnectionTable::limit_unauthenticated()
@@ -148,7 +162,6 @@ Result<std::unique_ptr<GrpcServer>> GrpcServer::start(const ApiOptions& options,
         log(Severity::kDebug, std::string("gRPC: ") + entry->message);
     });
     google::protobuf::SetLogHandler(nullptr);
-    grpc::EnableDefaultHealthCheckService(true);
     grpc::reflection::InitProtoReflectionServerBuilderPlugin();
     auto server = std::make_unique<LibraryServer>(options, !wire.certificate_file.empty(), gateway);
     TRY(server->open(options, wire));
