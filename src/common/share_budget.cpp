@@ -73,7 +73,7 @@ bool take_room(std::int64_t bytes) {
 
 /// Blocks the thread, because the caller is operator new: the fiber may hold a mutex, and so must not be parked.
 bool await_room(const StatementUse& use, std::int64_t bytes, bool claims) {
-    constexpr std::uint64_t kMaxFruitlessRounds = 4;
+    constexpr std::uint64_t kMaxFruitlessRounds = 10;
     constexpr std::chrono::milliseconds kPause{4};
     constexpr int kMaxPauses = 1250;
     if (take_room(bytes)) return true;

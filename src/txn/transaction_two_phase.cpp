@@ -7,6 +7,7 @@
 #include "txn/byzantine/commit_basis.h"
 #include "txn/commit/read_spans.h"
 #include "txn/gateway/commit_groups.h"
+#include "txn/gateway/group_locks.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction.h"
@@ -86,8 +87,9 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
                         std::string_view(entry).substr(at, PreparedTransaction::kPieceBytes),
                         WriteKind::kInsertNew, command_);
     }
-    write_set_->add(PreparedTransaction::head_key(hold.id), prepared.head(), WriteKind::kInsertNew,
-                    command_);
+    std::string head = prepared.head();
+    if (group_locks_) head += encode_fields(std::uint64_t{group_locks_->position()});
+    write_set_->add(PreparedTransaction::head_key(hold.id), head, WriteKind::kInsertNew, command_);
     prepares_ = &hold;
     return commit(options);
 }

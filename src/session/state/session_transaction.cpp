@@ -2,9 +2,7 @@
 
 #include "catalog/authority.h"
 #include "common/assert.h"
-#include "common/fair_share.h"
 #include "common/fast_paths.h"
-#include "common/process_memory.h"
 #include "common/scoped_value.h"
 #include "ddl/access/authorize.h"
 #include "session/state/portals.h"
@@ -19,6 +17,7 @@
 #include "txn/commit/xid_registry.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/node/node_storage.h"
+#include "txn/prepared/prepared_share.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -211,30 +210,6 @@ Status SessionTransaction::commit_written() noexcept {
     return committed;
 }
 
-/// Fails with 53200 if `owner` has its fair share of the prepared transactions, or of the memory for their locks, which
-/// every future leader needs as well.
-static Status check_prepared_share(MvccStore& store, Oid owner) {
-    constexpr std::uint64_t kBytesPerLock = 256, kBytesPerKey = 96;
-    std::uint64_t own = 0, all = 0, own_bytes = 0, all_bytes = 0;
-    for (const PreparedTransaction& prepared : TRY(read_prepared_transactions(store))) {
-        std::uint64_t bytes = prepared.hold.locks.size() * kBytesPerLock;
-        for (const auto& [start, end] : prepared.hold.reads)
-            bytes += kBytesPerKey + start.size() + end.size();
-        for (const std::string& key : prepared.hold.writes) bytes += kBytesPerKey + key.size();
-        ++all, all_bytes += bytes;
-        if (prepared.owner == owner) ++own, own_bytes += bytes;
-    }
-    if (is_below_fair_share(own, all, PreparedLocks::kMax) &&
-        is_below_fair_share(own_bytes, all_bytes,
-                            static_cast<std::uint64_t>(process_memory::limit_bytes()) / 8))
-        return {};
-    return Error(SqlState::kOutOfMemory, "maximum number of prepared transactions reached")
-        .detail("A role can use three quarters of the slots, and of the memory, that others leave.")
-        .hint(
-            "Use COMMIT PREPARED or ROLLBACK PREPARED to end transactions listed in "
-            "pg_prepared_xacts.");
-}
-
 Status SessionTransaction::ready_to_prepare(std::string_view id) {
     constexpr std::size_t kMaxIdBytes = 200;
     TRY(constraints_.settle_deferred(true));
@@ -254,7 +229,8 @@ Status SessionTransaction::ready_to_prepare(std::string_view id) {
                      "cannot PREPARE while holding both session-level and transaction-level locks "
                      "on the same object");
     if (!authority_of(session_).is_superuser(session_.current_role()))
-        TRY(check_prepared_share(session_.storage().store(), session_.current_role()));
+        TRY(check_prepared_share(session_.storage().store(), session_.current_role(),
+                                 PreparedLocks::kMax));
     TRY(session_.catalog_state().check_budget_at_commit());
     return features_.check(&SessionHooks::before_commit, true);
 }

@@ -113,7 +113,15 @@ Status GroupLeader::spill_locks(Lock& lock, const LockKeys& request) {
     if (!host_.spill || ended_ || request.locks.empty()) return {};
     KeyLockTable::Holder& holder = locks_.holder(request.transaction);
     const std::size_t first = holder.spilled.count;
-    if (holder.bytes <= std::min(kMaxBytes, host_.spill->lock_bytes() / 4) || holder.spilling)
+    // The transactions of all gateways meet here, so each spills early while together they have too much.
+    constexpr std::size_t kSmallBytes = 64 * 1024;
+    const auto is_crowded = [&] {
+        std::size_t total = 0;
+        for (const auto& [id, each] : locks_.holders()) total += each.bytes;
+        return total > host_.spill->lock_bytes();
+    };
+    if (holder.spilling || (holder.bytes <= std::min(kMaxBytes, host_.spill->lock_bytes() / 4) &&
+                            (holder.bytes <= kSmallBytes || !is_crowded())))
         return {};
     if (!holder.file) holder.file = std::make_shared<KeyLockFile>(*host_.spill);
     const std::shared_ptr<KeyLockFile> file = holder.file;

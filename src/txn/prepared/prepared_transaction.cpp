@@ -1,8 +1,11 @@
 #include "txn/prepared/prepared_transaction.h"
 
 #include "cluster/shards/shard_map.h"
+#include "common/fair_share.h"
+#include "common/process_memory.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/prepared/prepared_share.h"
 
 namespace aerolith {
 namespace {
@@ -24,15 +27,23 @@ std::string PreparedTransaction::head() const {
     return encode_fields(kFormat, *this);
 }
 
-Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
+/// In a cluster, the fields are followed by the number of row locks that the commit groups keep (u64).
+static Result<PreparedTransaction> decode_prepared_head(std::string_view head,
+                                                        std::uint64_t& group_locks) {
     FieldReader reader(head);
     std::uint8_t format = 0;
     PreparedTransaction prepared;
     reader(format, prepared);
+    if (!reader.is_complete()) reader(group_locks);
     if (format != kFormat || !reader.finish().ok())
         return Error(SqlState::kDataCorrupted,
                      "stored record of a prepared transaction is corrupt");
     return prepared;
+}
+
+Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
+    std::uint64_t group_locks = 0;
+    return decode_prepared_head(head, group_locks);
 }
 
 std::string PreparedTransaction::head_key(std::string_view id) {
@@ -49,17 +60,52 @@ std::string PreparedTransaction::piece_key(std::uint32_t number) const {
     return key;
 }
 
-Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store) {
+/// Calls `each` with every prepared transaction and the number of its row locks in commit groups.
+template <class Each>
+static Status for_each_prepared(MvccStore& store, const Each& each) {
     const std::unique_ptr<ScanCursor> cursor =
         store.scan(PreparedTransaction::head_keys(), Timestamp{UINT64_MAX}, Direction::kForward);
-    std::vector<PreparedTransaction> result;
     KeyValueBatch batch;
     do {
         TRY(cursor->next(batch, 64));
-        for (std::size_t i = 0; i < batch.size(); ++i)
-            result.push_back(TRY(PreparedTransaction::decode(batch.value(i))));
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            std::uint64_t group_locks = 0;
+            PreparedTransaction prepared = TRY(decode_prepared_head(batch.value(i), group_locks));
+            each(std::move(prepared), group_locks);
+        }
     } while (batch.size() > 0);
+    return {};
+}
+
+Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store) {
+    std::vector<PreparedTransaction> result;
+    TRY(for_each_prepared(store, [&](PreparedTransaction prepared, std::uint64_t) {
+        result.push_back(std::move(prepared));
+    }));
     return result;
+}
+
+Status check_prepared_share(MvccStore& store, Oid owner, std::size_t slots) {
+    constexpr std::uint64_t kBytesPerLock = 256, kBytesPerKey = 96;
+    std::uint64_t own = 0, all = 0, own_bytes = 0, all_bytes = 0;
+    TRY(for_each_prepared(
+        store, [&](const PreparedTransaction& prepared, std::uint64_t group_locks) {
+            std::uint64_t bytes = (prepared.hold.locks.size() + group_locks) * kBytesPerLock;
+            for (const auto& [start, end] : prepared.hold.reads)
+                bytes += kBytesPerKey + start.size() + end.size();
+            for (const std::string& key : prepared.hold.writes) bytes += kBytesPerKey + key.size();
+            ++all, all_bytes += bytes;
+            if (prepared.owner == owner) ++own, own_bytes += bytes;
+        }));
+    if (is_below_fair_share(own, all, slots) &&
+        is_below_fair_share(own_bytes, all_bytes,
+                            static_cast<std::uint64_t>(process_memory::limit_bytes()) / 8))
+        return {};
+    return Error(SqlState::kOutOfMemory, "maximum number of prepared transactions reached")
+        .detail("A role can use three quarters of the slots, and of the memory, that others leave.")
+        .hint(
+            "Use COMMIT PREPARED or ROLLBACK PREPARED to end transactions listed in "
+            "pg_prepared_xacts.");
 }
 
 }  // namespace aerolith
