@@ -2,10 +2,13 @@
 
 import contextlib
 import itertools
+import json
 import socket
 import struct
 
 import psycopg2
+
+from api import PASSWORD, basic
 
 MB = 1 << 20
 REFUSALS = ("53200", "53000", "53300", "53400")
@@ -170,6 +173,37 @@ def row_locks(a):
 
 
 @attack
+def locks_of_many_transactions(a):
+    """A leader keeps them too."""
+    for n in a.steps(3 * MB):
+        a.session("BEGIN", f"INSERT INTO keyed SELECT {n} * 100000::int8 + generate_series(1, 15000)")
+
+
+@attack
+def large_values(a):
+    """Every replica receives them."""
+    cursor = a.session()
+    for power in range(4):
+        cursor.execute(f"INSERT INTO junk SELECT string_agg(sha512(i::text::bytea)::text, '') "
+                       f"FROM generate_series(1, {a.volume // 4000 << power}) i")
+
+
+@attack
+def regular_expression_states(a):
+    a.repeat("SELECT repeat('ab', 999) ~ '^([ab]{200}){200}{n}(x)\\2'", size=8 * MB)
+
+
+@attack
+def scattered_frees(a):
+    """Leaves one block in each of the allocator's slabs."""
+    cursor = a.session()
+    for n in a.steps(80 * MB):
+        cursor.execute(f"""DO $$BEGIN FOR i IN 1..2000 LOOP
+            EXECUTE format('PREPARE p{n}_%s AS SELECT %L', i, repeat('x', {1100 + n % 8 * 500})); END LOOP;
+            FOR i IN 1..2000 LOOP CONTINUE WHEN i % 8 = 0; EXECUTE 'DEALLOCATE p{n}_' || i; END LOOP; END$$""")
+
+
+@attack
 def channels(a):
     a.repeat("DO $$BEGIN FOR i IN 1..20000 LOOP EXECUTE format('LISTEN %I', repeat('c', 40) || {n} || '_' || i); "
              "END LOOP; END$$", size=4 * MB)
@@ -262,6 +296,49 @@ def http_heads(a):
     for _ in range(600):
         with contextlib.suppress(ConnectionError):
             a.socket(a.node.api_port).sendall(b"GET /api/v1/rest/t HTTP/1.1\r\nx: " + b"x" * 65000)
+
+
+def http_head(length):
+    return (f"POST /api/v1/sql HTTP/1.1\r\nHost: x\r\nAuthorization: {basic('app', PASSWORD)}\r\n"
+            f"Content-Type: application/json\r\nContent-Length: {length}\r\n\r\n").encode()
+
+
+@attack
+def http_bodies(a):
+    for _ in a.steps():
+        with contextlib.suppress(ConnectionError):
+            a.socket(a.node.api_port).sendall(http_head(a.size + 1) + bytes(a.size))
+
+
+@attack
+def http_unread_responses(a):
+    body = json.dumps({"sql": f"SELECT repeat('x', {8 * a.size})"}).encode()
+    for _ in a.steps(8 * a.size):
+        peer = a.socket(a.node.api_port)
+        peer.sendall(http_head(len(body)) + body)
+        with contextlib.suppress(ConnectionError):
+            assert (head := peer.recv(300))[9:12] in (b"200", b"503", b""), head
+
+
+@attack
+def grpc_streams(a):
+    """Opens health checks whose requests never arrive."""
+    def frame(kind, flags, stream, payload=b""):
+        return len(payload).to_bytes(3, "big") + struct.pack("!BBi", kind, flags, stream) + payload
+
+    def indexed(name, text):
+        return bytes([0x40, len(name)]) + name + bytes([len(text)]) + text
+
+    first = b"\x83\x86" + b"".join(indexed(*each) for each in (
+        (b":path", b"/grpc.health.v1.Health/Watch"), (b":authority", b"x"), (b"content-type", b"application/grpc"),
+        (b"te", b"trailers")))
+    streams = frame(1, 4, 1, first) + b"".join(frame(1, 4, n, b"\x83\x86\xc1\xc0\xbf\xbe") for n in range(3, 1999, 2))
+    for _ in a.steps(8 * MB):
+        with contextlib.suppress(ConnectionError):
+            peer = a.socket(a.node.grpc_port)
+            peer.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0) + frame(4, 1, 0) + streams + frame(6, 0, 0, b"all sent"))
+            while (received := peer.recv(1 << 16)) and b"all sent" not in received:
+                continue
 
 
 @attack

@@ -17,7 +17,7 @@ from pathlib import Path
 import psycopg2
 
 sys.path += [str(Path(__file__).parents[1] / folder) for folder in ("replication", "api")]
-from api import GrpcNode
+from api import PASSWORD, GrpcNode
 from memory_attacks import ATTACKS, MB, Attacker, message, read_until_ready
 from servers import Cluster, equal, run_tests
 
@@ -207,7 +207,7 @@ resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_N
 option = f"--memory-limit={LIMIT // MB}MB"
 nodes = MemoryCluster(NODES, option).nodes if NODES > 1 else [TrustingNode(option)]
 node = nodes[0]
-node.sql("CREATE ROLE app LOGIN", "CREATE ROLE other LOGIN", "CREATE SCHEMA AUTHORIZATION app")
+node.sql(f"CREATE ROLE app LOGIN PASSWORD '{PASSWORD}'", "CREATE ROLE other LOGIN", "CREATE SCHEMA AUTHORIZATION app")
 node.database("postgres", "app").sql(
     SCHEMA, "GRANT USAGE ON SCHEMA app TO other", "GRANT SELECT ON wide TO other",
     f"INSERT INTO wide SELECT i, i, repeat(md5(i::text), 8) FROM generate_series(1, {30000 if ROUNDS else 1}) i", "ANALYZE wide")
