@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/clip_text.h"
+#include "common/stop_point.h"
 
 namespace aerolith {
 
@@ -10,7 +11,8 @@ void add_attribute_name(IndexDescriptor& index, std::string_view name) {
     constexpr std::size_t kMaxNameBytes = 63;
     std::string unique(name);
     for (int i = 1; std::ranges::count(index.attribute_names, unique) > 0; ++i) {
-        const std::string number = std::to_string(i);
+        stop_point();
+const std::string number = std::to_string(i);
         unique = std::string(clip_text(name, kMaxNameBytes - number.size())) + number;
     }
     index.attribute_names.push_back(std::move(unique));

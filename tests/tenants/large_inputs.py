@@ -216,6 +216,42 @@ SELECT concat(¦w#=>1,¦a=>1)
 SELECT ARRAY[¦$#,¦1]
 ¦SELECT #;
 ¦SAVEPOINT w#;¦ROLLBACK TO w1
+INSERT INTO t (¦j['w#'],¦a) VALUES (¦'1',¦0)
+CREATE FUNCTION u(¦w# int,¦a int) RETURNS int RETURN 1
+CREATE FUNCTION u() RETURNS TABLE (¦w# int,¦a int) LANGUAGE sql AS ''
+CREATE FUNCTION u() RETURNS int ¦SET w.w# = 1 ¦RETURN 1
+CREATE TYPE u AS (¦w# int,¦a int)
+CREATE DOMAIN u AS int¦ CHECK (VALUE>#)
+CREATE INDEX ON t (a) INCLUDE (¦b,¦b)
+CREATE VIEW u (¦w#,¦a) AS SELECT 1
+CREATE TRIGGER u AFTER UPDATE ON t EXECUTE FUNCTION moddatetime(¦w#,¦a)
+CREATE POLICY u ON t TO ¦caller,¦caller USING (true)
+CREATE SCHEMA ¦CREATE TABLE w# () 
+CREATE TEXT SEARCH DICTIONARY u (¦w#=1,¦TEMPLATE=simple)
+COPY t (¦w#,¦a) TO STDOUT
+EXPLAIN (¦VERBOSE,¦COSTS) SELECT
+LOCK ¦t,¦t
+ANALYZE ¦t,¦t
+PREPARE u (¦int,¦int) AS SELECT; DEALLOCATE u
+SELECT FROM t u (¦w#,¦a)
+SELECT FROM t JOIN t u USING (¦w#,¦a)
+SELECT FROM t FOR UPDATE OF ¦t,¦t
+SELECT FROM ROWS FROM (¦abs(#),¦abs(0))
+SELECT FROM XMLTABLE('a' PASSING '<a/>' COLUMNS ¦w# int,¦a int)
+SELECT FROM XMLTABLE(XMLNAMESPACES(¦'a' AS w#,¦'a' AS a), 'a' PASSING '<a/>' COLUMNS a int)
+SELECT json_value('1', '$' PASSING ¦1 AS w#,¦1 AS a)
+SELECT json_object(¦'w#':1,¦'a':1 WITH UNIQUE KEYS)
+SELECT FROM (SELECT ¦# AS w#,¦1) s NATURAL JOIN (SELECT ¦# AS w#,¦1) u
+SELECT ¦w#,¦1 FROM (SELECT ¦# AS w#,¦1) s
+SELECT ¦w¦ FROM t
+SELECT (¦b+#,¦0) < (¦b-#,¦0) FROM t
+SELECT array_agg(a ORDER BY ¦b+#,¦a) FROM t
+DO $$DECLARE ¦w# int;¦BEGIN SELECT 1 INTO ¦w#,¦w1; END$$
+DO $$BEGIN NULL; EXCEPTION ¦WHEN SQLSTATE '22012' THEN NULL; ¦END$$
+DO $$BEGIN IF false THEN NULL; ¦ELSIF #=0 THEN NULL; ¦END IF; END$$
+¦SET w.w# = 1;
+¦DECLARE w# CURSOR FOR SELECT;
+¦LISTEN w#;
 SET search_path = ¦w#,¦public; SELECT FROM t
 CREATE TABLE u (¦w# int,¦a int)
 CREATE TABLE u (a int¦, CHECK (a>#)¦)

@@ -233,7 +233,7 @@ def test_statements(caller):
                 outcome = caller.attempt(f"{size} bytes of {pattern}", pattern.text(size), limit * chance.uniform(0.5, 1))
                 if outcome != "57014":
                     break
-            if outcome in (None, "fault", "57014"):
+            if outcome in (None, "fault") or not ROUNDS and outcome == "57014":
                 break
     caller.finish()
 

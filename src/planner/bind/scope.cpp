@@ -1,4 +1,5 @@
 #include "planner/bind/scope.h"
+#include "common/stop_point.h"
 #include "planner/logical/make.h"
 
 namespace aerolith {
@@ -65,7 +66,8 @@ bool Scope::owns(ColumnId id) const {
 Result<Scope::Found> Scope::find_column(std::string_view name, int location) const {
     int levels_up = 0;
     for (const Scope* scope = this; scope; scope = scope->parent, ++levels_up) {
-        const Visible* match = nullptr;
+        stop_point();
+const Visible* match = nullptr;
         for (const Visible& column : scope->visible) {
             if (column.name != name) continue;
             if (match) return ambiguous_column(name, location);

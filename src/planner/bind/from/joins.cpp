@@ -1,5 +1,6 @@
 #include "planner/bind/from/joins.h"
 
+#include "common/stop_point.h"
 #include "functions/text/text_functions.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -17,8 +18,9 @@ struct JoinSides {
 
 std::size_t find_visible(const Scope& scope, std::size_t begin, std::size_t end,
                          std::string_view name, std::size_t& count) {
-    std::size_t found = end;
-    count = 0;
+    stop_point();
+std::size_t found = end;
+ count = 0;
     for (std::size_t i = begin; i < end; ++i) {
         if (scope.visible[i].name != name) continue;
         found = i;
