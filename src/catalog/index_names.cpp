@@ -12,7 +12,7 @@ void add_attribute_name(IndexDescriptor& index, std::string_view name) {
     std::string unique(name);
     for (int i = 1; std::ranges::count(index.attribute_names, unique) > 0; ++i) {
         stop_point();
-const std::string number = std::to_string(i);
+        const std::string number = std::to_string(i);
         unique = std::string(clip_text(name, kMaxNameBytes - number.size())) + number;
     }
     index.attribute_names.push_back(std::move(unique));

@@ -1,5 +1,7 @@
 #include "parser/ast/user_type.h"
 
+#include <set>
+
 #include "common/stop_point.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
@@ -136,6 +138,7 @@ class DomainChange {
     }
     std::string free_name() const {
         for (int number = 0;; ++number) {
+            stop_point();
             std::string name = domain_.name + "_check" + (number ? std::to_string(number) : "");
             if (std::ranges::find(domain_.checks, name, &DomainCheck::name) == domain_.checks.end())
                 return name;
@@ -402,10 +405,10 @@ Result<std::string> execute_create_type(const ast::CreateTypeStatement& statemen
     }
     TypeDescriptor type;
     type.kind = statement.form == ast::UserTypeForm::kEnum ? 'e' : 'c';
+    std::set<std::string_view> labels;
     for (std::string_view label : statement.labels) {
-        stop_point();
         TRY(check_label(label));
-        if (std::ranges::find(type.labels, label, &EnumLabel::name) != type.labels.end())
+        if (!labels.insert(label).second)
             return error(SqlState::kUniqueViolation,
                          "duplicate key value violates unique constraint "
                          "\"pg_enum_typid_label_index\"");

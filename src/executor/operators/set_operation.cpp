@@ -1,3 +1,4 @@
+#include "common/stop_point.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/distinct_rows.h"
@@ -143,7 +144,9 @@ class SetOperationOperator final : public Operator {
             children_.push_back(make_operator_tree(*plans_.emplace_back(child.get()), context));
     }
 
+    // A chain of UNIONs recurses here once for each arm, so the large frames of unite() and count() are kept apart.
     Status run(PushTarget& target) override {
+        stop_point();  // reports a stack overflow
         if (node_.op != LogicalSetOperation::Op::kUnion) return count(target);
         if (children_.empty()) return {};
         SiblingLoop arms(plans_, context_);
@@ -181,7 +184,7 @@ class SetOperationOperator final : public Operator {
         return run_side(index, whole_rows);
     }
 
-    Status unite(SiblingLoop& arms, PushTarget& target) {
+    [[gnu::noinline]] Status unite(SiblingLoop& arms, PushTarget& target) {
         DistinctRows distinct(node_.types, context_, target);
         for (std::size_t i = 0; i < children_.size() && !distinct.stopped(); ++i) {
             arms.begin_plan(i);
@@ -190,7 +193,7 @@ class SetOperationOperator final : public Operator {
         return distinct.finish();
     }
 
-    Status count(PushTarget& target) {
+    [[gnu::noinline]] Status count(PushTarget& target) {
         struct Pending {
             SetOpCounter::Part part;
             int level;

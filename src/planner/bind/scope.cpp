@@ -67,7 +67,7 @@ Result<Scope::Found> Scope::find_column(std::string_view name, int location) con
     int levels_up = 0;
     for (const Scope* scope = this; scope; scope = scope->parent, ++levels_up) {
         stop_point();
-const Visible* match = nullptr;
+        const Visible* match = nullptr;
         for (const Visible& column : scope->visible) {
             if (column.name != name) continue;
             if (match) return ambiguous_column(name, location);

@@ -34,8 +34,8 @@ Result<std::vector<std::string_view>> written_argument_names(const ast::Function
     std::vector<std::string_view> names;
     if (!has_named_arguments(call)) return names;
     for (const ast::FunctionArgument& argument : call.arguments) {
-stop_point();
- if (argument.name.empty() && !names.empty() && !names.back().empty())
+        stop_point();
+        if (argument.name.empty() && !names.empty() && !names.back().empty())
             return Error(SqlState::kSyntaxError, "positional argument cannot follow named argument")
                 .at(argument.value->location);
         if (!argument.name.empty() && std::ranges::count(names, argument.name) > 0)

@@ -229,6 +229,11 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
     if (left.empty())
         return error(SqlState::kFeatureNotSupported, "cannot compare rows of zero length")
             .at(location);
+    constexpr std::size_t kMaxEntries = 1664;  // each pair of entries nests the comparison deeper
+    if (left.size() > kMaxEntries)
+        return error(SqlState::kTooManyColumns, "ROW expressions can have at most {} entries",
+                     kMaxEntries)
+            .at(location);
     auto compare = [&](std::string_view op, std::size_t i) {
         return make_operator(op, left[i]->clone(), right[i]->clone(), context.coercer, location);
     };

@@ -19,8 +19,8 @@ struct JoinSides {
 std::size_t find_visible(const Scope& scope, std::size_t begin, std::size_t end,
                          std::string_view name, std::size_t& count) {
     stop_point();
-std::size_t found = end;
- count = 0;
+    std::size_t found = end;
+    count = 0;
     for (std::size_t i = begin; i < end; ++i) {
         if (scope.visible[i].name != name) continue;
         found = i;
