@@ -55,12 +55,15 @@ RangeOrdering bound_ordering(const TypeDescriptor& range) {
             range.implementation == kUserDefinedOrder};
 }
 
+std::size_t member_count(const TypeInfo& type) {
+    return row_type_fields(type).size() + enum_labels(type).size();
+}
+
 /// The cost of a descriptor includes only the current version of its type.
 std::shared_ptr<const void> charge_for_version(const TypeInfo& type, Oid owner) {
     constexpr std::size_t kTypeAndArray = 1024, kMember = 160;
-    const std::size_t members = row_type_fields(type).size() + enum_labels(type).size();
     return std::make_shared<CatalogCharge>(
-        owner, static_cast<std::int64_t>(kTypeAndArray + kMember * members));
+        owner, static_cast<std::int64_t>(kTypeAndArray + kMember * member_count(type)));
 }
 
 class TypePublisher {
@@ -198,7 +201,10 @@ class TypePublisher {
         register_type(either.oid, version);
         register_type(either.array, array);
         if (old && old->info->array != either.array) register_type(old->info->array, nullptr);
-        if (old.use_count() > 1 && !old->is_permanent)
+        if (old.use_count() <= 1) return;
+        // A permanent version would count against its owner for good, which is fair only for a large one.
+        constexpr std::size_t kManyMembers = 256;
+        if (!old->is_permanent || member_count(*old->info) > kManyMembers)
             old->charge = charge_for_version(*old->info, known.owner);
     }
 

@@ -137,7 +137,8 @@ def test_types_are_freed_but_not_while_they_are_used():
             execute(writer, f"ALTER TYPE e ADD VALUE 'more{number}'; SELECT 'label1'::e")
         execute(writer, "DROP TYPE e")
         equal(execute(reader, "MOVE 8000 FROM c; FETCH c"), "label2")
-    wait_until(lambda: node.value(f"SELECT format_type({oid}, NULL)") == "???", "the type to be freed")
+        temporary = execute(writer, "CREATE TYPE pg_temp.e AS ENUM ('a'); SELECT 'e'::regtype::oid")
+    node.wait_for(f"SELECT format_type({oid}, NULL) || format_type({temporary}, NULL)", "??????")
     equal(metric("catalog_leaked_types"), 0)
 
 

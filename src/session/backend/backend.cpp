@@ -56,6 +56,7 @@ Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oi
 }
 
 Backend::~Backend() {
+    const SharedAllocations allocations;  // so that the temporary types can be freed
     transaction_.rollback();
     portals_.close_all();
     if (catalog_state().has_temporary_schema() && Fiber::current()) {

@@ -264,6 +264,7 @@ Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
     if (!statistics) return true;
     TRY(transaction->begin_statement());
     if (!TRY(is_unchanged(database, table))) return false;
+    const SharedAllocations allocations;  // printing the values looks up their types
     TRY(CatalogStore(*transaction, database).put(table.oid, *statistics));
     TRY(transaction->commit());
     return true;
