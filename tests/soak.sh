@@ -2,7 +2,7 @@
 # soak.sh <build folder> <name> [rounds or seconds]: runs the long variant of a suite for ./dev soak.
 set -e
 build=$1
-declare -A default_rounds=([history]=600 [replication]=100 [memory]=20 [clones]=200 [stoppable]=5)
+declare -A default_rounds=([history]=600 [replication]=100 [memory]=20 [clones]=200 [quotas]=200 [stoppable]=5)
 
 soak_history() {
     local seconds=${1:?how many seconds?}
@@ -38,6 +38,12 @@ soak_clones() {
     AEROLITH_CLONE_SEEDS=$((10 * $1)) "$build/tests/lower_unit_tests" --test-case='clones behave*'
     AEROLITH_CLONE_NODES=6 AEROLITH_CLONE_ROUNDS=$1 AEROLITH_SEED=${AEROLITH_SEED:-$RANDOM} \
         /usr/bin/python3 -B tests/tenants/clones_test.py "$build/aerolith" random
+}
+
+soak_quotas() {
+    echo "Storage quotas: $1 changes on six nodes"
+    AEROLITH_NODES=6 AEROLITH_ROUNDS=$1 AEROLITH_SEED=${AEROLITH_SEED:-$RANDOM} \
+        /usr/bin/python3 -B tests/tenants/quotas_test.py "$build/aerolith"
 }
 
 soak_stoppable() {
