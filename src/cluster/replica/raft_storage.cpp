@@ -51,6 +51,17 @@ Status replay_entry(const LogRecord& record, RaftPersisted& persisted) {
     return {};
 }
 
+/// Frees the entries that drop_unanchored() would drop in the end, because the segments on disk can be larger than the
+/// memory. The last entry stays, so that the next one is checked against the same index.
+void drop_truncated_entries(RaftIndex anchor, RaftPersisted& persisted) {
+    if (persisted.entries.empty() || anchor < persisted.first_index) return;
+    const auto count =
+        std::min<std::size_t>(anchor + 1 - persisted.first_index, persisted.entries.size() - 1);
+    persisted.entries.erase(persisted.entries.begin(),
+                            persisted.entries.begin() + static_cast<std::ptrdiff_t>(count));
+    persisted.first_index += count;
+}
+
 Status replay(const LogRecord& record, RecoveredLog& log) {
     RaftPersisted& persisted = log.persisted;
     if (record.kind == LogRecordKind::kVote) {
@@ -59,6 +70,7 @@ Status replay(const LogRecord& record, RecoveredLog& log) {
         if (reader.at_end()) return {};
         TRY(read_anchor(reader, log.anchor));
         log.certificates = reader.rest();
+        drop_truncated_entries(log.anchor->index, persisted);
         return {};
     }
     if (record.kind == LogRecordKind::kSnapshot) {
