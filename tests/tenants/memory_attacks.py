@@ -299,7 +299,7 @@ def http_heads(a):
 
 
 def http_head(length):
-    return (f"POST /api/v1/sql HTTP/1.1\r\nHost: x\r\nAuthorization: {basic('app', PASSWORD)}\r\n"
+    return (f"POST /api/v1/sql HTTP/1.1\r\nHost: localhost\r\nAuthorization: {basic('app', PASSWORD)}\r\n"
             f"Content-Type: application/json\r\nContent-Length: {length}\r\n\r\n").encode()
 
 

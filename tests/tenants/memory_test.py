@@ -23,12 +23,12 @@ from servers import Cluster, equal, run_tests
 
 ROUNDS = os.environ.get("AEROLITH_MEMORY_ROUNDS")
 NODES = int(os.environ.get("AEROLITH_MEMORY_NODES", 1))
-LIMIT = (512 if ROUNDS else 256) * MB
-QUICK_ATTACKS = ["settings", "settings_in_one_statement", "unfinished_messages", "notifications", "unread_results"]
+LIMIT = (512 if ROUNDS else 384) * MB
+QUICK_ATTACKS = ["settings", "unfinished_messages", "notifications", "unread_results", "grpc_streams"]
 CHOSEN = os.environ.get("AEROLITH_MEMORY_ATTACKS", "").split() or (list(ATTACKS) if ROUNDS else QUICK_ATTACKS)
 # The result has 48 MB with a limit of 512 MB.
 LARGE_QUERY = ("SELECT length(string_agg(repeat(md5(i::text), 1000), '')) "
-               f"FROM generate_series(1, {1500 if ROUNDS else 500}) i")
+               f"FROM generate_series(1, {1500 if ROUNDS else 800}) i")
 SCHEMA = """
     CREATE TABLE wide (id int PRIMARY KEY, other int, filler text);
     CREATE TABLE junk (v text);

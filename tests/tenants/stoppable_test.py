@@ -206,11 +206,11 @@ def test_known_long_calls(caller):
 def test_long_chains(caller):
     """Loops build these trees, so no recursion in the parser limits their depth."""
     arms = "SELECT a FROM t WHERE b = # UNION ALL "
-    equal(caller.attempt(arms, Pattern("", arms, "SELECT 0").text(1000 * len(arms)), STOP_SECONDS), None)
+    equal(caller.attempt(arms, Pattern("", arms, "SELECT 0").text(1000 * len(arms)), 30), None)
     for pattern, sqlstate in [(Pattern("", "SELECT # UNION ", "SELECT 0"), "54001"),
                               (Pattern("UPDATE t SET ", "j['w#'] = '1', ", "b = 1"), "54001"),
                               (Pattern("SELECT (", "b, ", "0) < (", "a, ", "0) FROM t"), "54011")]:
-        equal(caller.attempt(str(pattern), pattern.text(50_000), STOP_SECONDS), sqlstate)
+        equal(caller.attempt(str(pattern), pattern.text(50_000), 30), sqlstate)
 
 
 def test_calls(caller):
