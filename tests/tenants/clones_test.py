@@ -9,6 +9,7 @@ import threading
 from pathlib import Path
 
 import psycopg2
+import psycopg2.errors
 
 sys.path.append(str(Path(__file__).parents[1] / "replication"))
 from servers import WORK, Cluster, Node, TrustingNode, equal, is_failover_error, run_tests, wait_until
@@ -98,7 +99,19 @@ def test_as_of_system_time():
     early = node.database("early")
     check(early, first)
     equal(early.sql("INSERT INTO t DEFAULT VALUES RETURNING id, to_regclass('later')"), [(ROWS + 1, None)])
-    for sqlstate, time in ("3D000", f"'{before}'"), ("72000", "'-1h'"), ("22023", "'2200-01-01'"), ("22023", "NULL"):
+
+    def is_history_gone():
+        """A new node has no GC horizon until its first garbage collection."""
+        try:
+            node.sql("CREATE DATABASE wrong TEMPLATE past AS OF SYSTEM TIME '-1h'")
+        except psycopg2.errors.InvalidCatalogName:
+            return False
+        except psycopg2.errors.SnapshotTooOld:
+            return True
+        raise AssertionError("cloned a database that did not exist")
+
+    wait_until(is_history_gone, "the first garbage collection")
+    for sqlstate, time in ("3D000", f"'{before}'"), ("22023", "'2200-01-01'"), ("22023", "NULL"):
         node.fails(sqlstate, f"CREATE DATABASE wrong TEMPLATE past AS OF SYSTEM TIME {time}")
 
 
