@@ -14,7 +14,8 @@ std::unique_ptr<Service> start_scheduler_service(Instance::Parts& node) {
     return thread_scheduler().start_service(
         {"schedule", {}, ShareScheduler::kTickInterval, interval}, [&node, is_busy] {
             ShareScheduler& scheduler = ShareScheduler::instance();
-            const StoreWriteLoad writes = node.storage->transactions().store().engine().write_load();
+            const StoreWriteLoad writes =
+                node.storage->transactions().store().engine().write_load();
             *is_busy = scheduler.tick(writes.pressure, system_clock().monotonic_nanos()) ||
                        writes.is_flushing || node.workers->queued() > 0;
             node.workers->supervise(scheduler.is_contended());

@@ -15,7 +15,7 @@ double pressure_towards(double limit, double begin, std::uint64_t value) {
 }  // namespace
 
 StoreWriteLoad rocks_write_load(rocksdb::DB& db,
-                           std::span<rocksdb::ColumnFamilyHandle* const> families) {
+                                std::span<rocksdb::ColumnFamilyHandle* const> families) {
     using Properties = rocksdb::DB::Properties;
     static const std::string level0_files = Properties::kNumFilesAtLevelPrefix + "0";
     StoreWriteLoad load;
