@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 38;
+constexpr std::uint32_t kNewestClusterVersion = 39;
 bool simulates_next_release = false;
 
 }  // namespace
