@@ -59,7 +59,8 @@ enum class ErrorReason : std::uint8_t {
     kRaised,        ///< from RAISE in PL/pgSQL
     kRemoteServer,  ///< from the server of a foreign table or of dblink
 
-    kNoSuchColumn,  ///< a column reference matches no column in scope
+    kNoSuchColumn,   ///< a column reference matches no column in scope
+    kWithoutValues,  ///< a notice that is known to quote no stored value
 };
 
 /// Everything a PostgreSQL ErrorResponse or NoticeResponse can carry

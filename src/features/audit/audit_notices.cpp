@@ -27,10 +27,15 @@ void send_audit_records(std::span<const AuditRecord> records, SessionContext& se
                               : level == "info"   ? Severity::kInfo
                               : level == "log"    ? Severity::kLog
                                                   : Severity::kDebug;
-    for (const AuditRecord& record : records)
-        session.notice(severity, fmt::format("AUDIT: {},{},{},{},{}", audit_class_name(record.kind),
-                                             record.command, record.object_type, record.object_name,
-                                             record.statement));
+    for (const AuditRecord& record : records) {
+        Error notice = error(SqlState::kSuccessfulCompletion, "AUDIT: {},{},{},{},{}",
+                             audit_class_name(record.kind), record.command, record.object_type,
+                             record.object_name, record.statement)
+                           .severity(severity)
+                           .because(ErrorReason::kWithoutValues);
+        if (severity == Severity::kWarning) notice.diagnostic().state = SqlState::kWarning;
+        session.notice(notice.diagnostic());
+    }
 }
 
 }  // namespace aerolith

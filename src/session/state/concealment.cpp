@@ -121,9 +121,10 @@ bool Concealment::admits_detail(Oid relation, std::span<const std::int16_t> colu
 bool Concealment::admits_notice(const Diagnostic& notice) {
     if (is_silent()) return false;
     if (changed_.empty() && scanned_.empty()) return true;
-    // Neither VERBOSE nor pgaudit.log_client, whose notices report() can cause, quotes a value. A function that imitates
-    // them has a record of its arguments.
-    if (notice.severity == Severity::kInfo || notice.message.starts_with("AUDIT: ")) return true;
+    // VERBOSE quotes no value, and a function that imitates it has a record of its arguments. report() itself can cause
+    // notices without values.
+    if (notice.severity == Severity::kInfo || notice.reason == ErrorReason::kWithoutValues)
+        return true;
     return report(ValueExit::kNotice, false).ok();
 }
 
