@@ -3,6 +3,7 @@
 #include "copy/file_format.h"
 #include "extensions/extensions.h"
 #include "functions/families.h"
+#include "session/monitor/cluster_sessions.h"
 
 namespace aerolith {
 
@@ -31,6 +32,19 @@ const FeatureStatement* find_feature_statement(ast::StatementKind kind) {
         for (const FeatureStatement& statement : feature.statements)
             if (statement.kind == kind) return &statement;
     return nullptr;
+}
+
+std::string NodeService::request(std::string_view body) const {
+    return fmt::format("{}{}:{}", static_cast<char>(SessionRequest::kNodeService), name, body);
+}
+
+Result<std::string> serve_node_service(std::string_view request, Instance::Parts& node) {
+    const std::string_view name = request.substr(0, request.find(':'));
+    for (const Feature& feature : installed_features())
+        for (const NodeService& service : feature.node_services)
+            if (service.name == name && name.size() < request.size())
+                return service.serve(request.substr(name.size() + 1), node);
+    return error(SqlState::kProtocolViolation, "another node has called an unknown service");
 }
 
 }  // namespace aerolith

@@ -36,6 +36,15 @@ struct JobKind {
     void (*run)(DurableJob& job, Instance& instance) = nullptr;
 };
 
+/// Answers the requests that a feature sends to its instances on other nodes, also while the node starts or stops.
+struct NodeService {
+    std::string_view name;
+    Result<std::string> (*serve)(std::string_view body, Instance::Parts& node);
+
+    /// Returns the message for PeerService::kSessions that calls `serve` with `body`.
+    std::string request(std::string_view body) const;
+};
+
 /// Everything that a folder of src/features adds to the server. See src/features/README.md. The callbacks that
 /// receive a Backend are usually made by with_components().
 struct Feature {
@@ -48,6 +57,7 @@ struct Feature {
     std::vector<FromItem> from_items = {};
     std::vector<FeatureStatement> statements = {};
     std::vector<JobKind> jobs = {};
+    std::vector<NodeService> node_services = {};
     std::unique_ptr<NodeHooks> (*node_hooks)(Instance& instance) = nullptr;
     std::unique_ptr<SessionHooks> (*session_hooks)(Backend& session) = nullptr;
     /// Validates a value of any setting, also in the configuration files.
@@ -60,10 +70,6 @@ struct Feature {
     /// Implements foreign_scan_routine().
     Result<std::unique_ptr<SetSource>> (*scan_foreign_table)(
         Backend& session, std::span<const Value> arguments) = nullptr;
-    /// Serves SessionRequest::kSign, also while the node starts or stops.
-    Result<std::string> (*sign)(std::string_view request, Instance::Parts& node) = nullptr;
-    /// Serves SessionRequest::kQuotaClaims, likewise.
-    Result<std::string> (*quota_claims)(std::string_view request, Instance::Parts& node) = nullptr;
 };
 
 /// Adds a feature to this process. REQUIRES: no other thread is running, and no SQL function has been looked up.
@@ -79,6 +85,8 @@ Pointer find_feature_part(Pointer Feature::*member) {
 }
 /// Returns the entry for a kind of statement, or nullptr.
 const FeatureStatement* find_feature_statement(ast::StatementKind kind);
+/// Serves SessionRequest::kNodeService. Fails with 08P01 if no feature has the service.
+Result<std::string> serve_node_service(std::string_view request, Instance::Parts& node);
 
 /// Implements Feature::node_hooks or Feature::session_hooks with the constructor of `Hooks`.
 template <class Hooks>

@@ -193,10 +193,10 @@ Status check_ledger_setting(std::string_view name, std::string_view value) {
 Feature ledger_feature() {
     return {.functions = {ledger_calls()},
             .set_functions = {ledger_sets()},
+            .node_services = {kLedgerSigning},
             .node_hooks = make_node_hooks<LedgerCheckpointScheduler>,
             .session_hooks = make_session_hooks<LedgerHooks, SessionContext>,
-            .check_setting = check_ledger_setting,
-            .sign = sign_ledger_checkpoint};
+            .check_setting = check_ledger_setting};
 }
 
 }  // namespace aerolith

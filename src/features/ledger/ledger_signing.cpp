@@ -124,9 +124,9 @@ Result<std::string> request_ledger_signature(RaftNode voter, const LedgerCheckpo
     if (voter == cluster.configuration().node) return sign_ledger_checkpoint(request, task.node);
     const Deadline deadline = Deadline::after(kLimit * failure_timeout_scale);
     while (cluster.connected(voter) && !deadline.passed()) {
-        const std::string line = TRY(cluster.network().call(
-            voter, PeerService::kSessions, static_cast<char>(SessionRequest::kSign) + request,
-            deadline, &task.slot.cancel()));
+        const std::string line = TRY(cluster.network().call(voter, PeerService::kSessions,
+                                                            kLedgerSigning.request(request),
+                                                            deadline, &task.slot.cancel()));
         if (!line.empty()) {
             const std::string authority =
                 TRY(system_disk().read_file(ledger_key_directory(task.node) + "/ca.crt"));

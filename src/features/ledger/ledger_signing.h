@@ -1,5 +1,6 @@
 #pragma once
 
+#include "session/feature.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {
@@ -21,8 +22,9 @@ Result<std::string> take_ledger_checkpoint(const CheckpointTask& task);
 /// Writes a checkpoint to a file:/// or s3:// location.
 Status publish_ledger_checkpoint(const std::string& text, std::string_view uri,
                                  CancelToken& cancel);
-/// Serves SessionRequest::kSign. Returns a signature line if this node's own entries yield the proposed
-/// checkpoint, and an empty string if it has not applied them yet.
+/// Returns a signature line if this node's own entries yield the proposed checkpoint, and an empty string if it has
+/// not applied them yet.
 Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::Parts& node);
+inline constexpr NodeService kLedgerSigning{"ledger_signing", sign_ledger_checkpoint};
 
 }  // namespace aerolith

@@ -117,10 +117,10 @@ constexpr SetFunctionSpec kQuotaSets[] = {session_set<list_storage_usage>(
 
 Feature quotas_feature() {
     return {.set_functions = {kQuotaSets},
+            .node_services = {kQuotaClaims},
             .node_hooks = make_node_hooks<NodeQuotas>,
             .session_hooks = make_session_hooks<QuotaHooks, SessionContext, SessionTransaction>,
-            .check_setting = check_quota_setting,
-            .quota_claims = NodeQuotas::serve};
+            .check_setting = check_quota_setting};
 }
 
 }  // namespace aerolith

@@ -125,8 +125,7 @@ Result<std::vector<QuotaClaim>> NodeQuotas::all_claims(const Request& request,
     std::vector<QuotaClaim> sums = TRY(own_claims(request, false, cancel));
     ClusterNode* cluster = node_.storage->cluster();
     if (!cluster) return sums;
-    const std::string message =
-        static_cast<char>(SessionRequest::kQuotaClaims) + encode_fields(request);
+    const std::string message = kQuotaClaims.request(encode_fields(request));
     for (const RaftNode other : cluster->connected_members()) {
         // A node that stalls is disconnected, which ends the call.
         const Result<std::string> answer =

@@ -3,8 +3,7 @@
 #include "features/quotas/storage_usage.h"
 #include "runtime/fiber_mutex.h"
 #include "runtime/scheduler.h"
-#include "session/instance.h"
-#include "session/node_hooks.h"
+#include "session/feature.h"
 
 namespace aerolith {
 
@@ -66,7 +65,7 @@ class NodeQuotas final : public NodeHooks {
     /// Measures roles and databases, including their temporary tables on all reachable nodes.
     Result<StorageUsage::Measurement> measure(const std::vector<Oid>& objects, CancelToken& cancel);
 
-    /// Serves SessionRequest::kQuotaClaims.
+    /// Returns the claims of this node to another one.
     static Result<std::string> serve(std::string_view request, Instance::Parts& node);
     void add_metrics(MetricList& list) override;
     void add_tenant_metrics(MetricList& list) override;
@@ -106,5 +105,7 @@ class NodeQuotas final : public NodeHooks {
     std::int64_t next_sample_ = 0;
     std::unique_ptr<Service> sampler_;
 };
+
+inline constexpr NodeService kQuotaClaims{"quota_claims", NodeQuotas::serve};
 
 }  // namespace aerolith

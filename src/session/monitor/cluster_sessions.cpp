@@ -122,11 +122,7 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
         answer(own());
         return answer.take();
     }
-    if (const auto sign = find_feature_part(&Feature::sign); sign && kind == SessionRequest::kSign)
-        return sign(reader.rest(), parts_);
-    if (const auto claims = find_feature_part(&Feature::quota_claims);
-        claims && kind == SessionRequest::kQuotaClaims)
-        return claims(reader.rest(), parts_);
+    if (kind == SessionRequest::kNodeService) return serve_node_service(reader.rest(), parts_);
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
         return serve_report_request(kind, reader.rest());
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),

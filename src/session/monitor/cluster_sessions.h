@@ -25,6 +25,7 @@ namespace aerolith {
 // - kSteerJob: job number (u64), requested JobState (u8)
 // - kHasExported: database OID (u32), snapshot name
 // - kEndPrepared: PreparedCounts::Key, committed flag (u8); the node that has the key returns CountReset records
+// - kNodeService: the name of a NodeService, a colon, and a body; the service defines the body and the response
 // The response is a found flag (u8) for kCancel, kTerminate, kHasExported, kCancelJob and kSteerJob, empty for the two
 // resets, and a count (u32) and that many records for all other kinds.
 enum class SessionRequest : std::uint8_t {
@@ -47,9 +48,8 @@ enum class SessionRequest : std::uint8_t {
     kProgress = 17,
     kEndPrepared = 18,
     kSenders = 19,
-    kSign = 24,
-    kQuotaClaims = 30,
-    kTenants = 31
+    kNodeService = 20,
+    kTenants = 21
 };
 
 struct TenantRecord;
