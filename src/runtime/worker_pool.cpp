@@ -19,7 +19,7 @@ class WorkerPool::Threads {
   public:
     /// The calling thread's relation to a pool.
     struct Membership {
-        /// Only a thread from outside the pool ends with a seat.
+        /// Only a thread from outside the pool ends with a seat. REQUIRES: it ends before the pool does.
         ~Membership() {
             Threads* const threads = seat_of;  // release_seat() clears the member
             if (!threads) return;
@@ -63,6 +63,8 @@ class WorkerPool::Threads {
     /// `sleep` may be empty.
     void block(const StatementUse& use, const std::function<void()>& sleep) {
         constexpr std::chrono::milliseconds kCancelCheck{20};
+        // The caller may hold a mutex for which the seated tasks wait, so it continues without a seat after this time.
+        constexpr std::chrono::milliseconds kMaxWaitForSeat{500};
         const Unmetered unmetered;
         Tenant* tenant = use.tenant;
         FairFlow& flow = flow_of(tenant);
@@ -82,7 +84,8 @@ class WorkerPool::Threads {
             push(flow, {nullptr, waiter, tenant, system_clock().monotonic_nanos()});
             const SchedulerWait shown(is_crowded() ? &use : nullptr, WaitEvent::kCpuQueue);
             wake_worker();
-            while (waiter->epoch == 0 && !use.stop.is_cancelled())
+            const Deadline deadline = Deadline::after(kMaxWaitForSeat);
+            while (waiter->epoch == 0 && !use.stop.is_cancelled() && !deadline.passed())
                 waiter->signal.wait_for(lock, kCancelCheck);
             waiter->has_left = true;
             --blocked_;
