@@ -1,5 +1,6 @@
-"""Tests admission control, the CPU cap, the I/O limit and the division of the CPU. bench/tenants.sh measures rates."""
+"""Tests admission, the CPU and I/O limits, the weights and write throttling. bench/tenants.sh measures rates."""
 
+import functools
 import os
 import select
 import sys
@@ -185,9 +186,14 @@ def test_weights_count_and_sessions_do_not():
         session.fails("57014")
 
 
-def test_cluster():
+@functools.cache
+def shared_cluster():
     node.kill()
-    cluster = TrustingCluster(3)
+    return TrustingCluster(3, "--failpoints")
+
+
+def test_cluster():
+    cluster = shared_cluster()
     first = cluster.nodes[0]
     member(first, "capped", "cpu_cap = 1")
     first.sql(NUMBERS.format("WITH (sharding = hash, shards = 6)"))
@@ -208,6 +214,35 @@ def test_cluster():
     for session in holders + waiters:
         session.finish()
     equal(first.value("SELECT sum(n) FROM one.t"), 4)
+
+
+def test_write_pressure_on_one_node_throttles_commits_on_another():
+    behind, other = shared_cluster().nodes[:2]
+    member(other, "writer", "cpu_weight = 100").sql("CREATE TABLE t (v text STORAGE plain)")
+    behind.sql("CREATE TABLE filler (n int)")
+    insert = "INSERT INTO t SELECT repeat('x', 100000) FROM generate_series(1, 200)"
+    pressure = "SELECT value FROM aerolith.node_metrics WHERE name = 'write_pressure' AND node = 2"
+    stalls = metric("store_write_stalls") + " AND node = 1"
+    throttled = metric("commits_throttled") + " AND node = 2"
+    stalls_before, throttled_before = behind.value(stalls), other.value(throttled)
+
+    failpoint = behind.data / "failpoints" / "store.compaction_started"
+    failpoint.parent.mkdir(exist_ok=True)
+    failpoint.touch()
+    # Each round adds a file to level 0, and RocksDB stalls at 120.
+    behind.sql(*["INSERT INTO filler VALUES (1)", "CHECKPOINT"] * 106)
+    other.wait_for(f"SELECT ({pressure}) >= 80")
+    session = Session(other, "writer", insert).waits_for("WriteThrottle")
+    session.cancel()
+    equal(other.value("SELECT count(*) FROM writer.t"), 0)
+    session.start(insert).waits_for("WriteThrottle")
+    equal(behind.value(stalls), stalls_before)
+
+    failpoint.unlink()
+    session.finish()
+    assert other.value(throttled) > throttled_before
+    other.wait_for(pressure, 0)
+    equal(other.value("SELECT count(*) FROM writer.t"), 200)
 
 
 node = TrustingNode()

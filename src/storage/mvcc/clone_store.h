@@ -82,6 +82,7 @@ class CloneStore final : public OrderedStore {
     }
     Status health() override { return engine_->health(); }
     StoreStatistics statistics() override { return engine_->statistics(); }
+    StoreWriteLoad write_load() override { return engine_->write_load(); }
 
   private:
     class Batch;

@@ -139,6 +139,8 @@ class RocksStore final : public OrderedStore {
 
     // Flushes all families together. Otherwise the rows and the applied index could disagree after a crash.
     Status flush() override {
+        // A second flush would stop all writes until the first has finished, without any write pressure before.
+        const std::lock_guard one_at_a_time(flush_mutex_);
         TRY(resume_if_failed());
         rocksdb::FlushOptions options;
         options.allow_write_stall = true;
@@ -307,6 +309,7 @@ class RocksStore final : public OrderedStore {
     std::shared_ptr<rocksdb::Cache> cache_;
     std::array<std::unique_ptr<GarbageFilter>, kFamilyCount> filters_;
     rocksdb::WriteOptions no_log_;
+    std::mutex flush_mutex_;
     std::atomic<std::uint64_t> loads_{0};
     std::atomic<bool> allows_compactions_{false};
     std::unique_ptr<rocksdb::Env> env_;

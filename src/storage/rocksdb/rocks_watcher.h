@@ -9,6 +9,8 @@
 #include <mutex>
 
 #include "runtime/background_work.h"
+#include "runtime/failpoint.h"
+#include "runtime/wait.h"
 #include "storage/local_corruption.h"
 #include "storage/ordered_store.h"
 #include "storage/rocksdb/memtable_sample.h"
@@ -77,6 +79,10 @@ class RocksEventListener final : public rocksdb::EventListener {
     void OnFlushCompleted(rocksdb::DB*, const rocksdb::FlushJobInfo& flushed) override {
         if (flushed.cf_name == kFamilyNames[number(Family::kRows)])
             sample.drop(flushed.largest_seqno);
+    }
+    void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
+        CancelToken never;
+        (void)failpoint("store.compaction_started", never);
     }
     void OnStallConditionsChanged(const rocksdb::WriteStallInfo& change) override {
         if (change.condition.prev == rocksdb::WriteStallCondition::kNormal) ++stalls;

@@ -1,5 +1,7 @@
 #include "storage/rocksdb/rocks_write_load.h"
 
+#include <rocksdb/write_buffer_manager.h>
+
 #include <algorithm>
 #include <cstdlib>
 
@@ -18,29 +20,37 @@ StoreWriteLoad rocks_write_load(rocksdb::DB& db,
                                 std::span<rocksdb::ColumnFamilyHandle* const> families) {
     using Properties = rocksdb::DB::Properties;
     static const std::string level0_files = Properties::kNumFilesAtLevelPrefix + "0";
+    const auto number_of = [&](rocksdb::ColumnFamilyHandle* family, const std::string& name) {
+        std::uint64_t value = 0;
+        return db.GetIntProperty(family, name, &value) ? value : 0;
+    };
     StoreWriteLoad load;
+    const auto raise = [&](auto limit, double begin, std::uint64_t value) {
+        load.pressure =
+            std::max(load.pressure, pressure_towards(static_cast<double>(limit), begin, value));
+    };
+    // Flushes are atomic: one full memtable switches those of all families, and stops writes if any is still flushing.
+    load.is_flushing = std::ranges::any_of(families, [&](rocksdb::ColumnFamilyHandle* family) {
+        return number_of(family, Properties::kNumImmutableMemTable) > 0;
+    });
+    std::uint64_t active_bytes = 0;
     for (rocksdb::ColumnFamilyHandle* family : families) {
-        const auto number_of = [&](const std::string& name) {
-            std::uint64_t value = 0;
-            return db.GetIntProperty(family, name, &value) ? value : 0;
-        };
         std::string text;
         const std::uint64_t files = db.GetProperty(family, level0_files, &text)
                                         ? std::strtoull(text.c_str(), nullptr, 10)
                                         : 0;
-        const bool is_flushing = number_of(Properties::kNumImmutableMemTable) > 0;
-        const std::uint64_t pending = number_of(Properties::kEstimatePendingCompactionBytes);
+        const std::uint64_t pending =
+            number_of(family, Properties::kEstimatePendingCompactionBytes);
         // Copying the options costs more than all the rest.
         constexpr std::uint64_t kFewFiles = 16, kFewBytes = 1u << 30;
-        if (!is_flushing && files < kFewFiles && pending < kFewBytes) continue;
+        if (!load.is_flushing && files < kFewFiles && pending < kFewBytes) continue;
         const rocksdb::Options options = db.GetOptions(family);
-        const auto raise = [&](auto limit, double begin, std::uint64_t value) {
-            load.pressure =
-                std::max(load.pressure, pressure_towards(static_cast<double>(limit), begin, value));
-        };
-        load.is_flushing |= is_flushing;
-        if (is_flushing)
-            raise(options.write_buffer_size, 0.4, number_of(Properties::kCurSizeActiveMemTable));
+        if (load.is_flushing) {
+            const std::uint64_t active = number_of(family, Properties::kCurSizeActiveMemTable);
+            raise(options.write_buffer_size, 0.4, active);
+            // During a flush, the write buffer manager can switch the memtables when they have half of its budget.
+            raise(options.write_buffer_manager->buffer_size() / 2, 0.4, active_bytes += active);
+        }
         // RocksDB does not stall for compactions that are paused.
         if (options.disable_auto_compactions) continue;
         raise(options.level0_slowdown_writes_trigger, 0.5, files);

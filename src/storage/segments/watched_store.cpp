@@ -127,6 +127,7 @@ class WatchedStore final : public OrderedStore {
     }
     Status health() override { return store_.health(); }
     StoreStatistics statistics() override { return store_.statistics(); }
+    StoreWriteLoad write_load() override { return store_.write_load(); }
     std::uint64_t approximate_bytes(Family family, std::string_view lower,
                                     std::string_view upper) override {
         return store_.approximate_bytes(family, lower, upper);
