@@ -153,12 +153,9 @@ def test_large_rows_and_long_histories_move(cluster, member, outsider):
     old = outsider.connect().cursor()
     old.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
     member.sql(*["UPDATE big SET t = t || 'y' WHERE id = 2"] * 10, "ALTER TABLE big SPLIT AT VALUES (2)")
-    # A split may leave both shards in their group, whereas another replication factor needs another group.
-    groups = "SELECT array_agg(DISTINCT consensus_group) FROM aerolith.shards WHERE relation = 'big'::regclass"
-    before = member.value(groups)
-    member.sql("ALTER TABLE big SET (replicas = 6)")
-    member.wait_for("SELECT bool_and(state = 'complete') FROM aerolith.row_places WHERE relation = 'big'::regclass")
-    assert set(member.value(groups)).isdisjoint(before)
+    shards = dict(member.sql("SELECT consensus_group, shard_id FROM aerolith.shards WHERE relation = 'big'::regclass"))
+    equal(sorted(shards), [2, 3])
+    member.wait_for(f"SELECT count(finished) > 0 FROM aerolith.jobs WHERE target = 'shard {shards[3]} from group 2'")
     equal(member.value("SELECT length(t) FROM big WHERE id = 2"), 1_900_010)
     old.execute("SELECT length(t) FROM big WHERE id = 2")
     equal(old.fetchall(), [(1_900_000,)])

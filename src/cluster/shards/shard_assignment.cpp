@@ -17,6 +17,11 @@ static std::uint32_t leading_index_id(std::string key) {
     return load_big<std::uint32_t>(key.data());
 }
 
+bool GroupPlacement::accepts(std::uint64_t group, std::uint32_t index) const {
+    const auto rule = rules.find(index);
+    return directory.accepts(group, rule == rules.end() ? ReplicaPolicy() : rule->second.policy);
+}
+
 ShardAssignment::ShardAssignment(const GroupPlacement& placement) : placement_(placement) {
     std::set<std::uint32_t> indexes = placement.dropped;
     for (const auto& [index, rule] : placement.rules) indexes.insert(index);

@@ -11,6 +11,9 @@ struct GroupPlacement {
     std::set<std::uint32_t> dropped;  ///< indexes that are not purged yet; their rows do not move
     std::vector<Shard> shards;
     bool operator==(const GroupPlacement&) const = default;
+
+    /// Returns whether `group` is active and has the policy of `index`, which is the default policy if it has no rule.
+    bool accepts(std::uint64_t group, std::uint32_t index) const;
 };
 
 /// A shard map that is cut into slices at the boundaries of indexes, so that tables can change groups individually.

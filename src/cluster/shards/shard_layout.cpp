@@ -15,8 +15,9 @@ constexpr std::size_t kIndexBytes = 4;
 
 class ShardPlacer {
   public:
-    ShardPlacer(std::vector<Shard> shards, bool is_automatic, const std::set<std::uint64_t>& down)
-        : shards_(std::move(shards)), by_itself_(is_automatic), down_(down) {
+    ShardPlacer(std::vector<Shard> shards, bool is_automatic, const std::set<std::uint64_t>& down,
+                const AcceptsIndex& accepts)
+        : shards_(std::move(shards)), by_itself_(is_automatic), down_(down), accepts_(accepts) {
         for (const Shard& shard : shards_) {
             last_id_ = std::max(last_id_, shard.id.value);
             last_group_ = std::max(last_group_, shard.group);
@@ -111,8 +112,12 @@ class ShardPlacer {
             in_index += is_in_index && (shard.start >= index.start || !keys.contains(index.start));
             ++overall;
         }
-        for (const std::uint64_t group : down_)
-            if (group <= last_group_) counts[group - kFirstCommitGroup].first = SIZE_MAX / 2;
+        std::string id(planned_index_);
+        id.resize(kIndexBytes);
+        for (std::uint64_t group = kFirstCommitGroup; group <= last_group_; ++group)
+            if (down_.contains(group) ||
+                (accepts_ && !accepts_(group, load_big<std::uint32_t>(id.data()))))
+                counts[group - kFirstCommitGroup].first = SIZE_MAX / 2;
         planned_.clear();
         while (planned_.size() < keys.size()) {
             const auto emptiest = std::ranges::min_element(counts);
@@ -127,6 +132,7 @@ class ShardPlacer {
     std::vector<Shard> shards_;
     const bool by_itself_;
     const std::set<std::uint64_t>& down_;
+    const AcceptsIndex& accepts_;
     std::uint64_t last_id_ = 0, last_group_ = 0;
     std::string_view planned_index_;
     std::vector<std::uint64_t> planned_;  // the next is at the back
@@ -163,11 +169,12 @@ std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
 
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts, bool is_automatic,
-                                        const std::set<std::uint64_t>& down) {
+                                        const std::set<std::uint64_t>& down,
+                                        const AcceptsIndex& accepts) {
     std::vector<ShardStart> shortened(starts.begin(), starts.end());
     for (ShardStart& start : shortened) start.key = start.key.substr(0, kMaxBoundaryBytes);
     starts = shortened;
-    ShardPlacer placer(std::move(shards), is_automatic, down);
+    ShardPlacer placer(std::move(shards), is_automatic, down, accepts);
     for (; !starts.empty(); starts = starts.subspan(1)) TRY(placer.place(starts));
     return placer.take();
 }

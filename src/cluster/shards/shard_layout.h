@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <set>
 
 #include "cluster/shards/shard_map.h"
@@ -29,14 +30,19 @@ inline constexpr std::size_t kMaxRunsPerGroup = 32;
 /// Every node keeps the shard map in memory, so a longer boundary is replaced by its prefix.
 inline constexpr std::size_t kMaxBoundaryBytes = 1024;
 
+/// Returns whether the placement of an index allows its keys in a group.
+using AcceptsIndex = std::function<bool(std::uint64_t group, std::uint32_t index)>;
+
 /// Returns `shards` with `starts` applied in order. Without commit groups, all shards stay in the system group. The
-/// emptiest group is not among those that are `down`, has the fewest shards of the index, and then the fewest overall.
+/// emptiest group is not among those that are `down`, `accepts` the index if that is given, has the fewest shards of
+/// the index, and then the fewest overall.
 /// Shards that were automatically split off a shard move with it, unless `is_automatic` marks this change as automatic
 /// too. Fails with 22023 for a key in the system shard, and with 54000 if there would be more than kMaxShards shards.
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts,
                                         bool is_automatic = false,
-                                        const std::set<std::uint64_t>& down = {});
+                                        const std::set<std::uint64_t>& down = {},
+                                        const AcceptsIndex& accepts = {});
 
 /// Returns whether all keys of the shard belong to one index.
 bool is_within_index(const Shard& shard);

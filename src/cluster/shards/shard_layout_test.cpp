@@ -43,6 +43,18 @@ TEST_CASE("what lies behind a table stays in the group it was in") {
     CHECK(place_shards(shards, {&again, 1}).value() == shards);
 }
 
+TEST_CASE("a split uses only the groups that accept the table, even if another one is emptier") {
+    const ShardStart starts[] = {{Group::kSame, kBehindSecond, {}},
+                                 {Group::kNew, kSecond, {}},
+                                 {Group::kNew, kSecondInner, {}}};
+    const auto accepts = [](std::uint64_t group, std::uint32_t index) {
+        return index == 0x20000 && group != 4;
+    };
+    const std::vector<Shard> shards = place_shards(one_table(), starts, false, {}, accepts).value();
+    CHECK(group_at(shards, kSecond) == 3);
+    CHECK(group_at(shards, kSecondInner) == kHome);
+}
+
 TEST_CASE("shards of two tables share groups") {
     const ShardStart starts[] = {{Group::kSame, kBehindSecond, {}},
                                  {Group::kLike, kSecond, kFirst},

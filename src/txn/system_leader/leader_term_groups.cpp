@@ -99,7 +99,8 @@ static Status assign_many_indexes(const PlacementChange& order, GroupPlacement& 
         placement.rules[each.index] = each.rule;
     }
     const std::set<std::uint64_t> down = TRY(find_down_groups(host));
-    placement.shards = TRY(place_shards(std::move(placement.shards), order.starts, false, down));
+    placement.shards = TRY(place_shards(std::move(placement.shards), order.starts, false, down,
+                                        std::bind_front(&GroupPlacement::accepts, &placement)));
     return {};
 }
 

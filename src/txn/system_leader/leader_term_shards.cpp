@@ -98,20 +98,20 @@ Status LeaderTerm::change_map(const ChangeMap& change) {
     });
 }
 
-/// Like place_shards(), with the groups that are down now.
-static Result<std::vector<Shard>> place_on_live_groups(const std::vector<Shard>& shards,
-                                                       std::span<const ShardStart> starts,
-                                                       bool is_automatic,
-                                                       const LeaderComponents& parts) {
+/// Like place_shards(), with the groups that are down now, and the policies of `placement`.
+static Status place_on_live_groups(GroupPlacement& placement, std::span<const ShardStart> starts,
+                                   bool is_automatic, const LeaderComponents& parts) {
     std::set<std::uint64_t> down;
     if (const CommitGroups* groups = parts.rows ? parts.rows->groups : nullptr)
         down = TRY(find_down_groups(groups->host()));
-    return place_shards(shards, starts, is_automatic, down);
+    placement.shards = TRY(place_shards(std::move(placement.shards), starts, is_automatic, down,
+                                        std::bind_front(&GroupPlacement::accepts, &placement)));
+    return {};
 }
 
 std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken&) {
-    Status changed = change_map([&](const std::vector<Shard>& before) {
-        return place_on_live_groups(before, request.starts, false, parts_);
+    Status changed = change_groups([&](GroupPlacement& placement) {
+        return place_on_live_groups(placement, request.starts, false, parts_);
     });
     if (ended_.load()) return stale();
     return changed.ok() ? done() : failure(changed.error());
@@ -123,16 +123,16 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
     if (middle.size() >= sizeof(std::uint32_t) &&
         dropped_indexes(parts_.store).contains(load_big<std::uint32_t>(middle.data())))
         return {};
-    auto split = [&](const std::vector<Shard>& before) -> Result<std::vector<Shard>> {
-        std::vector<std::string> alike = colocated_split_keys(before, middle);
+    auto split = [&](GroupPlacement& placement) -> Status {
+        std::vector<std::string> alike = colocated_split_keys(placement.shards, middle);
         TRY(keep_same_family(alike, middle, parts_.store));
         std::vector<ShardStart> starts{{group, middle, {}}};
         for (const std::string& key : alike)
             starts.push_back({ShardStart::Group::kLike, key, middle});
-        return place_on_live_groups(before, starts, true, parts_);
+        return place_on_live_groups(placement, starts, true, parts_);
     };
     return run_as_job("shard split", fmt::format("shard {}{}", shard.id.value, why),
-                      [&](Job&) { return change_map(split); });
+                      [&](Job&) { return change_groups(split); });
 }
 
 Status LeaderTerm::halve_shard(const Shard& shard, const KeySpan& within, ShardStart::Group group) {
