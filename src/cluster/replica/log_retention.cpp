@@ -33,6 +33,14 @@ RaftIndex LogRetention::first_to_retain(std::size_t target_bytes, RaftIndex last
     return first;
 }
 
+bool LogRetention::is_idle_and_pins_log(std::uint64_t log_bytes) const {
+    // These limit the extra writes, and the time for which one rewrite delays the other groups.
+    constexpr std::uint64_t kPinnedPerRewritten = 8, kMaxRewrittenBytes = 64u << 20;
+    const std::uint64_t pinned = log_bytes - std::max(sizes_.front().position, moved_to_);
+    return log_bytes - sizes_.back().position >= kMoveAfterBytes &&
+           bytes_ <= std::min(pinned / kPinnedPerRewritten, kMaxRewrittenBytes);
+}
+
 bool LogRetention::set_shared_log_bytes(std::uint64_t bytes) {
     log_bytes_.store(bytes);
     return exceeds_limit_.load() || bytes - rewritten_at_.load() >= kMoveAfterBytes;

@@ -67,7 +67,7 @@ class LogRetention {
         if (log_bytes - rewritten_at_.load() < kMoveAfterBytes) return false;
         rewritten_at_.store(log_bytes);
         if (bytes_ > kMovedBytes) truncate(kMovedBytes);
-        if (bytes_ > kMovedBytes) return false;
+        if (bytes_ > kMovedBytes && !is_idle_and_pins_log(log_bytes)) return false;
         moved_to_ = log_bytes;
         return true;
     }
@@ -84,6 +84,10 @@ class LogRetention {
     bool is_full() const { return is_full_.load(); }
 
   private:
+    /// Returns whether the group has long had no new entry, and its entries keep many times their size on disk. They
+    /// cannot always be truncated: that needs a newer snapshot than the last one. REQUIRES: !empty().
+    bool is_idle_and_pins_log(std::uint64_t log_bytes) const;
+
     /// Each time the shared log grows by kMoveAfterBytes, retained entries of at most kMovedBytes in total are
     /// rewritten at its end.
     static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;

@@ -30,5 +30,25 @@ TEST_CASE(
     }
 }
 
+TEST_CASE(
+    "entries of an idle group that cannot be truncated are rewritten when they pin eight times "
+    "their size") {
+    LogRetention retention(32 * kMegabyte, kGigabyte);
+    const RaftEntry entry{1, RaftEntryKind::kCommand,
+                          std::make_shared<const std::string>(kMegabyte, 'x')};
+    for (RaftIndex index = 1; index <= 20; ++index) retention.append(index, {&entry, 1});
+    const auto rewrites_at = [&](std::uint64_t megabytes) {
+        retention.set_shared_log_bytes(megabytes * kMegabyte);
+        return retention.enforce_limits(system_clock(), [](std::size_t) {});
+    };
+    CHECK_FALSE(rewrites_at(128));
+    CHECK(rewrites_at(256));
+    CHECK_FALSE(rewrites_at(384));
+    retention.set_shared_log_bytes(500 * kMegabyte);
+    append_entry(retention, 21);
+    CHECK_FALSE(rewrites_at(512));
+    CHECK(rewrites_at(640));
+}
+
 }  // namespace
 }  // namespace aerolith

@@ -180,7 +180,8 @@ void RaftReplica::log_has_grown(std::uint64_t bytes) {
 
 /// Truncates entries that are durable in the store and that slightly lagging followers do not need.
 void RaftReplica::compact() {
-    if (recovery_.target() || is_suspended() || is_applying_) return;
+    // A former member stays suspended for good. It cannot truncate, but must not pin the shared log.
+    if (recovery_.target() || (is_suspended() && !is_dormant()) || is_applying_) return;
     if (retention_.enforce_limits(runtime_.clock, [this](std::size_t bytes) { discard(bytes); }))
         rewrite_retained_entries();
 }
@@ -226,6 +227,8 @@ void RaftReplica::discard(std::size_t kept_bytes) {
 void RaftReplica::rewrite_retained_entries() {
     RaftAppend again{core_->status().first_index, {}};
     store_hard_state();
+    // After a restart or a snapshot, the earlier entries have not been released yet.
+    retention_.truncate_below(again.first);
     if (retention_.empty()) return;
     again.first = retention_.first_index();
     for (RaftIndex index = again.first; index <= retention_.last_index(); ++index)
