@@ -213,6 +213,13 @@ void RaftReplica::discard(std::size_t kept_bytes) {
     const RaftIndex last = std::min(durable->index, known_to_members());
     RaftIndex first = retention_.first_to_retain(kept_bytes, last);
     if (first == retention_.first_index()) return;
+    // The core accepts only one snapshot per index. Leave the durable index unused while a follower lags, so that the
+    // rest can be truncated when it has caught up, even if no further entry is flushed.
+    if (last < durable->index && last >= durable->configuration_index) {
+        durable->index = last;
+        durable->term = core_->entry(last)->term;
+        durable->head = head_of(last);
+    }
     take(core_->snapshot_taken(snapshot_of(*durable), durable->index + 1 - first));
     first = core_->status().first_index;  // the core may retain more than requested
     if (first == retention_.first_index()) return;
