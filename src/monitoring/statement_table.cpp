@@ -2,6 +2,7 @@
 
 #include "common/clip_text.h"
 #include "common/node_owned.h"
+#include "common/statement_boundary.h"
 #include "runtime/clock.h"
 
 namespace aerolith {
@@ -68,13 +69,16 @@ void StatementTable::reset(const StatementRecord::Key& pattern) {
     }
 }
 
+// Vital, so that the reader is not paused while it holds a mutex that other statements need in order to end.
 std::vector<StatementRecord> StatementTable::read() const {
-    std::vector<StatementRecord> records;
-    for (const Stripe& stripe : stripes_) {
-        const std::lock_guard lock(stripe.mutex);
-        for (const auto& [key, entry] : stripe.entries) records.push_back(entry.record);
-    }
-    return records;
+    return vital([this] {
+        std::vector<StatementRecord> records;
+        for (const Stripe& stripe : stripes_) {
+            const std::lock_guard lock(stripe.mutex);
+            for (const auto& [key, entry] : stripe.entries) records.push_back(entry.record);
+        }
+        return records;
+    });
 }
 
 }  // namespace aerolith

@@ -9,6 +9,7 @@
 #include "catalog/published_types.h"
 #include "common/fair_share.h"
 #include "common/fast_paths.h"
+#include "common/unmetered.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/used_storages.h"
@@ -290,6 +291,7 @@ bool Instance::Parts::leads() const {
 std::vector<SessionSample> Instance::Parts::sample_sessions() {
     std::vector<SessionSample> samples;
     const std::int64_t now = system_clock().wall_micros();
+    const Unmetered unmetered;  // the memory watch needs this mutex in order to make room
     const std::lock_guard lock(sessions_mutex);
     for (const auto& [process_id, entry] : sessions) {
         Activity& activity = *entry.activity;
@@ -443,6 +445,7 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
 
 std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> Instance::Parts::activities() {
     std::vector<std::pair<std::int32_t, std::shared_ptr<Activity>>> all;
+    const Unmetered unmetered;  // the memory watch needs this mutex in order to make room
     const std::lock_guard lock(sessions_mutex);
     for (const auto& [process_id, entry] : sessions) all.emplace_back(process_id, entry.activity);
     return all;

@@ -2,6 +2,8 @@
 
 #include <sched.h>
 
+#include "common/statement_boundary.h"
+
 namespace aerolith {
 
 void Counts::add(Count count, std::int64_t amount) {
@@ -55,13 +57,16 @@ void CountTable::discard(const CountedObject& object) {
     }
 }
 
+// Vital, so that the reader is not paused while it holds a mutex that other statements need in order to end.
 CountsByObject CountTable::read() const {
-    CountsByObject all;
-    for (const Stripe& stripe : stripes_) {
-        const std::lock_guard lock(stripe.mutex);
-        for (const auto& [object, counts] : stripe.counts) all[object].add(counts);
-    }
-    return all;
+    return vital([this] {
+        CountsByObject all;
+        for (const Stripe& stripe : stripes_) {
+            const std::lock_guard lock(stripe.mutex);
+            for (const auto& [object, counts] : stripe.counts) all[object].add(counts);
+        }
+        return all;
+    });
 }
 
 }  // namespace aerolith

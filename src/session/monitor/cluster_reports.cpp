@@ -1,4 +1,5 @@
 // The methods of ClusterSessions that collect monitoring data from all nodes.
+#include "common/unmetered.h"
 #include "jobs/job_table.h"
 #include "runtime/statement_cancel.h"
 #include "session/instance_parts.h"
@@ -130,6 +131,7 @@ ClusterSessions::FromNodes<ProgressRecord> ClusterSessions::all_progress(CancelT
 
 std::vector<EncryptedSession> ClusterSessions::own_encrypted() {
     std::vector<EncryptedSession> sessions;
+    const Unmetered unmetered;  // the memory watch needs this mutex in order to make room
     std::lock_guard lock(parts_.sessions_mutex);
     for (const auto& [process_id, entry] : parts_.sessions) {
         std::lock_guard session_lock(entry.activity->mutex);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/unmetered.h"
 #include "parser/hide_secrets.h"
 #include "session/feature.h"
 #include "session/instance_parts.h"
@@ -20,6 +21,7 @@ std::string request_to_stop(std::int32_t process_id, CancelReason reason) {
 }  // namespace
 
 ActivityRecord ActivityRecord::of(std::int32_t process_id, Activity& activity) {
+    const Unmetered unmetered;  // others wait for this mutex while they hold sessions_mutex
     std::lock_guard lock(activity.mutex);
     ActivityRecord record;
     record.process_id = process_id;

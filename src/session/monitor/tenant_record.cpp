@@ -1,6 +1,7 @@
 #include "session/monitor/tenant_record.h"
 
 #include "catalog/resource_groups.h"
+#include "common/unmetered.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {
@@ -14,6 +15,7 @@ std::string TenantRecord::group_name(const Catalog& catalog) const {
 std::vector<TenantRecord> tenant_records(Instance::Parts& node) {
     std::map<const Tenant*, std::vector<std::int32_t>> sessions;
     {
+        const Unmetered unmetered;  // the memory watch needs this mutex in order to make room
         const std::lock_guard lock(node.sessions_mutex);
         for (const auto& [id, entry] : node.sessions) sessions[entry.use->tenant].push_back(id);
     }
