@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "common/unmetered.h"
 #include "runtime/clock.h"
 #include "session/instance_parts.h"
 
@@ -85,6 +86,7 @@ void NodeQuotas::stop() {
 }
 
 QuotaAccountPtr NodeQuotas::account(Oid holder) {
+    const Unmetered unmetered;  // an aborted allocation would leave a null entry for sample()
     const std::lock_guard lock(mutex_);
     QuotaAccountPtr& account = accounts_[holder];
     if (!account) account = std::make_shared<QuotaAccount>(holder);
