@@ -215,8 +215,13 @@ Result<std::string> Transaction::effects(bool with_rows) {
 
 Status Transaction::propose_writes(const CommitOptions& options) {
     TRY(manager_.admit_commit(*this));
-    if (write_set_ && ends_prepared_.empty())
-        TRY(pace_commit(write_set_->content_bytes(WriteSet::Part::kAll)));
+    if (write_set_ && ends_prepared_.empty()) {
+        // A small transaction beside the session's own may have locked a row that all tenants need, such as the OID
+        // counter.
+        constexpr std::size_t kMaxUnpacedBytes = 256;
+        const std::size_t bytes = write_set_->content_bytes(WriteSet::Part::kAll);
+        if (session_.process_id() != 0 || bytes > kMaxUnpacedBytes) TRY(pace_commit(bytes));
+    }
     TRY(seal_changes(options.synchronous));
     CommitRequest request;
     const bool is_large =
