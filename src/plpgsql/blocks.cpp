@@ -212,7 +212,7 @@ StepPtr make_step(const Statement& statement, const Block& block, Compiler& comp
                     -1);
             // The initializer may use earlier variables, but not the variable itself.
             const bool is_record =
-                find_type(base_type(*type).oid)->kind == 'c' || type->oid == type_oid::kRecord;
+                type_info(base_type(*type).oid).kind == 'c' || type->oid == type_oid::kRecord;
             initial.value = compiler.expression(declared.value, is_record ? Type{} : *type);
             initial.variable = compiler.declare(declared.name, *type);
             if (initial.value) initial.value->hide_variables(initial.variable, UINT32_MAX);

@@ -211,6 +211,7 @@ std::string format_type(Type type) {
     if (!info) return type.oid == kInvalidOid ? "-" : "???";
     bool is_array = info->element != kInvalidOid && info->name.starts_with('_');
     if (is_array) info = find_type(info->element);
+    if (!info) return "???";  // a session can pin a dropped array type without its element type
     std::string name(info->sql_name);
     if (type.typmod >= 0 && info->print_typmod) {
         std::string modifier = info->print_typmod(type.typmod);

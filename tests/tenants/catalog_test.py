@@ -128,6 +128,7 @@ def test_idle_sessions_keep_no_old_versions():
 
 def test_types_are_freed_but_not_while_they_are_used():
     labels = ", ".join(f"'label{number}'" for number in range(2000))
+    holder = app.connect()
     with contextlib.closing(app.connect()) as reader, contextlib.closing(app.connect()) as writer:
         execute(writer, f"CREATE TYPE e AS ENUM ({labels})")
         oid = execute(reader, "SELECT 'e'::regtype::oid")
@@ -135,10 +136,15 @@ def test_types_are_freed_but_not_while_they_are_used():
         # Together, these versions are larger than the budget.
         for number in range(40):
             execute(writer, f"ALTER TYPE e ADD VALUE 'more{number}'; SELECT 'label1'::e")
+        # This pins the array type, but not its element type.
+        array = execute(writer, "SELECT 'e[]'::regtype::oid")
+        execute(holder, f"BEGIN; SELECT has_type_privilege({array}::oid, 'USAGE')")
         execute(writer, "DROP TYPE e")
         equal(execute(reader, "MOVE 8000 FROM c; FETCH c"), "label2")
         temporary = execute(writer, "CREATE TYPE pg_temp.e AS ENUM ('a'); SELECT 'e'::regtype::oid")
     node.wait_for(f"SELECT format_type({oid}, NULL) || format_type({temporary}, NULL)", "??????")
+    with contextlib.closing(holder):
+        equal(execute(holder, f"SELECT format_type({array}, NULL)"), "???")
     equal(metric("catalog_leaked_types"), 0)
 
 
