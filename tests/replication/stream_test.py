@@ -152,6 +152,13 @@ def test_types_that_no_committed_catalog_has(node):
             CREATE TABLE x.t (a serial, b int DEFAULT x.f(), c text DEFAULT 'a'::x.e::text COLLATE x.o);
             INSERT INTO x.t DEFAULT VALUES;
             ALTER TABLE holder DROP v; ALTER TYPE lasting DROP ATTRIBUTE e; DROP SCHEMA x CASCADE""")
+    # Registering this many labels frees the unused types, between the record of x.e and that of its domain.
+    labels = ", ".join(f"'{number}'" for number in range(3000))
+    large = "".join(f"CREATE TYPE x.l{n} AS ENUM ({labels}); ALTER TABLE holder ADD l{n} x.l{n};" for n in range(4))
+    node.sql(f"""CREATE SCHEMA x; CREATE TYPE x.e AS ENUM ('a'); ALTER TABLE holder ADD e x.e; {large}
+        CREATE DOMAIN x.d AS x.e; ALTER TABLE holder ADD v x.d; INSERT INTO holder (v) VALUES ('a');
+        DROP SCHEMA x CASCADE""")
+    cases.append(("x.d", "a"))
     node.kill()  # The writer's process still knows the types.
     node.start()
     for plugin, options in (("pgoutput", "proto_version,1,publication_names,everything,binary,on"),

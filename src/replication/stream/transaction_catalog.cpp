@@ -12,14 +12,15 @@ constexpr bool kDefinesPublication = std::is_same_v<Descriptor, PublicationDescr
                                      std::is_same_v<Descriptor, PublicationTableDescriptor> ||
                                      std::is_same_v<Descriptor, PublicationSchemaDescriptor>;
 
-/// Registers a type that the transaction both created and dropped.
-void register_transient_type(auto descriptor) {
+}  // namespace
+
+void TransactionCatalog::register_transient_type(auto descriptor) {
     Catalog recorded;
     recorded.add(std::move(descriptor));
     publish_types(recorded, false);
+    for (const auto& [oid, relation] : recorded.relations()) transient_types_.push_back(relation);
+    for (const auto& [oid, type] : recorded.types()) transient_types_.push_back(type);
 }
-
-}  // namespace
 
 TransactionCatalog::TransactionCatalog(CatalogPtr before, const Catalog& after)
     : before_(std::move(before)), catalog_(std::make_shared<Catalog>(after)) {

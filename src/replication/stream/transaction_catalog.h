@@ -22,11 +22,15 @@ class TransactionCatalog {
     Status apply_type(Oid oid, std::string_view bytes);
     Status apply_publication(Oid oid, std::string_view bytes);
     void restore_dropped_objects();
+    /// Registers a type that the transaction both created and dropped.
+    void register_transient_type(auto descriptor);
 
     const CatalogPtr before_;
     std::shared_ptr<Catalog> catalog_;
     CatalogPtr shared_;  // equals `catalog_` once current() has returned it
     bool has_dropped_objects_ = false;
+    /// The descriptors that keep the transient types registered, because later records can define types based on them.
+    std::vector<std::shared_ptr<const void>> transient_types_;
 };
 
 }  // namespace aerolith
