@@ -44,6 +44,13 @@ class MemoryStore final : public OrderedStore {
     Status flush() override;
     Status compact(Family family, std::string_view lower, std::string_view upper,
                    std::atomic<bool>* cancelled) override;
+    Status allow_compactions(bool) override { return {}; }
+    bool take_compaction_failure() override { return false; }
+    Status drop_files(Family, std::string_view, std::string_view) override { return {}; }
+    Result<std::vector<FileSummary>> summarize_files(Family) override {
+        return std::vector<FileSummary>();
+    }
+    StoreWriteLoad write_load() override { return {}; }
     Status health() override { return {}; }
     StoreStatistics statistics() override { return {}; }
     std::uint64_t approximate_bytes(Family family, std::string_view lower,

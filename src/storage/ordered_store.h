@@ -174,24 +174,20 @@ class OrderedStore {
     virtual Status compact(Family family, std::string_view lower, std::string_view upper,
                            std::atomic<bool>* cancelled) = 0;
     /// Sets whether the store starts compactions on its own, as it does at first. Does not affect compact().
-    virtual Status allow_compactions(bool) { return {}; }
+    virtual Status allow_compactions(bool allows) = 0;
     /// Returns whether a compaction has run out of space since the last call. That changes no data and does not affect
     /// health(). The store tries again while it may start compactions.
-    virtual bool take_compaction_failure() { return false; }
+    virtual bool take_compaction_failure() = 0;
     /// Deletes the files whose keys are all in [lower, upper), without reading them.
     /// REQUIRES: the range has been erased and is never written again.
-    virtual Status drop_files(Family, std::string_view /*lower*/, std::string_view /*upper*/) {
-        return {};
-    }
+    virtual Status drop_files(Family family, std::string_view lower, std::string_view upper) = 0;
     /// Returns a summary of each table (SST) file of the column family. Reads nothing from disk.
-    virtual Result<std::vector<FileSummary>> summarize_files(Family) {
-        return std::vector<FileSummary>();
-    }
+    virtual Result<std::vector<FileSummary>> summarize_files(Family family) = 0;
     /// Returns an error while the engine cannot accept writes, for example because the disk is full.
     virtual Status health() = 0;
     virtual StoreStatistics statistics() = 0;
     /// Returns the current load. Takes a few microseconds.
-    virtual StoreWriteLoad write_load() { return {}; }
+    virtual StoreWriteLoad write_load() = 0;
     /// Returns the estimated size of the keys and values in [lower, upper), in files and memory together. Takes
     /// microseconds regardless of the size.
     virtual std::uint64_t approximate_bytes(Family family, std::string_view lower,

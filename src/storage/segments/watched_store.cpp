@@ -125,6 +125,12 @@ class WatchedStore final : public OrderedStore {
                    std::atomic<bool>* cancelled) override {
         return store_.compact(family, lower, upper, cancelled);
     }
+    Status drop_files(Family family, std::string_view lower, std::string_view upper) override {
+        return store_.drop_files(family, lower, upper);
+    }
+    Result<std::vector<FileSummary>> summarize_files(Family family) override {
+        return store_.summarize_files(family);
+    }
     Status health() override { return store_.health(); }
     StoreStatistics statistics() override { return store_.statistics(); }
     StoreWriteLoad write_load() override { return store_.write_load(); }
