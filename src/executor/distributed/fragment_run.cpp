@@ -64,7 +64,7 @@ class FragmentRun::Eval final : public RestrictedEval {
     Eval(const FragmentRun& run, CancelToken& call, const CancelToken& closing)
         : call_(call), closing_(closing) {
         format_ = &run.format_;
-        set_database_encoding(*run.encoding_);
+        set_database_encoding(run.catalog_->encoding());
         statement_time_ = run.request_.statement_time;
     }
     std::int64_t clock_time() override { return system_clock().wall_micros() - kUnixMicrosAt2000; }
@@ -108,11 +108,7 @@ Result<std::shared_ptr<FragmentRun>> FragmentRun::create(RaftNode owner, OpenFra
                                                          FragmentHost& host,
                                                          FragmentService& service) {
     if (!is_valid(request)) return invalid_fragment();
-    // The catalog keeps the types of the parameters and the plan registered until the fragment ends.
-    const CatalogPtr catalog = TRY(host.catalog(request.database));
-    const auto destroy = [catalog](FragmentRun* ended) { delete ended; };
-    std::shared_ptr<FragmentRun> run(new FragmentRun(owner, std::move(request), host, service),
-                                     destroy);
+    std::shared_ptr<FragmentRun> run(new FragmentRun(owner, std::move(request), host, service));
     if (run->request_.format.has_named_zone && !run->format_.time_zone) return invalid_fragment();
     return run;
 }
@@ -168,12 +164,11 @@ Status FragmentRun::find_source() {
 /// Rejects the plan if a table definition differs from the coordinator's. The coordinator then runs without this node.
 Status FragmentRun::decode(CancelToken& cancel) {
     TRY(cancel.check());
+    catalog_ = TRY(host_.catalog(request_.database));
     parameters_ = TRY(decode_values(request_.parameters));
-    CatalogPtr catalog = TRY(host_.catalog(request_.database));
-    encoding_ = &catalog->encoding();
     plan_ =
         TRY(decode_plan(request_.plan, [&](Oid oid, std::uint64_t digest) -> Result<RelationPtr> {
-            RelationPtr relation = catalog->relation(oid);
+            RelationPtr relation = catalog_->relation(oid);
             if (relation && relation_digest(*relation) == digest) return relation;
             return Error(SqlState::kProtocolViolation,
                          "cannot run plan fragment: a table definition differs between nodes");

@@ -81,6 +81,7 @@ class FragmentRun {
 
     Result<std::shared_ptr<Part>> run_part(const RunPart& request, ExecContext& context) const;
 
+    CatalogPtr catalog_;  // keeps the types of the parameters and the plan registered
     const RaftNode owner_;
     OpenFragment request_;
     FragmentHost& host_;
@@ -106,8 +107,6 @@ class FragmentRun {
     TraceContext trace_;
     // Work units with unfetched rows, by number
     std::map<std::uint32_t, std::shared_ptr<Part>> parts_;
-
-    const Encoding* encoding_ = nullptr;  // of the database; set by decode()
 };
 
 }  // namespace aerolith
