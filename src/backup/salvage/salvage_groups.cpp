@@ -46,7 +46,7 @@ Result<RecoverableGroups> find_recoverable_groups(MvccStore& store,
         if (!each.state.outgoing || found == groups.end()) continue;
         GroupOwnership& recipient = found->second.state;
         if (recipient.clock.of(group) >= each.state.clock.of(group)) continue;
-        recipient.owned.add(*each.state.outgoing);
+        recipient.owned.add_all(*each.state.outgoing);
         recipient.horizon = std::max(recipient.horizon, each.state.horizon);
     }
     std::erase_if(groups, [](const auto& each) { return each.second.state.held().empty(); });

@@ -7,17 +7,21 @@ namespace aerolith {
 
 /// Returns whether the store has exactly the given newest versions, as a member of the former owner usually does.
 static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) {
-    // A share between two groups would have to be copied all at once when the node leaves that of the source.
-    if (!store.clones().shares().overlapping(wanted.span, 1).empty()) return false;
-    const auto rows = store.engine().iterate(Family::kRows, wanted.span.start, wanted.span.end);
-    rows->seek(wanted.span.start);
-    for (const auto& [is_history, key, stored] : wanted.versions) {
-        if (is_history) continue;
-        if (!rows->valid() || rows->key() != key || rows->value() != stored) return false;
-        rows->next();
+    auto next = wanted.versions.begin();
+    const auto has_next = [&] {
+        while (next != wanted.versions.end() && next->is_history) ++next;
+        return next != wanted.versions.end();
+    };
+    for (const KeySpan& span : wanted.keys) {
+        // A share between two groups would have to be copied all at once when the node leaves that of the source.
+        if (!store.clones().shares().overlapping(span, 1).empty()) return false;
+        const auto rows = store.engine().iterate(Family::kRows, span.start, span.end);
+        for (rows->seek(span.start); rows->valid(); rows->next(), ++next)
+            if (!has_next() || rows->key() != next->key || rows->value() != next->stored)
+                return false;
+        TRY(rows->status());
     }
-    TRY(rows->status());
-    return !rows->valid();
+    return !has_next();
 }
 
 /// Returns the versions that earlier entries have logged in chunks, and erases the chunks.
@@ -33,7 +37,7 @@ static Result<SpanVersions> take_staged_versions(const SpanVersions& staged,
         encoded += chunk;
     }
     context.erase_states(prefix);
-    return SpanVersions{staged.span,
+    return SpanVersions{staged.keys,
                         TRY(decode_fields<std::vector<SpanVersions::Version>>(encoded))};
 }
 
@@ -45,11 +49,11 @@ Status ChangeOwnership::apply(ApplyContext& context) const {
     const std::uint64_t group = context.group();
     ApplyBatch& batch = context.batch();
     SpanSet replaced, dropped;
-    replaced.add(adopted.span);
+    replaced.add_all(adopted.keys);
     replaced.remove(TRY(keys_of_later_owners(batch.store(), group, next)));
-    dropped.add(erased);
+    dropped.add_all(erased);
     if (!dropped.empty()) dropped.remove(TRY(keys_held_by_others(batch.store(), group)));
-    dropped.remove(adopted.span);
+    for (const KeySpan& span : adopted.keys) dropped.remove(span);
     for (const KeySpan& span : dropped) batch.drop_span(span);
     // A second copy would count towards the size of the shard until it is compacted, and cause further splits.
     const bool keeps_rows = !replaced.empty() && TRY(has_same_rows(batch.store(), adopted));

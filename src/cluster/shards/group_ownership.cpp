@@ -36,6 +36,12 @@ SpanSet keys_outside_system_group() {
     return keys;
 }
 
+SpanSet span_set_of(KeySpan span) {
+    SpanSet keys;
+    keys.add(std::move(span));
+    return keys;
+}
+
 void HandoverClock::raise(std::uint64_t group, std::uint64_t count) {
     if (counts.size() <= group) counts.resize(group + 1);
     counts[group] = std::max(counts[group], count);
@@ -63,7 +69,7 @@ Result<GroupOwnership> GroupOwnership::read(MvccStore& store, std::uint64_t grou
 
 SpanSet GroupOwnership::held() const {
     SpanSet keys = owned;
-    if (outgoing) keys.add(*outgoing);
+    if (outgoing) keys.add_all(*outgoing);
     return keys;
 }
 
@@ -96,11 +102,12 @@ Result<SpanSet> keys_of_later_owners(MvccStore& store, std::uint64_t group,
     const HandoverClocks clocks = TRY(read_handover_clocks(store));
     for (const auto& [other, clock] : clocks) {
         if (other == group || clock.of(group) < state.clock.of(group)) continue;
-        if (state.outgoing) keys.add(*state.outgoing);
+        if (state.outgoing) keys.add_all(*state.outgoing);
         if (clock.of(group) == state.clock.of(group)) continue;
         const GroupOwnership later = TRY(GroupOwnership::read(store, other));
         keys.add_all(later.owned);
-        if (later.outgoing && state.clock.of(other) < clock.of(other)) keys.add(*later.outgoing);
+        if (later.outgoing && state.clock.of(other) < clock.of(other))
+            keys.add_all(*later.outgoing);
     }
     return keys;
 }

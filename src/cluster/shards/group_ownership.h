@@ -17,6 +17,8 @@ KeySpan data_keys();
 KeySpan journal_keys(std::uint64_t group);
 /// Returns the journals of all commit groups, data_keys(), and the keys of temporary tables.
 SpanSet keys_outside_system_group();
+/// Returns the set of the keys in `span`.
+SpanSet span_set_of(KeySpan span);
 
 /// A vector clock: for each commit group, the number of its handovers of keys that precede a state.
 struct HandoverClock {
@@ -39,7 +41,7 @@ struct GroupOwnership {
 
     SpanSet owned;
     /// Keys that the group no longer serves. It keeps their rows until it knows that `recipient` has adopted them.
-    std::optional<SpanField> outgoing;
+    std::optional<SpanSet> outgoing;
     std::uint64_t recipient = 0;
     Timestamp adopted_at;  ///< at or above all commits that earlier owners have made for the keys
     Timestamp horizon;     ///< the highest GC horizon at which adopted rows were copied

@@ -21,7 +21,7 @@ class OwnershipCorrector {
             for (const KeySpan& claimed : claims_of(other)) {
                 const std::optional<KeySpan> both = step.next.owned.first_within(claimed);
                 if (!both) continue;
-                step.erased = {*both};
+                step.erased.add(*both);
                 step.next.owned.remove(*both);
                 return step;
             }

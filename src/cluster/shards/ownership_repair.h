@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "cluster/shards/group_ownership.h"
 
 namespace aerolith {
@@ -9,7 +11,7 @@ struct OwnershipCorrection {
     std::uint64_t group = 0;
     GroupOwnership next;
     SpanField adopted{};  ///< keys that no group had, and whose rows are lost
-    SpanField erased{};   ///< keys that have a later owner
+    SpanSet erased{};     ///< keys that have a later owner
 };
 
 /// Returns the keys that none of `groups` has or is handing over. `groups` has the states of all running groups at one instant.

@@ -33,7 +33,7 @@ class HandoverHistory {
                 deliver(group);
             } else if (recipient != group && state.owned.covers(keys)) {
                 state.owned.remove(keys);
-                state.outgoing = {keys};
+                state.outgoing = span_set_of(keys);
                 state.recipient = recipient;
                 state.clock.raise(group, state.clock.of(group) + 1);
             }
@@ -44,7 +44,7 @@ class HandoverHistory {
     void deliver(std::uint64_t group) {
         GroupOwnership &state = groups[group], &recipient = groups[state.recipient];
         if (recipient.clock.of(group) >= state.clock.of(group)) return state.outgoing.reset();
-        recipient.owned.add(*state.outgoing);
+        recipient.owned.add_all(*state.outgoing);
         for (const auto& [each, unused] : groups) recipient.clock.raise(each, state.clock.of(each));
         if (state.clock.of(state.recipient) == recipient.clock.of(state.recipient))
             recipient.outgoing.reset();

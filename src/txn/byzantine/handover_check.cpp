@@ -15,20 +15,22 @@ static Timestamp shifted_index_horizon(const MvccStore& store, std::string_view 
 }
 
 /// Returns the row versions that snapshots from `horizon` on need, regardless of the garbage in this store.
-static Result<SpanVersions> read_versions_above(MvccStore& store, const KeySpan& span,
+static Result<SpanVersions> read_versions_above(MvccStore& store, const SpanSet& keys,
                                                 Timestamp horizon) {
-    SpanVersions result{{span}, {}};
-    for (const bool is_history : {false, true}) {
-        const auto each = store.engine().iterate(is_history ? Family::kHistory : Family::kRows,
-                                                 span.start, span.end);
-        for (each->seek(span.start); each->valid(); each->next()) {
-            const VersionHead head = TRY(read_version_head(each->value()));
-            if ((!is_history && !head.deleted) ||
-                head.timestamp > shifted_index_horizon(store, each->key(), horizon))
-                result.versions.push_back(
-                    {is_history, std::string(each->key()), std::string(each->value())});
+    SpanVersions result{keys, {}};
+    for (const KeySpan& span : keys) {
+        for (const bool is_history : {false, true}) {
+            const auto each = store.engine().iterate(is_history ? Family::kHistory : Family::kRows,
+                                                     span.start, span.end);
+            for (each->seek(span.start); each->valid(); each->next()) {
+                const VersionHead head = TRY(read_version_head(each->value()));
+                if ((!is_history && !head.deleted) ||
+                    head.timestamp > shifted_index_horizon(store, each->key(), horizon))
+                    result.versions.push_back(
+                        {is_history, std::string(each->key()), std::string(each->value())});
+            }
+            TRY(each->status());
         }
-        TRY(each->status());
     }
     return result;
 }
@@ -37,7 +39,7 @@ Status make_handover_verifiable(CommitGroups& groups, AdoptKeys& request, Cancel
     const Timestamp common = TRY(groups.quorum().common_horizon(request.from, cancel));
     request.horizon = std::max(request.horizon, common);
     request.rows =
-        TRY(read_versions_above(groups.host().store, request.rows.span, request.horizon));
+        TRY(read_versions_above(groups.host().store, request.rows.keys, request.horizon));
     return {};
 }
 
@@ -69,9 +71,10 @@ static Result<bool> is_purge_of_lost_group(MvccStore& store, const AdoptKeys& re
     AdoptKeys expected;
     expected.from = request.from;
     expected.clock.raise(request.from, request.clock.of(request.from));
-    expected.rows.span = request.rows.span;
-    return encode_fields(request) == encode_fields(expected) &&
-           TRY(read_purged_keys(store)).covers(request.rows.span);
+    expected.rows.keys.add_all(request.rows.keys);
+    SpanSet unpurged = expected.rows.keys;
+    unpurged.remove(TRY(read_purged_keys(store)));
+    return encode_fields(request) == encode_fields(expected) && unpurged.empty();
 }
 
 Status verify_handover(CommitGroups& groups, GroupId recipient, const AdoptKeys& request,
@@ -82,7 +85,7 @@ Status verify_handover(CommitGroups& groups, GroupId recipient, const AdoptKeys&
     if (recipient == kFirstCommitGroup && TRY(is_purge_of_lost_group(store, request))) return {};
     const std::string digest = TRY(digest_of_handover(store, recipient, request));
     const AdoptKeys head{
-        request.from, request.clock, request.time, request.horizon, {request.rows.span, {}}};
+        request.from, request.clock, request.time, request.horizon, {request.rows.keys, {}}};
     TRY(groups.quorum().ask(request.from, ConfirmRelease{recipient, head, digest}, cancel));
     return {};
 }
@@ -91,16 +94,17 @@ Result<bool> confirm_release(CommitGroups& groups, GroupId group, const ConfirmR
                              CancelToken& cancel) {
     MvccStore& store = groups.host().store;
     const AdoptKeys& handover = request.handover;
-    const KeySpan& span = handover.rows.span;
     const auto read_digest = [&]() -> Result<std::string> {
         const GroupOwnership state = TRY(GroupOwnership::read(store, group));
         const Timestamp newest =
             std::max({handover.horizon, handover.time.timestamp, handover.time.system});
-        if (!state.outgoing || state.outgoing->start != span.start ||
-            state.outgoing->end != span.end || state.recipient != request.recipient ||
-            state.clock.counts != handover.clock.counts || newest > groups.host().system.visible())
+        if (!state.outgoing ||
+            encode_fields(*state.outgoing) != encode_fields(handover.rows.keys) ||
+            state.recipient != request.recipient || state.clock.counts != handover.clock.counts ||
+            newest > groups.host().system.visible())
             return GroupClient::unavailable(group);
-        const SpanVersions rows = TRY(read_versions_above(store, span, handover.horizon));
+        const SpanVersions rows =
+            TRY(read_versions_above(store, *state.outgoing, handover.horizon));
         return LoggedWrites::hash(encode_fields(rows.versions));
     };
     const auto attempt = [&] { return read_member_rows(groups, group, read_digest); };

@@ -129,8 +129,10 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Returns the highest AdoptKeys::map_index. An older shard map would send the adopted keys back.
     RaftIndex map_index();
     /// Makes a leading part of `span` the outgoing keys, unless transactions keep using its first key. Returns the key
-    /// at which to continue. Fails with 57P03 while another handover is under way.
-    Result<std::string> release(const KeySpan& span, GroupId recipient, CancelToken& cancel);
+    /// at which to continue. Fails with 57P03 while another handover is under way. If that part has no rows, the spans
+    /// of `others` that have none either and are not in use go with it.
+    Result<std::string> release(const KeySpan& span, const SpanSet& others, GroupId recipient,
+                                CancelToken& cancel);
     /// Returns the request for the recipient. Fails with 57P03 if there are no outgoing keys.
     Result<AdoptKeys> export_outgoing();
     /// Erases the outgoing rows. REQUIRES: the recipient has adopted them, or is lost.

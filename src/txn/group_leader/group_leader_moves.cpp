@@ -156,8 +156,8 @@ static Result<KeySpan> widen_to_stored_rows(MvccStore& store, const KeySpan& spa
     return wide;
 }
 
-Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
-                                         CancelToken& cancel) {
+Result<std::string> GroupLeader::release(const KeySpan& span, const SpanSet& others,
+                                         GroupId recipient, CancelToken& cancel) {
     DEBUG_ASSERT(recipient != group() && recipient != kSystemGroup);
     KeySpan keys = TRY(measure_leading_rows(host_.store, span, kHandoverBytes)).span;
     Lock lock(mutex_);
@@ -186,10 +186,17 @@ Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
         return part.span.end;
     DEBUG_ASSERT(ownership_.owned.covers(part.span));
     DEBUG_ASSERT(!keys_in_use(part.span).span);
-    ownership_.owned.remove(part.span);
+    SpanSet released = span_set_of(part.span);
+    // The shards of a new table or clone would otherwise cost three log entries each, one after the other.
+    if (part.bytes == 0)
+        for (const KeySpan& other : others)
+            if (ownership_.owned.covers(other) && !keys_in_use(other).span &&
+                TRY(measure_leading_rows(host_.store, other, 1)).bytes == 0)
+                released.add(other);
+    ownership_.owned.remove(released);
     ++releases_;
     ChangeOwnership entry{ownership_};
-    entry.next.outgoing = SpanField{part.span};
+    entry.next.outgoing = std::move(released);
     entry.next.recipient = recipient;
     entry.next.clock.raise(group(), ownership_.clock.of(group()) + 1);
     TRY(change_ownership(lock, entry, cancel));
@@ -216,7 +223,7 @@ Result<bool> GroupLeader::serve(const AdoptKeys& request, CancelToken& cancel) {
     map_index_ = std::max(map_index_, request.map_index);
     ChangeOwnership entry{ownership_, request.rows};
     GroupOwnership& next = entry.next;
-    next.owned.add(request.rows.span);
+    next.owned.add_all(request.rows.keys);
     next.adopted_at = std::max(next.adopted_at, request.time.timestamp);
     next.horizon = std::max(next.horizon, request.horizon);
     for (GroupId each = 0; each < request.clock.counts.size(); ++each)

@@ -26,8 +26,8 @@ Result<bool> GroupLeader::serve(const CorrectOwnership& request, CancelToken& ca
     TRY(await_ownership(lock, cancel));
     if (encode_fields(ReadOwnership::Answer{ownership_}) != encode_fields(request.expected))
         return false;
-    TRY(change_ownership(lock, {request.next.state, {request.adopted, {}}, request.erased},
-                         cancel));
+    TRY(change_ownership(
+        lock, {request.next.state, {span_set_of(request.adopted), {}}, request.erased}, cancel));
     return true;
 }
 

@@ -43,6 +43,26 @@ Result<SpanSet> ShardMover::movable_keys() {
     return keys;
 }
 
+/// Returns some of the `movable` keys from `start` on that the shard map assigns to `group`. Their number is limited,
+/// because the leader examines them while its commits wait.
+static SpanSet later_keys_of_group(const std::vector<Shard>& shards, GroupId group,
+                                   const SpanSet& movable, const std::string& start) {
+    constexpr std::size_t kMaxSpans = 128, kMaxExaminedShards = 4096;
+    const std::size_t first = shard_at(shards, start),
+                      end = std::min(shards.size(), first + kMaxExaminedShards);
+    SpanSet keys;
+    for (std::size_t i = first; i < end; ++i) {
+        if (shards[i].group != group) continue;
+        KeySpan rest{std::max(shards[i].start, start), rows_of(shards[i]).end};
+        while (std::optional<KeySpan> span = movable.first_within(rest)) {
+            if (std::cmp_equal(keys.end() - keys.begin(), kMaxSpans)) return keys;
+            rest.start = span->end;
+            keys.add(std::move(*span));
+        }
+    }
+    return keys;
+}
+
 Result<bool> ShardMover::step(CancelToken& cancel) {
     const bool was_idle = std::exchange(is_idle_, false);
     TRY(deliver(cancel));
@@ -68,7 +88,9 @@ Result<bool> ShardMover::step(CancelToken& cancel) {
             continue;
         if (const auto keys = movable.first_within(
                 {std::max(shards[first].start, position_), rows_of(shards[end - 1]).end}))
-            return move(shards[shard_at(shards, keys->start)], *keys, cancel);
+            return move(shards[shard_at(shards, keys->start)], *keys,
+                        later_keys_of_group(shards, shards[first].group, movable, keys->end),
+                        cancel);
     }
     is_idle_ = jobs_.empty();
     // Each attempt on keys that are in use delays other transactions.
@@ -101,7 +123,8 @@ static bool would_delay_new_member(const CommitGroupsHost& host, GroupId recipie
                kSmallMoveBytes;
 }
 
-Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelToken& cancel) {
+Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, const SpanSet& others,
+                              CancelToken& cancel) {
     constexpr std::size_t kFewVersions = 8;
     if (!jobs_.contains(shard.id))
         jobs_.emplace(shard.id,
@@ -111,7 +134,7 @@ Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelTok
         position_ = keys.end;
         return false;
     }
-    position_ = TRY(leader_->release(keys, shard.group, cancel));
+    position_ = TRY(leader_->release(keys, others, shard.group, cancel));
     const std::size_t versions = TRY(deliver(cancel));
     constexpr std::uint64_t kTypicalVersionBytes = 100;
     Job& job = jobs_.at(shard.id);

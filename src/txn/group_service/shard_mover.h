@@ -29,7 +29,9 @@ class ShardMover {
     Result<SpanSet> movable_keys();
     /// Returns whether keys may be released to the group now.
     Result<bool> is_ready(GroupId recipient, CancelToken& cancel);
-    Result<bool> move(const Shard& shard, const KeySpan& keys, CancelToken& cancel);
+    /// Hands over a leading part of `keys`, which begin in `shard`; see GroupLeader::release() for `others`.
+    Result<bool> move(const Shard& shard, const KeySpan& keys, const SpanSet& others,
+                      CancelToken& cancel);
     /// Completes the handover of the outgoing keys, if there are any. Returns the number of their row versions.
     Result<std::size_t> deliver(CancelToken& cancel);
     void finish_jobs(const SpanSet& movable);

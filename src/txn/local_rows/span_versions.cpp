@@ -27,16 +27,18 @@ Result<MeasuredSpan> measure_leading_rows(MvccStore& store, const KeySpan& span,
     return part;
 }
 
-Result<SpanVersions> read_span_versions(MvccStore& store, const KeySpan& span) {
-    SpanVersions result{{span}, {}};
-    for (const bool is_history : {false, true}) {
-        const auto each = store.engine().iterate(is_history ? Family::kHistory : Family::kRows,
-                                                 span.start, span.end);
-        for (each->seek(span.start); each->valid(); each->next())
-            if (!is_history || !TRY(is_expired_history(store, *each)))
-                result.versions.push_back(
-                    {is_history, std::string(each->key()), std::string(each->value())});
-        TRY(each->status());
+Result<SpanVersions> read_span_versions(MvccStore& store, const SpanSet& keys) {
+    SpanVersions result{keys, {}};
+    for (const KeySpan& span : keys) {
+        for (const bool is_history : {false, true}) {
+            const auto each = store.engine().iterate(is_history ? Family::kHistory : Family::kRows,
+                                                     span.start, span.end);
+            for (each->seek(span.start); each->valid(); each->next())
+                if (!is_history || !TRY(is_expired_history(store, *each)))
+                    result.versions.push_back(
+                        {is_history, std::string(each->key()), std::string(each->value())});
+            TRY(each->status());
+        }
     }
     return result;
 }

@@ -118,7 +118,7 @@ static void adopt_purged_keys(CommitGroups& groups, GroupId lost, const KeySpan&
     AdoptKeys& request = requests[kFirstCommitGroup];
     request.from = lost;
     request.clock.raise(lost, groups.host().system.visible().value);
-    request.rows.span = {keys};
+    request.rows.keys.add(keys);
     (void)groups.client().call_all(requests, cancel);  // the next survey retries
 }
 

@@ -44,7 +44,8 @@ struct CorrectOwnership {
     using Answer = bool;  ///< whether the change is logged
 
     ReadOwnership::Answer expected, next;
-    SpanField adopted, erased;
+    SpanField adopted;
+    SpanSet erased;
     void fields(auto& archive) { archive(expected, next, adopted, erased); }
 };
 
