@@ -62,15 +62,16 @@ void DropPlan::add_extensions_of_members() {
                       std::string(items_[i].on.empty() ? items_[i].text : items_[i].on));
     }
     // The checks and attributes of a dropped type are not separate dependents.
+    std::set<Oid> type_parts;
     for (const auto& [oid, part] : seen_) {
         const TypePtr type = context_.catalog().types().find(oid);
         if (!type) continue;
-        std::erase_if(items_, [&](const Item& item) {
-            return !item.removal.empty() &&
-                   (item.oid == type->relation ||
-                    std::ranges::count(type->checks, item.oid, &DomainCheck::oid) > 0);
-        });
+        type_parts.insert(type->relation);
+        for (const DomainCheck& check : type->checks) type_parts.insert(check.oid);
     }
+    std::erase_if(items_, [&](const Item& item) {
+        return !item.removal.empty() && type_parts.contains(item.oid);
+    });
 }
 
 Status DropPlan::erase_extensions() {

@@ -101,16 +101,16 @@ std::string DropPlan::describe(const RelationDescriptor& relation) const {
 
 void DropPlan::find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
                                     std::vector<Item>& found) const {
-    for (const auto& [oid, candidate] : context_.catalog().relations()) {
+    for (const RelationPtr& candidate : mentions().relations(table.oid)) {
         if (!candidate->sequence || candidate->sequence->owner_table != table.oid) continue;
         if (column == 0 || candidate->sequence->owner_column == column)
-            found.push_back({candidate, 0, oid, true, describe(*candidate), ""});
+            found.push_back({candidate, 0, candidate->oid, true, describe(*candidate), ""});
     }
 }
 
 void DropPlan::find_attached(ObjectUse owner, std::vector<Item>& found) const {
-    context_.catalog().for_each_object(
-        [&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
+    for_each_mentioning(
+        owner.object, [&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
             if constexpr (AttachedDescriptor<Descriptor>) {
                 if (each.table != owner.object ||
                     (owner.column != 0 && !each.table_columns().contains(owner.column)))
@@ -151,8 +151,8 @@ void DropPlan::visit(Item item) {
         const auto part = static_cast<std::int16_t>(item.column ? item.column + kWhole : 0);
         if (!seen_.insert({item.oid, part}).second) {
             // The object is already in the plan as a dependent of another object.
-            for (Item& other : items_)
-                other.named |= item.named && other.object && other.oid == item.oid;
+            if (item.named)
+                for (Item& other : items_) other.named |= other.object && other.oid == item.oid;
             return;
         }
         std::vector<Item> users;
@@ -177,7 +177,9 @@ void DropPlan::visit(Item item) {
                 mark_named(foreign_key_part(i));
         }
         std::vector<Item> dependents;
-        for (const ForeignKeyUse& use : references_to_rows(*item.relation, context_.catalog())) {
+        for (const ForeignKeyUse& use :
+             references_to_rows(*item.relation, context_.catalog(), false,
+                                [this](Oid table) { return mentions().relations(table); })) {
             dependents.push_back(
                 {use.table, foreign_key_part(use.position), use.constraint().oid,
                  use.constraint().parent != kInvalidOid,
@@ -273,7 +275,7 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
 
 void DropPlan::find_needing(Oid needed, const std::string& on, std::vector<Item>& found) const {
     if (needed == kInvalidOid) return;
-    context_.catalog().for_each_object([&](const auto& descriptor) {
+    for_each_mentioning(needed, [&](const auto& descriptor) {
         if (std::ranges::count(descriptor.needs(), needed) == 0) return;
         found.push_back(object_item(object_of(descriptor, context_), on));
     });
@@ -287,13 +289,16 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
     find_needing(type, on, found);
     find_needing(array, on + "[]", found);
     find_readers({array}, on + "[]", found);
-    for (const auto& [number, relation] : catalog.relations()) {
+    for (const RelationPtr& relation : mentions().relations(type, array)) {
         for (const ColumnDescriptor& column : relation->columns)
             if (!column.dropped && !relation->has_query() && is_used(column.type.oid))
                 found.push_back(
                     column_item(relation, column, column.type.oid == array ? on + "[]" : on));
     }
-    for (const auto& [number, routine] : catalog.routines()) {
+    const std::vector<Oid> objects = mentions().objects(type, array);
+    for (const Oid number : objects) {
+        const RoutinePtr routine = catalog.routines().find(number);
+        if (!routine) continue;
         const FunctionDescriptor& function = routine->descriptor;
         std::set<Oid> used{function.result};
         for (const FunctionParameter& parameter : function.parameters) used.insert(parameter.type);
@@ -301,7 +306,9 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
         found.push_back(
             object_item(object_of(function, context_), used.contains(type) ? on : on + "[]"));
     }
-    for (const auto& [number, other] : catalog.types()) {
+    for (const Oid number : objects) {
+        const TypePtr other = catalog.types().find(number);
+        if (!other) continue;
         const std::string of_type =
             CatalogNames{catalog, context_.search_path()}.type({other->oid});
         for (const ColumnDescriptor& attribute : other->attributes) {
@@ -329,11 +336,11 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     find_subordinates(oid, found);
     find_type_parts(object, found);
     find_readers({oid}, on, found);
-    for (const auto& [number, relation] : catalog.relations()) {
+    for (const RelationPtr& relation : mentions().relations(oid)) {
         find_parts(relation, object, found);
         if (object.object_class == ObjectClass::kCollation) find_collated(relation, object, found);
         if (relation->server == oid || relation->of_type == oid || relation->access_method == oid)
-            found.push_back({relation, 0, number, false, describe(*relation), on});
+            found.push_back({relation, 0, relation->oid, false, describe(*relation), on});
     }
     if (const TypePtr type = catalog.types().find(oid))
         find_users_of_type(oid, type->array, on, found);

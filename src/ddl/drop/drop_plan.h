@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "ddl/drop/mention_index.h"
 #include "ddl/objects/objects.h"
 #include "ddl/statement_context.h"
 
@@ -56,6 +57,14 @@ class DropPlan {
         /// Returns whether the item is an object with a catalog row of its own, unlike a trigger, policy or rule.
         bool is_standalone() const { return object && !relation; }
     };
+    /// Returns the index of the catalog as of the first call. REQUIRES: execute() has not begun.
+    const MentionIndex& mentions() const {
+        return mentions_ ? *mentions_ : mentions_.emplace(context_.catalog());
+    }
+    /// Like Catalog::for_each_object(), but skips objects that cannot refer to `used`.
+    void for_each_mentioning(Oid used, auto&& visit) const {
+        for (const Oid oid : mentions().objects(used)) context_.catalog().with_object(oid, visit);
+    }
     Item object_item(const SchemaObject& object, std::string on) const;
     /// Finds the objects that are dropped automatically with a table or column; see AttachedDescriptor.
     void find_attached(ObjectUse owner, std::vector<Item>& found) const;
@@ -100,6 +109,7 @@ class DropPlan {
     void visit(Item item);
 
     StatementContext& context_;
+    mutable std::optional<MentionIndex> mentions_;
     std::vector<Item> items_;
     std::set<std::pair<Oid, std::int16_t>> seen_;
     std::map<std::string, std::string> extensions_;  // by name: the `on` of add_extension()

@@ -14,12 +14,15 @@ void DropPlan::find_readers(ObjectUse used, const std::string& on, std::vector<I
     const auto add_object = [&](const auto& descriptor) {
         found.push_back(object_item(object_of(descriptor, context_), on));
     };
-    catalog.for_each_object([&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
-        // A domain outlives its checks.
-        if constexpr (requires { each.trees(); } && !std::is_same_v<Descriptor, TypeDescriptor>)
-            if (std::ranges::any_of(each.trees(), is_reader)) add_object(each);
-    });
-    for (const auto& [oid, type] : catalog.types()) {
+    for_each_mentioning(
+        used.object, [&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
+            // A domain outlives its checks.
+            if constexpr (requires { each.trees(); } && !std::is_same_v<Descriptor, TypeDescriptor>)
+                if (std::ranges::any_of(each.trees(), is_reader)) add_object(each);
+        });
+    for (const Oid oid : mentions().objects(used.object)) {
+        const TypePtr type = catalog.types().find(oid);
+        if (!type) continue;
         if (is_reader(type->default_value)) add_object(*type);
         for (const DomainCheck& check : type->checks) {
             if (!is_reader(check.condition)) continue;
@@ -30,7 +33,7 @@ void DropPlan::find_readers(ObjectUse used, const std::string& on, std::vector<I
                              type->owner});
         }
     }
-    for (const auto& [oid, relation] : catalog.relations())
+    for (const RelationPtr& relation : mentions().relations(used.object))
         for (const OwnedTree& owned : trees_of(*relation))
             if (std::optional<Item> item = reader_item(relation, owned, used, on))
                 found.push_back(std::move(*item));

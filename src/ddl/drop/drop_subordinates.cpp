@@ -6,14 +6,13 @@
 namespace aerolith {
 
 void DropPlan::find_subordinates(Oid whole, std::vector<Item>& found) const {
-    context_.catalog().for_each_object(
-        [&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
-            if constexpr (SubordinateDescriptor<Descriptor>) {
-                if (std::ranges::count(each.dropped_with(), whole) == 0) return;
-                found.push_back(object_item(object_of(each, context_), ""));
-                found.back().named = true;
-            }
-        });
+    for_each_mentioning(whole, [&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
+        if constexpr (SubordinateDescriptor<Descriptor>) {
+            if (std::ranges::count(each.dropped_with(), whole) == 0) return;
+            found.push_back(object_item(object_of(each, context_), ""));
+            found.back().named = true;
+        }
+    });
 }
 
 void DropPlan::find_publishing(ObjectUse column, const std::string& on,
