@@ -14,6 +14,15 @@ bool begins_user_keys(const std::vector<Shard>& shards, std::size_t at) {
     return at == 0 || shards[at].start == shards.front().end;
 }
 
+constexpr std::size_t kIdBytes = sizeof(std::uint32_t);
+
+/// Returns whether `key` is in one of the indexes, or is the first key after it.
+bool touches_index(std::string_view key, const std::set<std::uint32_t>& indexes) {
+    if (key.size() < kIdBytes) return false;
+    const auto index = load_big<std::uint32_t>(key.data());
+    return indexes.contains(index) || (key.size() == kIdBytes && indexes.contains(index - 1));
+}
+
 }  // namespace
 
 void merge_with_previous(std::vector<Shard>& shards, std::size_t at) {
@@ -88,6 +97,45 @@ std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index)
         !is_within_index(shards[at + 1]))
         merge_with_previous(shards, at + 1);
     return shards;
+}
+
+std::vector<Shard> without_abandoned_shards(std::vector<Shard> shards,
+                                            const std::set<std::uint32_t>& dropped,
+                                            const std::set<std::uint32_t>& live) {
+    const auto first_index = [](const Shard& shard) {
+        return load_big<std::uint32_t>(shard.start.data());
+    };
+    const auto is_abandoned = [&](const Shard& shard) {
+        if (has_no_keys(shard) || !touches_index(shard.start, dropped) ||
+            !touches_index(shard.end, dropped))
+            return false;
+        // The balancer would cut off such a shard again.
+        if (shard.is_automatic && !dropped.contains(first_index(shard))) return false;
+        const auto next = live.lower_bound(first_index(shard));
+        return next == live.end() || keys_of_index(*next).start >= shard.end;
+    };
+    const auto is_dedicated = [&](const Shard& shard) {
+        return is_within_index(shard) && !dropped.contains(first_index(shard)) &&
+               (live.contains(first_index(shard)) || shard.start.size() > kIdBytes ||
+                shard.end.size() > kIdBytes);
+    };
+    std::vector<Shard> kept;
+    bool follows_abandoned = false;
+    for (Shard& shard : shards) {
+        const bool abandoned = is_abandoned(shard);
+        const bool may_merge =
+            !kept.empty() && shard.start != kept.front().end && !is_dedicated(kept.back());
+        if (may_merge &&
+            (abandoned || (follows_abandoned && shard.start.size() == kIdBytes &&
+                           shard.group == kept.back().group && !is_dedicated(shard)))) {
+            kept.back().end = std::move(shard.end);
+        } else {
+            if (abandoned) shard.group = kFirstCommitGroup;
+            kept.push_back(std::move(shard));
+        }
+        follows_abandoned = abandoned;
+    }
+    return kept;
 }
 
 void cut_after_index(std::vector<Shard>& shards, std::uint32_t index) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "cluster/shards/shard_map.h"
 
 namespace aerolith {
@@ -25,5 +27,12 @@ void cut_after_index(std::vector<Shard>& shards, std::uint32_t index);
 /// Returns the map without the shards of a dropped index. The index's key range goes to a neighbouring shard that is
 /// not dedicated to one table, or else to the group in which new tables start.
 std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index);
+
+/// Returns the map without the shards that lie between `dropped` indexes and contain none of the `live` ones. Unlike
+/// without_index(), this also removes the shards that a clone has for several indexes and the unused ids between them.
+/// REQUIRES: there are commit groups.
+std::vector<Shard> without_abandoned_shards(std::vector<Shard> shards,
+                                            const std::set<std::uint32_t>& dropped,
+                                            const std::set<std::uint32_t>& live);
 
 }  // namespace aerolith

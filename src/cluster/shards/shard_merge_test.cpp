@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "cluster/shards/group_ownership.h"
 #include "cluster/shards/shard_layout.h"
 #include "common/bytes.h"
 
@@ -84,6 +85,28 @@ TEST_CASE("what lies between tables with shards of their own stays apart") {
     CHECK(without_index(shards, kTable + 1) == shards);
     shards = without_index(std::move(shards), kTable);
     CHECK(shards[1].end == key_in(kTable + 1));
+}
+
+TEST_CASE("a dropped clone leaves no boundaries between its indexes") {
+    const auto map_of = [](const std::vector<std::pair<std::string, std::uint64_t>>& starts) {
+        std::vector<Shard> shards = ShardMap::initial();
+        shards.back().group = kFirstCommitGroup;
+        for (const auto& [key, group] : starts) {
+            shards.back().end = key;
+            shards.push_back({{shards.back().id.value + 1}, kFirstCommitGroup + group, key, {}});
+        }
+        return shards;
+    };
+    const std::vector<Shard> shards = map_of({{key_in(kTable), 1},
+                                              {key_in(kTable, "h"), 2},
+                                              {key_in(kTable + 4), 1},
+                                              {key_in(kTable + 5), 2},
+                                              {key_in(kTable + 8), 0}});
+    const std::set<std::uint32_t> dropped{kTable, kTable + 2, kTable + 4, kTable + 7};
+    CHECK(without_abandoned_shards(shards, dropped, {}) == map_of({}));
+    const std::vector<Shard> rest = without_abandoned_shards(shards, dropped, {kTable + 6});
+    CHECK(rest[shard_at(rest, key_in(kTable + 6))] == shards[shard_at(shards, key_in(kTable + 6))]);
+    CHECK(without_abandoned_shards(rest, dropped, {kTable + 6}) == rest);
 }
 
 }  // namespace

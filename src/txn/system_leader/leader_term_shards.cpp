@@ -161,7 +161,14 @@ void LeaderTerm::split_large_shards(const std::vector<Shard>& shards,
 void LeaderTerm::merge_dropped_shards() {
     const std::set<std::uint32_t> dropped = dropped_indexes(parts_.store);
     if (dropped.empty()) return;
+    const Result<IndexRules> rules = read_index_rules(parts_.store);
+    if (!rules.ok()) return;
+    std::set<std::uint32_t> live;
+    for (const auto& [index, rule] : *rules)
+        if (!dropped.contains(index)) live.insert(index);
     auto without = [&](std::vector<Shard> shards) {
+        if (shards.back().group != kSystemGroup)
+            shards = without_abandoned_shards(std::move(shards), dropped, live);
         std::set<std::uint32_t> with_shards;
         for (const Shard& shard : shards) {
             if (shard.start.size() < sizeof(std::uint32_t)) continue;
