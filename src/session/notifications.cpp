@@ -2,45 +2,40 @@
 
 #include <algorithm>
 
-#include "common/process_memory.h"
 #include "common/unmetered.h"
 #include "storage/encoding/fields.h"
+#include "txn/journal/notification_queue.h"
 
 namespace aerolith {
-namespace {
-
-std::atomic<std::int64_t> queued_notification_bytes{0};
-
-}  // namespace
 
 struct QueuedNotification {
-    QueuedNotification(Notification sent, Tenant* tenant)
+    QueuedNotification(Notification sent, Tenant* tenant, std::int64_t listeners)
         : content(std::move(sent)),
-          charge(nullptr, tenant,
-                 static_cast<std::int64_t>(sizeof(*this) + 32 + content.channel.size() +
-                                           content.payload.size())) {
-        queued_notification_bytes += charge.bytes();
+          space(tenant, bytes() + listeners * notification_queue::kReferenceBytes) {}
+    std::int64_t bytes() const {
+        return notification_queue::kHeaderBytes + std::ssize(content.channel) +
+               std::ssize(content.payload);
     }
-    ~QueuedNotification() { queued_notification_bytes -= charge.bytes(); }
 
     const Notification content;
-    const MemoryCharge charge;
+    const notification_queue::Space space;
 };
 
-double Mailbox::usage() {
-    return static_cast<double>(queued_notification_bytes.load()) /
-           static_cast<double>(process_memory::limit_bytes());
+void Mailbox::update_charges() {
+    const std::int64_t allowed = std::min(waiting_bytes_, notification_queue::kListenerAllowance);
+    session_charge_ = MemoryCharge(&use_.memory, nullptr,
+                                   notification_queue::has_overflowed() ? waiting_bytes_ : allowed);
+    tenant_charge_ = MemoryCharge(nullptr, tenant(), allowed);
 }
 
-void Mailbox::update_charges() {
-    const auto entries = static_cast<std::int64_t>(waiting_.size() * sizeof(waiting_[0]));
-    pinned_ = MemoryCharge(&use_.memory, nullptr, waiting_bytes_ + entries);
-    entries_ = MemoryCharge(nullptr, tenant(), entries);
+std::int64_t Mailbox::unread_bytes() {
+    std::lock_guard lock(mutex_);
+    return waiting_bytes_;
 }
 
 void Mailbox::add(std::shared_ptr<const QueuedNotification> notification) {
     std::lock_guard lock(mutex_);
-    waiting_bytes_ += notification->charge.bytes();
+    waiting_bytes_ += notification->bytes();
     waiting_.push_back(std::move(notification));
     update_charges();
     if (!filled_.exchange(true) && listener_) listener_();
@@ -54,7 +49,7 @@ std::vector<Notification> Mailbox::take() {
     for (const std::int64_t rest = waiting_bytes_ - kBatchBytes;
          !waiting_.empty() && waiting_bytes_ > rest; waiting_.pop_front()) {
         taken.push_back(waiting_.front()->content);
-        waiting_bytes_ -= waiting_.front()->charge.bytes();
+        waiting_bytes_ -= waiting_.front()->bytes();
     }
     filled_.store(!waiting_.empty());
     update_charges();
@@ -69,7 +64,7 @@ void Mailbox::set_listener(std::function<void()> listener) {
 void Mailbox::discard_if(const std::function<bool(const Notification&)>& is_unwanted) {
     std::lock_guard lock(mutex_);
     for (const auto& one : waiting_)
-        if (is_unwanted(one->content)) waiting_bytes_ -= one->charge.bytes();
+        if (is_unwanted(one->content)) waiting_bytes_ -= one->bytes();
     std::erase_if(waiting_, [&](const auto& one) { return is_unwanted(one->content); });
     update_charges();
 }
@@ -93,6 +88,16 @@ bool NotificationHub::listen(Oid database, const std::string& channel,
     listeners.push_back({std::move(mailbox), since});
     if (reader_) reader_->wake();
     return true;
+}
+
+std::vector<std::pair<Tenant*, std::int64_t>> NotificationHub::backlogs(
+    Oid database, const std::string& channel) {
+    std::lock_guard lock(mutex_);
+    std::vector<std::pair<Tenant*, std::int64_t>> result;
+    if (const auto found = channels_.find({database, channel}); found != channels_.end())
+        for (const auto& [mailbox, since] : found->second)
+            result.emplace_back(mailbox->tenant(), mailbox->unread_bytes());
+    return result;
 }
 
 bool NotificationHub::has_listener(Oid database, const std::string& channel) {
@@ -144,7 +149,7 @@ std::vector<std::string> NotificationHub::channels_of(const Mailbox& mailbox) {
 }
 
 void NotificationHub::publish(std::string_view bytes, Timestamp commit) {
-    const Unmetered unmetered;  // the listeners are charged, not the statement that delivers
+    const Unmetered unmetered;  // the statement that delivers is not charged
     FieldReader reader(bytes);
     NotificationBatch batch;
     reader(batch);
@@ -153,15 +158,14 @@ void NotificationHub::publish(std::string_view bytes, Timestamp commit) {
     for (const NotificationBatch::Message& message : batch.messages) {
         auto found = channels_.find({batch.database, message.channel});
         if (found == channels_.end()) continue;
-        std::map<Tenant*, std::shared_ptr<const QueuedNotification>> copies;
-        for (const auto& [mailbox, since] : found->second) {
-            if (commit <= since) continue;
-            Tenant* const tenant = mailbox->tenant();
-            auto& copy = copies[tenant];
-            if (!copy)
-                copy = std::make_shared<QueuedNotification>(
-                    Notification{batch.process_id, message.channel, message.payload}, tenant);
-            mailbox->add(copy);
+        std::map<Tenant*, std::vector<Mailbox*>> by_tenant;
+        for (const auto& [mailbox, since] : found->second)
+            if (commit > since) by_tenant[mailbox->tenant()].push_back(mailbox.get());
+        for (const auto& [tenant, mailboxes] : by_tenant) {
+            const auto copy = std::make_shared<QueuedNotification>(
+                Notification{batch.process_id, message.channel, message.payload}, tenant,
+                std::ssize(mailboxes));
+            for (Mailbox* mailbox : mailboxes) mailbox->add(copy);
         }
     }
 }

@@ -27,18 +27,17 @@ struct Notification {
     std::string payload;
 };
 
-/// A notification that waits in mailboxes. The listeners of one tenant share it, and the tenant is charged once.
+/// A notification that waits in mailboxes. The listeners of one tenant share it.
 struct QueuedNotification;
 
 /// The queue of notifications that have not been sent to one session's client yet. Thread-safe.
 class Mailbox {
   public:
-    /// `use` is the session that is charged for the queue. It must outlive the mailbox's subscriptions.
+    /// `use` is the session that is charged for its allowance. It must outlive the mailbox's subscriptions.
     explicit Mailbox(const StatementUse& use) : use_(use) {}
-    /// Returns the size of all queued notifications in the process, as a fraction of the memory limit.
-    static double usage();
 
     Tenant* tenant() const { return use_.tenant.load(); }
+    std::int64_t unread_bytes();
     void add(std::shared_ptr<const QueuedNotification> notification);
     /// Removes and returns the oldest notifications, about 64 kB of them.
     std::vector<Notification> take();
@@ -60,8 +59,7 @@ class Mailbox {
     std::atomic<bool> filled_{false};
     std::deque<std::shared_ptr<const QueuedNotification>> waiting_;
     std::int64_t waiting_bytes_ = 0;
-    MemoryCharge pinned_;   // charges the session for what it keeps from being freed
-    MemoryCharge entries_;  // charges the tenant for `waiting_` itself
+    MemoryCharge session_charge_, tenant_charge_;
     std::function<void()> listener_;
 };
 
@@ -100,6 +98,9 @@ class NotificationHub {
     std::vector<std::string> channels_of(const Mailbox& mailbox);
     /// Delivers a serialized NotificationBatch, committed on any node, to the local listeners. Ignores a corrupt batch.
     void publish(std::string_view batch, Timestamp commit);
+    /// Returns the tenant and the unread bytes of each listener of `channel`.
+    std::vector<std::pair<Tenant*, std::int64_t>> backlogs(Oid database,
+                                                           const std::string& channel);
     bool has_listener(Oid database, const std::string& channel);
     /// Returns the timestamp since which the node has had listeners, or nullopt if it has none.
     std::optional<Timestamp> listening_since();

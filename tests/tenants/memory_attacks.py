@@ -11,7 +11,7 @@ import psycopg2
 from api import PASSWORD, basic
 
 MB = 1 << 20
-REFUSALS = ("53200", "53000", "53300", "53400")
+REFUSALS = ("53200", "53000", "53300", "53400", "54000")
 ATTACKS = {}
 
 

@@ -147,9 +147,33 @@ def test_listeners_share_notifications():
             value(listener, "LISTEN c")
             value(listener, "BEGIN")
         node.sql("SELECT count(pg_notify('c', i || repeat('x', 7000))) FROM generate_series(1, 1000) i")
-        assert 7_000_000 < node.value("SELECT " + held_by("app")) < 20_000_000
+        assert 7_000_000 < node.value("SELECT pg_notification_queue_usage()") * LIMIT / 16 < 8_000_000
         value(listeners[0], "COMMIT")
         equal([each.payload.rstrip("x") for each in listeners[0].notifies], [str(i + 1) for i in range(1000)])
+
+
+def test_the_sender_finds_the_queue_full():
+    node.sql("CREATE RESOURCE GROUP tiny WITH (memory = '8MB')", "CREATE ROLE slow LOGIN RESOURCE GROUP tiny")
+    send = "SELECT count(pg_notify('{}', i || repeat('x', 7000))) FROM generate_series(1, {}) i".format
+    node.wait_for("SELECT pg_notification_queue_usage()", 0)
+    with (session("slow") as stalled, session("slow") as sibling, session("other") as other,
+          contextlib.closing(nodes[-1].database("postgres", "app").connect()) as sender):
+        for listener, channel in (stalled, "flooded"), (sibling, "small"), (other, "large"):
+            value(listener, "LISTEN " + channel)
+        value(stalled, "BEGIN")
+        try:
+            for commits in range(LIMIT // 8 // MB):
+                value(sender, send("flooded", 150))
+            raise AssertionError("the sender was never refused")
+        except psycopg2.Error as error:
+            equal(error.pgcode, "54000")
+        assert 0.6 < node.value("SELECT pg_notification_queue_usage()") < 1
+        value(sender, send("small", 1))
+        value(sender, send("large", 100))
+        value(stalled, "COMMIT")
+        while len(stalled.notifies) < commits * 150:
+            value(stalled, "SELECT 1")
+        value(sender, send("flooded", 150))
 
 
 def test_a_group_has_a_limit():

@@ -5,6 +5,7 @@
 #include "executor/rows/table_format.h"
 #include "session/session_function.h"
 #include "session/statements/transaction_statements.h"
+#include "txn/journal/notification_queue.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/rows/row_locator.h"
 #include "types/array/array.h"
@@ -199,7 +200,7 @@ Result<Value> running_query(BackendProcess& process) {
 }
 
 Result<Value> notification_usage() {
-    return Value::of<double>({type_oid::kFloat8}, Mailbox::usage());
+    return Value::of<double>({type_oid::kFloat8}, std::min(notification_queue::usage(), 1.0));
 }
 
 /// A NULL argument is treated as an empty string.

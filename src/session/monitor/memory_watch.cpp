@@ -225,10 +225,6 @@ void MemoryWatch::end_session(const SessionEntry& session, std::int64_t bytes) {
 
 Status check_retained_memory(Instance::Parts& node, const StatementUse& use) {
     if (use.memory.retained() <= share_budget::kSessionAllowance) return {};
-    return check_retained_by_share(node, use);
-}
-
-Status check_retained_by_share(Instance::Parts& node, const StatementUse& use) {
     const ResourceShare* share = memory_share_of(use);
     if (!share || share->memory_bytes.load() <= share_budget::retained_budget(*share)) return {};
     std::int64_t retained = 0;

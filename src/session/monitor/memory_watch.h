@@ -45,7 +45,5 @@ class MemoryWatch {
 /// Fails with 53200 if the session of `use` holds more than its allowance, and the sessions of its share together keep
 /// more between statements than they may.
 Status check_retained_memory(Instance::Parts& node, const StatementUse& use);
-/// Like check_retained_memory(), but without an allowance. For requests that other sessions are charged for.
-Status check_retained_by_share(Instance::Parts& node, const StatementUse& use);
 
 }  // namespace aerolith

@@ -1,6 +1,5 @@
 #include "session/state/session_notifications.h"
 
-#include "session/monitor/memory_watch.h"
 #include "session/notification_reader.h"
 #include "storage/encoding/fields.h"
 
@@ -14,7 +13,6 @@ Status SessionNotifications::send(std::string_view channel, std::string_view pay
         return Error(SqlState::kInvalidParameterValue, "channel name too long");
     if (payload.size() >= kPayloadLimit)
         return Error(SqlState::kInvalidParameterValue, "payload string too long");
-    TRY(check_retained_by_share(process_.node, process_.use));
     add(Kind::kNotify, std::string(channel), std::string(payload));
     return {};
 }

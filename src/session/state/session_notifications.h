@@ -26,6 +26,8 @@ class SessionNotifications {
     /// Returns the number of commands, to pass to drop_after() when rolling back to a savepoint.
     std::size_t position() const { return actions_.size(); }
     void drop_after(std::size_t position);
+    /// Returns the channel and payload of each notification of the transaction.
+    const std::set<std::pair<std::string, std::string>>& sent() const { return sent_; }
     Mailbox& mailbox() { return *mailbox_; }
 
     /// Makes a LISTEN of the transaction omit the notifications that were acknowledged before. Fails with 57P03 if
