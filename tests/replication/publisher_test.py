@@ -104,6 +104,29 @@ def test_commands(node, _):
     assert "extended query protocol not supported" in run(PG_BIN / "psql", db.conninfo, input=r"SELECT 1 \gdesc")
 
 
+def test_slots_and_senders_are_shared(node, _):
+    node.sql("CREATE USER greedy REPLICATION PASSWORD 'x'; CREATE USER modest REPLICATION PASSWORD 'x'")
+    greedy, modest = node.database("postgres", "greedy"), node.database("postgres", "modest")
+    for db in (greedy, modest):
+        db.conninfo += " host=127.0.0.1 password=x"
+    node.wait_for("SELECT count(*) FROM pg_stat_replication", 0)
+    slots = node.value("SELECT count(*) FROM pg_replication_slots WHERE plugin <> 'aerolith'") + 4
+    node.sql(f"ALTER SYSTEM SET max_replication_slots = {slots}", "ALTER SYSTEM SET max_wal_senders = 4",
+             "SELECT pg_reload_conf()")
+    create = "SELECT pg_create_logical_replication_slot('{}', 'test_decoding')".format
+    greedy.sql(*(create(f"shared{n}") for n in range(3)))
+    for statement in create("shared3"), "SELECT pg_copy_logical_replication_slot('shared0', 'shared3')":
+        assert "too many replication slots" in greedy.fails("53400", statement)
+    modest.sql(create("shared3"), *(f"SELECT pg_drop_replication_slot('shared{n}')" for n in range(4)))
+    senders = [replication(greedy).connect() for _ in range(3)]
+    assert "too many replication connections" in replication(greedy).fails(None)
+    node.wait_for("SELECT count(*) FROM pg_stat_replication", 3)
+    replication(modest).sql("IDENTIFY_SYSTEM")
+    for sender in senders:
+        sender.close()
+    node.sql("ALTER SYSTEM RESET max_replication_slots", "ALTER SYSTEM RESET max_wal_senders", "SELECT pg_reload_conf()")
+
+
 def test_max_wal_senders(node, _):
     node.sql("ALTER SYSTEM SET max_wal_senders = 0", "SELECT pg_reload_conf()")
     assert "exceeds max_wal_senders" in replication(node).fails(None)

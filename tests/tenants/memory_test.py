@@ -217,6 +217,19 @@ def test_connections_are_shared():
     server.kill()
 
 
+def test_cron_workers_are_shared():
+    node.sql("CREATE EXTENSION pg_cron", "GRANT USAGE ON SCHEMA cron TO app, other",
+             "ALTER SYSTEM SET cron.max_running_jobs = 4", "SELECT pg_reload_conf()")
+    sleeping = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND usename = '{}'".format
+    schedule = "SELECT cron.schedule('1 second', 'SELECT pg_sleep(3600)') FROM generate_series(1, {})".format
+    for role, jobs, running in ("app", 5, 3), ("other", 1, 1):
+        node.database("postgres", role).sql(schedule(jobs))
+        node.wait_for(sleeping(role), running)
+    node.sql("DELETE FROM cron.job")
+    for role in "app", "other":
+        node.wait_for(sleeping(role), 0)
+
+
 def test_attacks():
     for name in CHOSEN:
         withstand([(nodes[-1], name, 3 * MB // 2)])

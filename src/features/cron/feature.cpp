@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "common/fair_share.h"
 #include "extensions/extensions.h"
 #include "features/cron/cron_run.h"
 #include "features/cron/cron_session.h"
@@ -52,6 +53,7 @@ struct CronScheduler::Round {
     Zone zone;
     std::set<Oid> databases = {};  // whose jobs were read
     std::map<JobKey, std::int64_t> idle_until = {};
+    std::map<JobKey, std::string> users = {};
     std::multimap<std::int64_t, std::pair<Oid, CronTask>> overdue = {};
 };
 
@@ -90,11 +92,18 @@ Status CronScheduler::run_round(std::vector<std::unique_ptr<DurableJob>>& due,
     for (const auto& [key, number] : running_)
         if (round.databases.contains(key.first) && !idle_until_.contains(key))
             jobs().cancel(number);
+    const auto capacity = static_cast<std::uint64_t>(settings.integer("cron.max_running_jobs"));
+    std::map<std::string, std::uint64_t> runs_by_user;
+    for (const auto& [key, number] : running_) ++runs_by_user[round.users[key]];
     for (auto& [time, entry] : round.overdue) {
-        if (std::ssize(running_) >= settings.integer("cron.max_running_jobs")) break;
+        if (running_.size() >= capacity) break;
         const Oid database = entry.first;
         CronTask& task = entry.second;
         if (running_.contains({database, task.job_id})) continue;
+        const RoleDescriptor* role = shared->find_role(task.user);
+        std::uint64_t& own = runs_by_user[task.user];
+        if (!(role && role->superuser) && !is_below_fair_share(own, running_.size(), capacity))
+            continue;
         const Status numbered = run_on_cron_fiber(instance_, [&]() -> Status {
             const CronResult next = TRY(
                 query_cron_tables(instance_, database, "SELECT nextval('cron.runid_seq')", false));
@@ -103,6 +112,7 @@ Status CronScheduler::run_round(std::vector<std::unique_ptr<DurableJob>>& due,
         });
         report(database, numbered);
         if (!numbered.ok()) continue;
+        ++own;
         due.push_back(std::make_unique<DurableJob>(
             *node.storage, std::string(CronTask::kJob), std::to_string(task.job_id),
             JobOrigin{database, kBootstrapRole, kBootstrapRole}, task));
@@ -143,6 +153,7 @@ Status CronScheduler::read_jobs(Oid database, Round& round) {
         const auto text = [&](std::size_t at) {
             return std::string(row[at].as<std::string_view>());
         };
+        round.users[key] = text(4);
         const auto previous = row[3].as<std::int64_t>();
         if (const auto time = due_time(key, text(2), previous, round))
             round.overdue.insert(

@@ -1,5 +1,6 @@
 #include "replication/stream/change_stream.h"
 
+#include "common/fair_share.h"
 #include "replication/stream/slot_lock.h"
 #include "replication/stream/slot_maintenance.h"
 #include "replication/stream/slot_rows.h"
@@ -12,6 +13,20 @@ Status check_slot_database(const SlotState& slot, Oid database) {
     if (slot.definition.database == database) return {};
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "replication slot \"{}\" was not created in this database", slot.definition.name);
+}
+
+Status check_free_slot(Oid creator, const std::vector<SlotState>& slots, std::int64_t capacity) {
+    if (std::ssize(slots) >= capacity)
+        return Error(SqlState::kConfigurationLimitExceeded, "all replication slots are in use")
+            .hint("Free one or increase max_replication_slots.");
+    std::uint64_t own = 0;
+    for (const SlotState& slot : slots) own += slot.definition.creator == creator;
+    if (creator == kInvalidOid ||
+        is_below_fair_share(own, slots.size(), static_cast<std::uint64_t>(capacity)))
+        return {};
+    return Error(SqlState::kConfigurationLimitExceeded, "this role has too many replication slots")
+        .detail("A role can use three quarters of the slots that other roles leave.")
+        .hint("Free one or increase max_replication_slots.");
 }
 
 }  // namespace
@@ -93,10 +108,9 @@ Result<std::unique_ptr<AcquiredSlot>> ChangeStream::insert(const SlotDefinition&
         std::erase_if(others, [&](const SlotState& other) {
             return other.definition.is_internal() || other.definition.name == name;
         });
-        if (!definition.is_internal() &&
-            std::ssize(others) >= host_.setting("max_replication_slots"))
-            return Error(SqlState::kConfigurationLimitExceeded, "all replication slots are in use")
-                .hint("Free one or increase max_replication_slots.");
+        if (!definition.is_internal())
+            TRY(check_free_slot(definition.creator, others,
+                                host_.setting("max_replication_slots")));
         slot.emplace().definition = definition;
         return initialize(slot, transaction);
     };

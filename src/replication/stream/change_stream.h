@@ -17,10 +17,13 @@ struct SlotDefinition {
     bool temporary = false;  ///< stays acquired by its session, and is dropped when that ends
     RecordedTables
         tables{};  ///< its readers can also get changes of other tables, but not all of them
+    /// The role whose part of max_replication_slots it uses; invalid for a superuser or the server.
+    Oid creator = kInvalidOid;
 
     /// Returns whether the server itself consumes the slot. It then includes unlogged tables, and does not count
     /// towards max_replication_slots.
     bool is_internal() const { return plugin == "aerolith"; }
+    /// Omits `creator`, which slot_rows.cpp stores as an optional last field.
     void fields(auto& archive) { archive(name, plugin, database, temporary, tables); }
 };
 
@@ -119,7 +122,8 @@ class ChangeStream {
 
     /// Creates and acquires a slot, after waiting for the open transactions that have written to the database. Row
     /// versions at the consistent point are kept until the first read() or the release of the slot. Fails with 42602
-    /// or 42622 for an invalid name, 42710 for a duplicate, and 53400 above max_replication_slots.
+    /// or 42622 for an invalid name, 42710 for a duplicate, and 53400 above max_replication_slots or the
+    /// creator's part of it.
     /// REQUIRES: the caller's transaction has neither written nor locked a table for writing.
     Result<std::unique_ptr<AcquiredSlot>> create_slot(const SlotDefinition& definition,
                                                       const SlotUser& user);

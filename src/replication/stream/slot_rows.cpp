@@ -12,6 +12,7 @@ Result<SlotState> state_of_hold(const SlotHold& hold) {
     SlotState slot;
     FieldReader reader(hold.state);
     reader(slot);
+    if (!reader.is_complete()) reader(slot.definition.creator);
     if (reader.finish().ok()) return slot;
     return error(SqlState::kDataCorrupted, "stored replication slot \"{}\" is corrupt", hold.name);
 }
@@ -24,6 +25,8 @@ std::string encode_slot_row(const std::optional<SlotState>& slot) {
                   {},
                   encode_stored_fields(*slot),
                   slot->definition.tables};
+    if (const Oid creator = slot->definition.creator; creator != kInvalidOid)
+        hold.state += encode_stored_fields(creator);
     if (!slot->invalidated) hold.after = timestamp_before(slot->confirmed);
     return encode_stored_fields(hold);
 }

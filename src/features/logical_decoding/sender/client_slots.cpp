@@ -12,6 +12,10 @@ Status check_may_use_slots(CatalogView& session) {
                  "must be superuser or replication role to use replication slots");
 }
 
+Oid slot_creator(SessionContext& session) {
+    return session.roles().is_superuser() ? kInvalidOid : session.current_role();
+}
+
 Status check_client_slot(const SlotDefinition& slot) {
     if (find_output_plugin(slot.plugin).ok()) return {};
     return error(SqlState::kObjectNotInPrerequisiteState,
@@ -44,6 +48,7 @@ Result<std::unique_ptr<AcquiredSlot>> create_client_slot(std::string_view name,
     TRY(find_output_plugin(plugin));
     SlotDefinition slot{std::string(name), std::string(plugin), session.database(), temporary};
     if (plugin == "pgoutput") slot.tables = {std::set<Oid>(), true};
+    slot.creator = slot_creator(session);
     return change_stream(session).create_slot(slot, slot_user(session));
 }
 
@@ -59,6 +64,7 @@ Result<std::unique_ptr<AcquiredSlot>> copy_client_slot(std::string_view source,
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "replication slot \"{}\" was not created in this database", source);
     copy.name = name;
+    copy.creator = slot_creator(session);
     if (plugin) copy.plugin = *plugin;
     if (temporary) copy.temporary = *temporary;
     TRY(find_output_plugin(copy.plugin));

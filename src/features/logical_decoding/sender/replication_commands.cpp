@@ -1,6 +1,7 @@
 #include "features/logical_decoding/sender/replication_commands.h"
 
 #include "backup/cluster_contents.h"
+#include "common/fair_share.h"
 #include "features/logical_decoding/sender/client_slots.h"
 #include "features/logical_decoding/sender/command_reader.h"
 #include "features/logical_decoding/sender/stream_slot.h"
@@ -139,6 +140,12 @@ class WalSender final : public ReplicationCommands {
     WalSender(std::unique_ptr<CopyBoth> link, Backend& session)
         : link_(std::move(link)), session_(session), status_(session.process().id) {}
 
+    /// Returns false if `role` has used up its part of `capacity` senders. An invalid role always gets a place.
+    bool claim_place(Oid role, std::int64_t capacity) {
+        return place_.claim(
+            role, 1, role == kInvalidOid ? UINT32_MAX : static_cast<std::uint64_t>(capacity));
+    }
+
     Result<bool> run(std::string_view text, Client& client) override {
         static constexpr Command kCommands[] = {
             {"IDENTIFY_SYSTEM", &WalSender::identify_system},
@@ -250,6 +257,8 @@ class WalSender final : public ReplicationCommands {
     Backend& session_;
     SessionTransaction& transaction_ = session_.transaction_state();
     SenderStatus status_;
+    static inline SharedResource places_;
+    FairShare place_{places_};
     bool exports_snapshot_ = false;  // the implicit transaction stays open until the next command
 };
 
@@ -259,19 +268,24 @@ Result<std::unique_ptr<ReplicationCommands>> open_replication_commands(
     std::unique_ptr<CopyBoth> link, Backend& session) {
     TRY(session.transaction_state().ensure());
     const bool is_allowed = may_replicate(session);
+    const Oid role = session.roles().is_superuser() ? kInvalidOid : session.current_role();
     TRY(session.transaction_state().commit());
     if (!is_allowed)
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser or replication role to start walsender");
-    std::unique_ptr<ReplicationCommands> sender =
-        std::make_unique<WalSender>(std::move(link), session);
+    auto sender = std::make_unique<WalSender>(std::move(link), session);
     const std::int64_t limit = session.parts().setting_files->integer("max_wal_senders");
     if (std::ssize(SenderStatus::list()) > limit)
         return error(
             SqlState::kTooManyConnections,
             "number of requested standby connections exceeds max_wal_senders (currently {})",
             limit);
-    return sender;
+    if (!sender->claim_place(role, limit))
+        return Error(SqlState::kTooManyConnections,
+                     "this role has too many replication connections")
+            .detail("A role can use three quarters of the connections that other roles leave.")
+            .hint("Close one, or increase max_wal_senders.");
+    return std::unique_ptr<ReplicationCommands>(std::move(sender));
 }
 
 }  // namespace aerolith
