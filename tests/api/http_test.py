@@ -56,7 +56,9 @@ def test_malformed_requests(node):
                          (400, head("Content-Length: 1", "Content-Length: 2")), (400, head("Content-Length: -1")),
                          (400, head("Transfer-Encoding: gzip")), (400, head(chunked) + "x\r\n"),
                          (400, head(chunked) + "1;" + "x" * 200000), (413, head(f"Content-Length: {2 ** 62}")),
-                         (431, head("Long: " + "x" * 200000)), (431, head(*(f"h{n}: x" for n in range(200)))),
+                         (431, head("Long: " + "x" * 200000)), (431, "GET /" + "x" * 16384),
+                         (404, f"GET /{'x' * 8000} HTTP/1.0\r\nAuthorization: Bearer {'x' * 8192}\r\n\r\n"),
+                         (431, head(*(f"h{n}: x" for n in range(200)))),
                          (404, "GET /api/v1/sqlx HTTP/1.0\r\n\r\n")]:
         response = read_all(send(node, text))
         equal((text[:300], int(response.split()[1])), (text[:300], status))

@@ -295,7 +295,7 @@ def logins(a):
 def http_heads(a):
     for _ in range(600):
         with contextlib.suppress(ConnectionError):
-            a.socket(a.node.api_port).sendall(b"GET /api/v1/rest/t HTTP/1.1\r\nx: " + b"x" * 65000)
+            a.socket(a.node.api_port).sendall(b"GET /api/v1/rest/t HTTP/1.1\r\nx: " + b"x" * 16000)
 
 
 def http_head(length):

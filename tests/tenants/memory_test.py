@@ -217,6 +217,14 @@ def test_connections_are_shared():
     server.kill()
 
 
+def test_silent_http_connections_are_bounded():
+    attacker = Attacker(node, 0, 0)
+    with attacker.open:
+        first, *_ = [attacker.socket(node.api_port) for _ in range(2 * LIMIT // MB)]
+        first.settimeout(20)  # below --api-timeout, which would close it too
+        equal(first.recv(1), b"")
+
+
 def test_cron_workers_are_shared():
     node.sql("CREATE EXTENSION pg_cron", "GRANT USAGE ON SCHEMA cron TO app, other",
              "ALTER SYSTEM SET cron.max_running_jobs = 4", "SELECT pg_reload_conf()")

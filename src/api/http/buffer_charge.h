@@ -13,11 +13,13 @@ namespace aerolith::api {
 /// Clients that have not authenticated count as one role.
 class BufferCharge {
   public:
+    static constexpr std::size_t kSmallBytes = 128 * 1024;
+
     ~BufferCharge() { release(); }
 
     /// Records the size of the buffer. Fails with 53200 if it has grown while other buffers use up the role's share.
     Status resize(std::uint64_t bytes, Oid role) {
-        constexpr std::uint64_t kExemptBytes = 4096, kSmallBytes = 128 * 1024;
+        constexpr std::uint64_t kExemptBytes = 4096;
         if (bytes <= kExemptBytes) {
             release();
             return {};

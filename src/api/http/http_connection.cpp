@@ -13,7 +13,26 @@ void HttpConnection::start(std::shared_ptr<TlsContext> tls) {
     position_ = thread_.connections.insert(thread_.connections.end(), shared_from_this());
     if (tls) transport_.start_tls(std::move(tls));
     deadline_ = Deadline::after(timeout());
+    limit_unauthenticated();
     on_readable();
+}
+
+/// A connection costs up to 64 kB with TLS, so those without a role get about a sixteenth of the memory limit.
+void HttpConnection::limit_unauthenticated() {
+    const auto per_node =
+        static_cast<std::size_t>(std::max<std::int64_t>(process_memory::limit_bytes() >> 20, 200));
+    const std::size_t limit = std::max<std::size_t>(per_node / thread_.server.thread_count(), 1);
+    auto& waiting = thread_.unauthenticated;
+    if (waiting.size() >= limit)
+        std::erase_if(waiting, [](const std::weak_ptr<HttpConnection>& each) {
+            const auto connection = each.lock();
+            return !connection || connection->is_closed() || connection->role() != kInvalidOid;
+        });
+    if (waiting.size() >= limit) {
+        if (const auto oldest = waiting.front().lock()) oldest->abort();
+        waiting.erase(waiting.begin());
+    }
+    waiting.push_back(weak_from_this());
 }
 
 void HttpConnection::check_timeout() {

@@ -23,6 +23,8 @@ struct HttpThread {
     const HttpSite& site;
     /// Owns the connections. The one with the latest request is last.
     std::list<std::shared_ptr<HttpConnection>> connections;
+    /// The connections without a role, oldest first. Those that have got one or have closed are removed lazily.
+    std::vector<std::weak_ptr<HttpConnection>> unauthenticated = {};
 };
 
 /// A role has a share of the connections for each use, so that its watchers cannot lock out its requests.
@@ -77,6 +79,7 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
     enum class State : std::uint8_t { kOpen, kClosing, kClosed, kFinished };
 
     // Defined in http_connection.cpp.
+    void limit_unauthenticated();
     bool has_work() const;
     void dispatch();
     void run_fiber();

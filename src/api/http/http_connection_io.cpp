@@ -30,9 +30,11 @@ bool HttpConnection::has_hung_up() {
 }
 
 void HttpConnection::read_available() {
-    const std::span<char> scratch = thread_.loop.scratch();
     input_.erase(0, std::exchange(consumed_, 0));
     while (input_.size() <= RequestParser::kMaxHeadBytes) {
+        std::span<char> scratch = thread_.loop.scratch();
+        if (role_ == kInvalidOid)
+            scratch = scratch.first(RequestParser::kMaxHeadBytes + 1 - input_.size());
         const IoResult result = transport_.read(scratch);
         if (result.status == IoStatus::kClosed) abort();
         if (result.status == IoStatus::kWantWrite) expect_writable();
@@ -59,8 +61,7 @@ void HttpConnection::on_input() {
 /// Also waits during a request, in order to notice a disconnect.
 void HttpConnection::expect_input() {
     // Only input that has to wait is charged. It is at most a head and one read, which count as a small buffer.
-    if (!input_charge_.resize(std::min(input_.capacity(), 2 * RequestParser::kMaxHeadBytes), role_)
-             .ok())
+    if (!input_charge_.resize(std::min(input_.capacity(), BufferCharge::kSmallBytes), role_).ok())
         return abort();
     if (expects_input_ || is_input_full_ || is_closed()) return;
     // A client that has the thread to itself will probably send its next request soon.

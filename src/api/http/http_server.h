@@ -42,6 +42,7 @@ class HttpServer {
     void start();
     /// Closes the listeners and the idle connections, and cancels the requests that are running.
     void stop_accepting();
+    std::size_t thread_count() const { return loops_.size(); }
     bool is_stopping() const { return is_stopping_; }
     bool is_idle() const { return site_.counters.connections == 0; }
 

@@ -7,7 +7,8 @@ namespace aerolith::api {
 /// Parses one HTTP/1.x request (RFC 9112) with Boost.Beast. Errors have SQLSTATE 08P01 unless stated otherwise.
 class RequestParser {
   public:
-    static constexpr std::size_t kMaxHeadBytes = 64 * 1024;
+    /// Enough for a token and a URL of 8 kB each. Any client can make the server hold this much.
+    static constexpr std::size_t kMaxHeadBytes = 16 * 1024;
 
     RequestParser();
     ~RequestParser();
