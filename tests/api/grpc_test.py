@@ -113,6 +113,9 @@ def test_access_and_bad_input(node):
     node.sql("ALTER ROLE reader SET aerolith.api_max_request_size = '64kB'")
     fails("UNAUTHENTICATED", "28000", node.stub(None).List)
     fails("UNAUTHENTICATED", "28P01", node.stub("reader", "wrong").List)
+    fails("UNAUTHENTICATED", None, Stub(node.channel, node.files, SERVICE, "Bearer " + "x" * 8192).List)
+    twice = node.channel.stream_unary(f"/{SERVICE}/List")
+    fails("INVALID_ARGUMENT", "08P01", twice, iter([b"", b""]), metadata=node.stub().metadata)
     fails("PERMISSION_DENIED", "42501", node.stub("reader").Get, collection="c", id="b")
     fails("RESOURCE_EXHAUSTED", "54000", node.stub("reader").Get, collection="c", id="b" * 70000)
     fails("NOT_FOUND", "3F000", node.stub().Get, collection="pg_catalog.pg_authid", id="b")
@@ -133,7 +136,7 @@ def test_share_of_calls(node):
     node.create_user("greedy")
     node.sql("GRANT SELECT ON c TO greedy")
     calls = []
-    for _ in range(20):
+    for _ in range(30):
         calls.append(node.stub("greedy").Watch(collection="c"))
         next(calls[-1])
     fails("RESOURCE_EXHAUSTED", "53400", node.stub("greedy").List)

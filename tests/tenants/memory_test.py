@@ -11,13 +11,14 @@ import re
 import resource
 import struct
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import psycopg2
 
 sys.path += [str(Path(__file__).parents[1] / folder) for folder in ("replication", "api")]
-from api import PASSWORD, GrpcNode
+from api import PASSWORD, GrpcNode, basic
 from memory_attacks import ATTACKS, MB, Attacker, message, read_until_ready
 from servers import Cluster, equal, run_tests
 
@@ -223,6 +224,31 @@ def test_silent_http_connections_are_bounded():
         first, *_ = [attacker.socket(node.api_port) for _ in range(2 * LIMIT // MB)]
         first.settimeout(20)  # below --api-timeout, which would close it too
         equal(first.recv(1), b"")
+
+
+def test_unfinished_grpc_requests_are_shared():
+    import grpc  # Only here, because loading it takes long.
+
+    def connect(method, role):
+        channel = stack.enter_context(grpc.insecure_channel(
+            f"127.0.0.1:{node.grpc_port}", [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]))
+        call = channel.stream_unary("/aerolith.v1.Collections/" + method)
+        return lambda messages: call.future(messages, metadata=[("authorization", basic(role, PASSWORD))])
+
+    def unfinished(message):
+        yield message
+        released.wait()
+
+    node.sql(f"ALTER ROLE other PASSWORD '{PASSWORD}'")
+    released = threading.Event()
+    with contextlib.ExitStack() as stack:
+        stack.callback(released.set)
+        modest, greedy = connect("List", "other")(unfinished(b"")), connect("List", "app")
+        greedy(iter([b""])).result()
+        calls = [greedy(unfinished(bytes(LIMIT // 24))) for _ in range(3)]
+        equal(calls[0].code().name, "UNAVAILABLE")
+        released.set()
+        modest.result()
 
 
 def test_cron_workers_are_shared():

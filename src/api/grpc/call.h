@@ -31,6 +31,7 @@ class Call {
 struct Method {
     const char* path;  ///< "/package.Service/Method"
     Status (*handle)(Call&);
+    bool has_request_stream = false;
 };
 
 /// Returns the methods of collections.proto.

@@ -5,6 +5,7 @@
 #include "api/collections/operations.h"
 #include "api/core/errors.h"
 #include "api/core/fibers.h"
+#include "api/http/buffer_charge.h"
 #include "common/clip_text.h"
 
 namespace aerolith::api::rpc {
@@ -53,6 +54,7 @@ class CallReactor final : public RawReactor, private Call {
     }
 
     void start() {
+        host_.connections.begin_request(client_, this);
         if (++host_.calls > host_.max_calls)
             finish(Error(SqlState::kTooManyConnections, "too many concurrent gRPC calls"));
         else if (!host_.gateway.spawn([this] { run(); }))
@@ -67,11 +69,9 @@ class CallReactor final : public RawReactor, private Call {
     }
     void OnCancel() override { cancelled_.cancel(CancelReason::kUserRequest); }
     void OnDone() override {
-        if (identity_) {
-            const std::lock_guard lock(host_.mutex);
-            --host_.calls_by_role[identity_->role_id];
-            host_.connections.count_call(client_, -1);
-        }
+        if (identity_) host_.connections.count_call(client_, identity_->role_id, -1);
+        host_.connections.end_request(client_, this, 0);
+        place_.release();
         --host_.calls;
         delete this;
     }
@@ -96,6 +96,16 @@ class CallReactor final : public RawReactor, private Call {
         StartRead(&buffer);
         if (!await_transfer(Deadline::after(host_.timeout)))
             return Error(SqlState::kProtocolViolation, "the request ended before its last message");
+        // Otherwise the library would keep further messages for as long as the call lasts.
+        if (!method_.has_request_stream) {
+            grpc::ByteBuffer excess;
+            StartRead(&excess);
+            if (await_transfer(Deadline::after(host_.timeout)))
+                return Error(SqlState::kProtocolViolation, "the request has more than one message");
+        }
+        host_.connections.end_request(client_, this, buffer.Length());
+        if (method_.has_request_stream) host_.connections.begin_request(client_, this);
+        TRY(cancelled_.check());
         const bool is_stream = received_ > 0;
         received_ += buffer.Length();
         if (buffer.Length() > identity_->max_request_bytes ||
@@ -110,6 +120,8 @@ class CallReactor final : public RawReactor, private Call {
 
     Status write(const std::string& message) override {
         const Unmetered unmetered;
+        BufferCharge unsent;
+        TRY(unsent.resize(message.size(), identity_->role_id));
         const grpc::Slice bytes(message);
         const grpc::ByteBuffer buffer(&bytes, 1);
         StartWrite(&buffer);
@@ -132,13 +144,10 @@ class CallReactor final : public RawReactor, private Call {
 
     /// A watch lasts indefinitely, so one role must not hold all calls.
     Status admit(IdentityPtr identity) {
-        const std::lock_guard lock(host_.mutex);
-        int& calls = host_.calls_by_role[identity->role_id];
-        if (2 * calls >= host_.max_calls)
+        if (!place_.claim(identity->role_id, 1, static_cast<std::uint64_t>(host_.max_calls)))
             return error(SqlState::kConfigurationLimitExceeded,
                          "too many concurrent gRPC calls for role \"{}\"", identity->role);
-        ++calls;
-        host_.connections.count_call(client_, 1);
+        host_.connections.count_call(client_, identity->role_id, 1);
         identity_ = std::move(identity);
         return {};
     }
@@ -180,6 +189,7 @@ class CallReactor final : public RawReactor, private Call {
     const ClientAddress client_;
     std::string_view authorization_;
     IdentityPtr identity_;
+    FairShare place_{host_.places};
     SessionLease session_;
     CancelToken cancelled_;
     Event transfer_ended_;

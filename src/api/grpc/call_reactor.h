@@ -3,11 +3,9 @@
 #include <grpcpp/server_context.h>
 #include <grpcpp/support/server_callback.h>
 
-#include <map>
-#include <mutex>
-
 #include "api/grpc/call.h"
 #include "api/grpc/connection_table.h"
+#include "common/fair_share.h"
 
 namespace aerolith::api::rpc {
 
@@ -18,8 +16,7 @@ struct CallHost {
     int max_calls = 0;
     bool is_encrypted = false;
     std::atomic<int> calls{0};
-    std::mutex mutex{};
-    std::map<Oid, int> calls_by_role{};  ///< protected by `mutex`
+    SharedResource places{};  ///< the authenticated calls, by role
     ConnectionTable connections{};
 };
 

@@ -215,7 +215,7 @@ constexpr Method kCollectionMethods[] = {
     {"/aerolith.v1.Collections/Write", handle_write},
     {"/aerolith.v1.Collections/Batch", handle_batch},
     {"/aerolith.v1.Collections/Query", handle_query},
-    {"/aerolith.v1.Collections/Import", handle_import},
+    {"/aerolith.v1.Collections/Import", handle_import, true},
     {"/aerolith.v1.Collections/Export", handle_export},
     {"/aerolith.v1.Collections/Watch", handle_watch},
 };

@@ -68,14 +68,16 @@ std::shared_ptr<grpc::ServerCredentials> server_credentials(const WireOptions& w
 
 void set_transport_limits(const ApiOptions& options, grpc::ServerBuilder& builder) {
     constexpr int kMaxReflectionThreads = 16, kMaxStreams = 1000;
+    // ConnectionTable::limit_buffers() keeps clients below this, so that the library need not choose a victim.
     const std::int64_t buffered_bytes =
-        std::min<std::int64_t>(process_memory::limit_bytes() / 8, 512 << 20);
+        ConnectionTable::request_budget() + process_memory::limit_bytes() / 8;
     const int timeout_millis = std::min(options.timeout_seconds, 3600) * 1000;
     grpc::ResourceQuota quota;
     builder.SetResourceQuota(quota.Resize(static_cast<std::size_t>(buffered_bytes))
                                  .SetMaxThreads(kMaxReflectionThreads));
     builder.SetMaxReceiveMessageSize(
-        static_cast<int>(std::min<std::int64_t>(buffered_bytes / 2, 64 << 20)));
+        static_cast<int>(std::min<std::int64_t>(ConnectionTable::request_budget() / 2, 64 << 20)));
+    builder.AddChannelArgument(GRPC_ARG_MAX_METADATA_SIZE, 10 * 1024);  // for a token of 8 kB
     // Otherwise the library widens the window of calls that it does not read, such as those that await authentication.
     builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 0);
     // The library would decompress a message before checking its size.
@@ -116,7 +118,7 @@ class LibraryServer final : public GrpcServer {
             });
         guard_ = thread_scheduler().start_service(
             {"grpc guard", {}, guard_pause_, [this] { return guard_pause_; }}, [this] {
-                guard_pause_ = host_.connections.limit_unauthenticated();
+                guard_pause_ = host_.connections.limit_buffers();
                 return false;
             });
         return {};
@@ -149,7 +151,7 @@ class LibraryServer final : public GrpcServer {
     std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
     std::unique_ptr<Service> health_;
     std::chrono::milliseconds guard_pause_{1000};
-    std::unique_ptr<Service> guard_;  // see ConnectionTable::limit_unauthenticated()
+    std::unique_ptr<Service> guard_;  // see ConnectionTable::limit_buffers()
 };
 
 }  // namespace
