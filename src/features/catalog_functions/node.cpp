@@ -4,6 +4,7 @@
 #include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
 #include "session/session_function.h"
+#include "session/state/statement_support.h"
 #include "session/statements/transaction_statements.h"
 #include "txn/journal/notification_queue.h"
 #include "txn/locks/lock_manager.h"
@@ -244,7 +245,6 @@ Result<Value> is_false() {
 Result<Value> setting_flags(SessionContext& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<std::string_view, std::string_view> kFlags[] = {
 #include "postgresql/setting_flags.def"
-#include "session/state/statement_support.h"
     };
     const SettingSpec* spec = session.settings().find(arguments[0].as<std::string_view>());
     if (!spec) return Value::null({type_oid::kTextArray});
