@@ -9,7 +9,7 @@
 #include <fstream>
 #include <future>
 #include <map>
-#include <optional>
+#include <utility>
 
 #include "runtime/scheduler.h"
 
@@ -93,13 +93,16 @@ class IdleThreads {
         if (sched_setscheduler(thread, SCHED_OTHER, &none) == 0) *watched.is_idle = false;
     }
 
-    /// Raises each thread that has not run for long, until its next lower_thread_priority(). Returns the CPU time that
-    /// the threads have had since the last call, or `nullopt` if all of them are asleep.
-    std::optional<std::int64_t> check_threads(std::int64_t now) {
+    struct Progress {
+        std::int64_t cpu_nanos = 0;  ///< of all threads, since the last check
+        std::int64_t runnable = 0;
+    };
+
+    /// Raises each thread that has not run for long, until its next lower_thread_priority().
+    Progress check_threads(std::int64_t now) {
         constexpr std::int64_t kStuckNanos = 400'000'000;
         const std::lock_guard lock(mutex_);
-        std::int64_t total = 0;
-        bool has_work = false;
+        Progress progress;
         for (auto next = watched_.begin(); next != watched_.end();) {
             const auto current = next++;
             auto& [thread, watched] = *current;
@@ -110,24 +113,26 @@ class IdleThreads {
             }
             const std::int64_t before = std::exchange(watched.cpu_nanos, used);
             const bool is_runnable = is_thread_runnable(thread);
-            has_work |= is_runnable;
-            if (before >= 0) total += used - before;
+            progress.runnable += is_runnable;
+            if (before >= 0) progress.cpu_nanos += used - before;
             if (before != used || !is_runnable) watched.progressed_at = now;
             if (now - watched.progressed_at >= kStuckNanos) raise(thread, watched);
         }
-        return has_work ? std::optional(total) : std::nullopt;
+        return progress;
     }
 
     /// One thread can be stuck behind a busy one of this process. Only a long shortage for all of them shows that other
     /// processes take all cores.
     bool step() {
-        constexpr std::int64_t kPeriodNanos = 1'500'000'000, kStarvedBelowPercent = 3;
+        // Linux gives an idle thread 3/1027 of a core beside a busy thread. Any more shows that a core is sometimes free.
+        constexpr std::int64_t kPeriodNanos = 1'500'000'000,
+                               kStarvedNanosPerThread = kPeriodNanos / 200;
         constexpr std::int64_t kMinPauseNanos = 4'000'000'000, kMaxPauseNanos = 32'000'000'000;
         if (has_request_.exchange(false)) Request(std::move(request_))();
         const std::int64_t now = system_clock().monotonic_nanos();
-        const std::optional<std::int64_t> used = check_threads(now);
-        used_nanos_ += used.value_or(0);
-        if (!used || 100 * used_nanos_ >= kStarvedBelowPercent * kPeriodNanos) {
+        const Progress progress = check_threads(now);
+        if (starved_since_ != 0) used_nanos_ += progress.cpu_nanos;
+        if (used_nanos_ >= progress.runnable * kStarvedNanosPerThread) {
             starved_since_ = used_nanos_ = 0;
             return false;
         }

@@ -10,6 +10,7 @@ void NodeRowStatusTable::publish(const NodeRowStatus& status, const RaftConfigur
     if (status.oldest_snapshot < before.oldest_snapshot ||
         status.suspended_groups != before.suspended_groups ||
         status.witnessed_groups != before.witnessed_groups ||
+        status.load.sparse_share != before.load.sparse_share ||
         status.load.write_pressure > before.load.write_pressure)
         for (const RaftMember& member : members) sender_.invalidate(member.id);
     const std::string message = encode_rows_message(status);
@@ -71,8 +72,9 @@ NodeLoad NodeRowStatusTable::peer_load() const {
 void NodeRowStatusTable::received(RaftNode from, std::string_view message) {
     const Result<NodeRowStatus> status = decode_rows_message<NodeRowStatus>(message);
     if (!status.ok()) return;
+    const bool has_new_load = status->load != last_of(from).load;
     put(from, *status);
-    if (status->load.write_pressure > 0) set_peer_load(peer_load());
+    if (has_new_load) set_peer_load(peer_load());
 }
 
 bool NodeRowStatusTable::is_missing(RaftNode node) const {
