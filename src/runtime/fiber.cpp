@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 
 #include <boost/context/fiber.hpp>
+#include <span>
 #include <vector>
 
 #include "common/assert.h"
@@ -31,16 +32,16 @@ namespace {
 constexpr std::size_t kReserveBytes = 256 * 1024, kForbiddenBytes = 1024 * 1024;
 constexpr std::size_t kGuardBytes = kForbiddenBytes + kReserveBytes;
 
-/// Stacks of finished fibers, kept mapped for the next ones of the same thread.
+/// Stacks of finished fibers, kept mapped for the next ones of the same thread. A group commit ends hundreds of fibers
+/// at once, and unmapping a stack interrupts every core, so the pool keeps as many as it has recently needed.
 class StackPool {
   public:
-    ~StackPool() {
-        for (char* base : free_) munmap(base, Fiber::kStackBytes + kGuardBytes);
-    }
+    ~StackPool() { release_oldest(free_.size()); }
     char* take() {
         if (!free_.empty()) {
             char* base = free_.back();
             free_.pop_back();
+            unused_ = std::min(unused_, free_.size());
             return base;
         }
         void* base = mmap(nullptr, Fiber::kStackBytes + kGuardBytes, PROT_READ | PROT_WRITE,
@@ -50,16 +51,30 @@ class StackPool {
         return static_cast<char*>(base);
     }
     void give(char* base) {
-        if (free_.size() < kKept) {
-            free_.push_back(base);
-        } else {
-            munmap(base, Fiber::kStackBytes + kGuardBytes);
-        }
+        free_.push_back(base);
+        if (free_.size() <= kAlwaysKept) return;
+        if (free_.size() > kMaxKept) release_oldest(1);
+        const std::int64_t now = system_clock().monotonic_nanos();
+        if (now - trimmed_at_ < kTrimIntervalNanos) return;
+        trimmed_at_ = now;
+        release_oldest(std::min(unused_, free_.size() - kAlwaysKept));
+        unused_ = free_.size();
     }
 
   private:
-    static constexpr std::size_t kKept = 64;
+    static constexpr std::size_t kAlwaysKept = 64, kMaxKept = 512;
+    static constexpr std::int64_t kTrimIntervalNanos = 200'000'000;
+
+    void release_oldest(std::size_t count) {
+        for (char* base : std::span(free_).first(count))
+            munmap(base, Fiber::kStackBytes + kGuardBytes);
+        free_.erase(free_.begin(), free_.begin() + static_cast<std::ptrdiff_t>(count));
+        unused_ -= std::min(unused_, count);
+    }
+
     std::vector<char*> free_;
+    std::size_t unused_ = 0;  // the oldest stacks, which no fiber has taken since `trimmed_at_`
+    std::int64_t trimmed_at_ = 0;
 };
 
 thread_local StackPool stack_pool;
