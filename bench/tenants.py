@@ -12,6 +12,7 @@ AEROLITH_BENCH_SECONDS is the length of one measurement (5).
 import contextlib
 import os
 import re
+import statistics
 import subprocess
 import sys
 import time
@@ -83,12 +84,15 @@ def point_queries(node):
 
 def neighbor(nodes):
     point_queries(nodes[-1])  # warms the caches
-    rate, p99 = point_queries(nodes[-1])
-    print(f"  one client alone: {rate:.0f} queries/s, p99 {p99} us. Target beside 16 greedy sessions: 45 %, 5 x")
+    print("  one client beside 16 greedy sessions, relative to its rate alone. Target: 45 %, p99 5 x")
+    before = point_queries(nodes[-1])
     for script in list(SCRIPTS)[:-1]:
         with load(nodes, "greedy", script, 16):
             beside, slowest = point_queries(nodes[-1])
-        print(f"  beside {script:20} {100 * beside / rate:4.0f} %   p99 {slowest / p99:5.1f} x")
+        after = point_queries(nodes[-1])
+        rate, p99 = map(statistics.mean, zip(before, after))
+        print(f"  beside {script:20} {100 * beside / rate:4.0f} %   p99 {slowest / p99:5.1f} x   (alone {rate:.0f}/s)")
+        before = after
 
 
 def cpu_cores(node, *roles):
@@ -126,12 +130,16 @@ def terms(node):
 
 def overload(nodes):
     for script in ("point queries", "updates", "short loops", "scans"):
-        rates = {clients: throughput(nodes, script, clients) for clients in (CORES << i for i in range(5))}
-        saturating = min(clients for clients, rate in rates.items() if rate >= 0.9 * max(rates.values()))
+        # Every node has as many clients as the others, because a statement is cheaper on the node of its rows.
+        rates = {clients: throughput(nodes, script, clients) for clients in (len(nodes) << i for i in range(6))}
+        peak = max(rates, key=rates.get)
+        saturating = min(clients for clients, rate in rates.items() if rate >= 0.9 * rates[peak])
         before = terms(nodes[0])
-        rate = throughput(nodes, script, 10 * saturating, 2 * SECONDS)
-        print(f"  {script:14} peak {max(rates.values()):7.0f}/s, saturated by {saturating:3} clients; at 10 x: "
-              f"{100 * rate / max(rates.values()):3.0f} % (target 90 %), {terms(nodes[0]) - before} elections")
+        # The speed of a machine drifts, so the two loads alternate.
+        ratio = statistics.median(throughput(nodes, script, 10 * saturating) / throughput(nodes, script, peak)
+                                  for _ in range(3))
+        print(f"  {script:14} peak {rates[peak]:7.0f}/s, saturated by {saturating:3} clients; at 10 x: "
+              f"{100 * ratio:3.0f} % (target 90 %), {terms(nodes[0]) - before} elections")
 
 
 def writes(nodes):
