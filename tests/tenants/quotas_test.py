@@ -220,6 +220,7 @@ def test_no_escape():
     app, name = tenant.app, tenant.name
     node.sql("CREATE ROLE admin LOGIN CREATEROLE", f"CREATE ROLE friend ROLE {name}", "CREATE ROLE stranger",
              f"GRANT ALL ON SCHEMA {name} TO PUBLIC", f"GRANT SET ON PARAMETER aerolith.storage_quota TO {name}")
+    node.sql("CREATE RESOURCE GROUP inherited_too", f"ALTER ROLE {name} RESOURCE GROUP inherited_too")
     app.sql(f"INSERT INTO t {rows(1, 600)}", "SELECT lo_create(7002)", "CREATE ROLE child LOGIN CREATEROLE", f"GRANT child TO {name}",
             "CREATE DATABASE own")
     for statement in (f"ALTER ROLE {name} STORAGE QUOTA NONE", f"ALTER ROLE {name} STORAGE QUOTA '1TB'", "ALTER TABLE t OWNER TO friend",

@@ -333,16 +333,15 @@ Result<std::string> execute_create_role(const ast::CreateRoleStatement& statemen
     role.oid = TRY(context.new_oid());
     RoleSettings inherited;
     TRY(inherit_resource_group(inherited.settings, context));
+    set_shared_quotas(
+        inherited.settings, context.catalog(),
+        creator_quotas(context.catalog(), context.current_role(), context.session_role()));
     if (!inherited.settings.empty()) role.settings.push_back(std::move(inherited));
     for (const ast::RoleOption& option : statement.options)
         TRY(apply_option(option, role, context));
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid))) {
         return duplicate_object("role", role.name);
     }
-    if (const QuotaSet quotas =
-            creator_quotas(context.catalog(), context.current_role(), context.session_role());
-        !quotas.empty())
-        set_shared_quotas(role.settings.emplace_back().settings, context.catalog(), quotas);
     TRY(context.save(role));
     TRY(grant_to_creator(role.name, context));
     TRY(change_members(role.name, statement.options, true, context));
