@@ -89,7 +89,7 @@ Result<std::int64_t> ResourceOption::parse(std::string_view text) const {
                           : unit == Unit::kMilliseconds ? "a duration"
                                                         : "a whole number",
                           print(minimum), print(maximum),
-                          default_value == 0 ? ", or 0 for no limit" : ""));
+                          default_value == 0 ? ", or 0 for the default" : ""));
 }
 
 std::string ResourceOption::print(std::int64_t value) const {

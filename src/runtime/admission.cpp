@@ -8,15 +8,17 @@
 namespace aerolith {
 namespace {
 
-Error admission_queue_full(bool is_concurrency, std::int64_t limit, std::int64_t max_queued) {
+Error admission_queue_full(bool is_concurrency, std::int64_t limit, std::int64_t max_queued,
+                           bool has_own_bound) {
     return Error(SqlState::kInsufficientResources, "too many statements are waiting for admission")
         .detail(fmt::format("The {} may run {} {}statements at a time on this node, and {} more "
                             "may wait.",
                             is_concurrency ? "resource group" : "role or its resource group", limit,
                             is_concurrency ? "" : "long ", max_queued))
-        .hint(
-            "Retry later, use fewer connections, or raise queue_length of the resource group or "
-            "aerolith.max_queued_statements.");
+        .hint(fmt::format(
+            "Retry later, use fewer connections, or raise {} or {}.",
+            is_concurrency ? "concurrency of the resource group" : "aerolith.max_long_statements",
+            has_own_bound ? "the group's queue_length" : "aerolith.max_queued_statements"));
 }
 
 }  // namespace
@@ -70,7 +72,7 @@ Status StatementAdmission::pass(StatementGate& gate, std::optional<StatementGate
     if (!gate.enter(*ticket, limit, max_queued, system_clock().monotonic_nanos())) {
         ticket.reset();
         ++scheduler.counters.rejected;
-        return admission_queue_full(is_concurrency, limit, max_queued);
+        return admission_queue_full(is_concurrency, limit, max_queued, own_bound > 0);
     }
     ShareScheduler::of(schedule_->share);  // so that the gate is reviewed
     if (ticket->admitted.is_set()) return {};

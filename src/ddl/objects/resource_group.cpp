@@ -125,7 +125,9 @@ Status drop_resource_group(const ResourceGroupDescriptor& group, StatementContex
         return error(SqlState::kDependentObjectsStillExist,
                      "resource group \"{}\" cannot be dropped because it has members", group.name)
             .detail(dependency_lines(lines))
-            .hint("Remove them with ALTER ROLE or ALTER DATABASE ... RESOURCE GROUP NONE.");
+            .hint(
+                "Remove them with ALTER ROLE or ALTER DATABASE ... RESOURCE GROUP NONE, or with "
+                "ALTER ROLE ... IN DATABASE ... RESET aerolith.resource_group.");
     TRY(erase_object(object_of(group, context), context.store()));
     return context.catalog_changed();
 }
