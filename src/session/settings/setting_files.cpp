@@ -48,8 +48,9 @@ constexpr std::string_view kServerWideSettings[] = {"autovacuum",
 
 /// Returns whether a setting takes effect at the next reload, and no session can set it.
 bool is_server_wide(const SettingSpec* spec) {
-    if (spec && spec->name.starts_with("aerolith."))
-        return spec->context == SettingContext::kReload;
+    // Only core settings of PostgreSQL are listed without having an effect, and their names have no prefix.
+    if (spec && spec->context == SettingContext::kReload && spec->name.find('.') != spec->name.npos)
+        return true;
     return spec && std::ranges::count(kServerWideSettings, spec->name) > 0;
 }
 
