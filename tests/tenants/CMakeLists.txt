@@ -1,6 +1,6 @@
 # Adds the suite tenants.<name>, which runs <name>_test.py.
 function(tenant_suite name)
-  aerolith_suite(tenants.${name} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${server} ${ARGN})
+  aerolith_suite(tenants.${name} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${server} ${ARGN} LABELS sanitize)
 endfunction()
 
 tenant_suite(clones)
