@@ -32,6 +32,13 @@ std::optional<std::int64_t> value_after(std::int64_t last, const SequenceOptions
     return {};
 }
 
+/// Returns how many values, at most `wanted`, the sequence has from `first` on before it ends or wraps around.
+std::int64_t count_values(std::int64_t first, std::int64_t wanted, const SequenceOptions& options) {
+    const __int128 bound = options.increment > 0 ? options.max : options.min;
+    return static_cast<std::int64_t>(
+        std::clamp<__int128>((bound - first) / options.increment + 1, 1, wanted));
+}
+
 }  // namespace
 
 std::shared_ptr<SequenceTable::Live> SequenceTable::find(SequenceId id) {
@@ -61,23 +68,16 @@ Result<std::optional<SequenceValues>> SequenceTable::take(SequenceId id,
     TRY(live->mutex.lock(statement_cancel_token()));
     std::lock_guard lock(live->mutex, std::adopt_lock);
     TRY(load(*live, id, options));
+    const SequenceState& state = live->state;
+    const std::optional<std::int64_t> first =
+        state.is_called ? value_after(state.last_value, options) : state.last_value;
+    if (!first) return std::optional<SequenceValues>();
     SequenceValues values;
-    std::int64_t last = 0;
-    SequenceState next = live->state;
-    while (values.count < std::max<std::int64_t>(options.cache, 1)) {
-        std::optional<std::int64_t> value = next.is_called
-                                                ? value_after(next.last_value, options)
-                                                : std::optional<std::int64_t>(next.last_value);
-        const bool wrapped =
-            value && values.count > 0 && (options.increment > 0 ? *value < last : *value > last);
-        if (!value || wrapped) break;
-        if (values.count == 0) values.first = *value;
-        last = *value;
-        next = {last, true, next.log_count - 1};
-        ++values.count;
-    }
-    if (values.count == 0) return std::optional<SequenceValues>();
-    live->used += values.count;
+    values.first = *first;
+    values.count = count_values(*first, std::max<std::int64_t>(options.cache, 1), options);
+    const __int128 last = *first + static_cast<__int128>(values.count - 1) * options.increment;
+    SequenceState next{static_cast<std::int64_t>(last), true, state.log_count - values.count};
+    if (__builtin_add_overflow(live->used, values.count, &live->used)) live->used = INT64_MAX;
     if (next.log_count < 0)
         TRY(log_window(id, options,
                        std::clamp(live->used / kUsedPerLogAhead, kLogAhead, kMaxLogAhead), next));
