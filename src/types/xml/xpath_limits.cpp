@@ -4,6 +4,7 @@
 #include <libxml/xpathInternals.h>
 
 #include <algorithm>
+#include <atomic>
 
 #include "common/stop_point.h"
 #include "types/xml/tree.h"
@@ -12,6 +13,8 @@ namespace aerolith {
 namespace {
 
 constexpr double kMaxQuadraticSteps = 2e9;
+/// An allocation of libxml2 cannot be refused, so the strings that an evaluation holds at once have a fixed limit.
+constexpr double kMaxHeldStringBytes = 64 << 20;
 
 /// libxml2 finds the position of a node that is not an element by walking back to the previous element.
 struct SortingCost {
@@ -61,19 +64,48 @@ bool descends_from_one_node(std::string_view before) {
             path.find("::") == path.npos);
 }
 
+double string_bytes(const xmlXPathObject* value) {
+    return value && value->type == XPATH_STRING ? xml_text(value->stringval).size() : 0;
+}
+
+/// Returns the size of the strings on the evaluation stack, which include the arguments of enclosing calls.
+double held_string_bytes(const xmlXPathParserContext& parser) {
+    double bytes = 0;
+    for (int at = 0; at < parser.valueNr; ++at) bytes += string_bytes(parser.valueTab[at]);
+    return bytes;
+}
+
+/// Another thread cancels an evaluation by lowering its operation limit.
+bool exceeds_operation_limit(xmlXPathContext& context) {
+    const unsigned long limit = std::atomic_ref(context.opLimit).load(std::memory_order_relaxed);
+    return limit != 0 && context.opCount > limit;
+}
+
+template <xmlXPathFunction function>
+void call_with_few_strings(xmlXPathParserContext* parser, int count) {
+    if (held_string_bytes(*parser) > kMaxHeldStringBytes)
+        return xmlXPathErr(parser, XPATH_OP_LIMIT_EXCEEDED);
+    function(parser, count);
+}
+
 template <xmlXPathFunction function>
 void call_with_short_strings(xmlXPathParserContext* parser, int count) {
     // The time grows with the length of the first argument times that of the others, or for concat() with their number.
-    double first = 0, others = 0;
+    double first = 0, others = 0, held = held_string_bytes(*parser);
     for (int at = 0; at < count && count <= parser->valueNr; ++at) {
         xmlXPathObject*& argument = parser->valueTab[parser->valueNr - count + at];
+        held -= string_bytes(argument);
         argument = xmlXPathConvertString(argument);
         parser->value = parser->valueTab[parser->valueNr - 1];
         if (!argument) return xmlXPathErr(parser, XPATH_MEMORY_ERROR);
-        (at == 0 ? first : others) += xmlStrlen(argument->stringval);
+        const double bytes = string_bytes(argument);
+        (at == 0 ? first : others) += bytes;
+        held += bytes;
+        const double steps = function == xmlXPathConcatFunction ? others * count : first * others;
+        if (steps > kMaxQuadraticSteps || held > kMaxHeldStringBytes ||
+            exceeds_operation_limit(*parser->context))
+            return xmlXPathErr(parser, XPATH_OP_LIMIT_EXCEEDED);
     }
-    const double steps = function == xmlXPathConcatFunction ? others * count : first * others;
-    if (steps > kMaxQuadraticSteps) return xmlXPathErr(parser, XPATH_OP_LIMIT_EXCEEDED);
     function(parser, count);
 }
 
@@ -81,6 +113,10 @@ xmlXPathFunction find_limited_function(void*, const xmlChar* name, const xmlChar
     constexpr std::pair<std::string_view, xmlXPathFunction> kFunctions[] = {
         {"concat", call_with_short_strings<xmlXPathConcatFunction>},
         {"contains", call_with_short_strings<xmlXPathContainsFunction>},
+        {"namespace-uri", call_with_few_strings<xmlXPathNamespaceURIFunction>},
+        {"normalize-space", call_with_few_strings<xmlXPathNormalizeFunction>},
+        {"string", call_with_few_strings<xmlXPathStringFunction>},
+        {"substring", call_with_few_strings<xmlXPathSubstringFunction>},
         {"substring-after", call_with_short_strings<xmlXPathSubstringAfterFunction>},
         {"substring-before", call_with_short_strings<xmlXPathSubstringBeforeFunction>},
         {"translate", call_with_short_strings<xmlXPathTranslateFunction>}};

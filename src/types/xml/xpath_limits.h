@@ -19,7 +19,8 @@ Result<std::size_t> count_sortable_nodes(const xmlDoc& document);
 /// Returns whether kMaxPairedNodes applies to an expression on a document with this many nodes.
 bool may_pair_large_node_sets(std::string_view expression, std::size_t nodes);
 
-/// Makes the string functions that take quadratic time fail with XPATH_OP_LIMIT_EXCEEDED for long arguments.
+/// Makes the string functions that take quadratic time fail with XPATH_OP_LIMIT_EXCEEDED for long arguments, and
+/// those that copy strings if the evaluation already holds too many bytes.
 void limit_string_functions(xmlXPathContext& context);
 
 /// Returns the 54000 error for XPATH_OP_LIMIT_EXCEEDED.
