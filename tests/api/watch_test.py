@@ -116,6 +116,8 @@ def test_uncommitted_versions(node):
     watch = Watch(client, "drafts", resume=watch.resume)
     equal(watch.expect("insert b", "update a")["document"], {"owner": "all", "n": 1})
     watch.expect("delete a", "update a", "insert b", "reset", "insert d", "reset")
+    node.sql("INSERT INTO drafts (id, doc, large) VALUES ('huge', '{}', repeat('x', 9000000))", insert("drafts", "f", owner="all"))
+    watch.expect("reset", "insert f")
 
 
 def test_slow_queries(node):

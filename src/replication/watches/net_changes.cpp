@@ -53,7 +53,14 @@ void NetChanges::require_reset() {
 
 void NetChanges::add(std::uint64_t sequence, const StreamChange& change) {
     constexpr std::size_t kMaxEntries = 200'000;
+    // A reported row is copied several times, and no role is charged for the copies.
+    constexpr std::size_t kMaxRowBytes = 8 << 20;
     if (needs_reset_) return;
+    if ((change.kind != StreamChange::Kind::kInsert &&
+         changed_row_bytes(change.old_row) > kMaxRowBytes) ||
+        (change.kind != StreamChange::Kind::kDelete &&
+         changed_row_bytes(change.new_row) > kMaxRowBytes))
+        return require_reset();
     const RelationDescriptor& table = *change.table;
     const RelationPtr& first = definitions_.try_emplace(table.oid, change.table).first->second;
     if (first != change.table &&
