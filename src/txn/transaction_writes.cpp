@@ -6,6 +6,7 @@
 #include "txn/gateway/locked_row_cache.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
+#include "txn/writes/key_size.h"
 #include "txn/writes/storage_meter.h"
 #include "txn/writes/write_set.h"
 
@@ -63,6 +64,7 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
         append_write(shares_, {WriteEffect::kShare, std::nullopt, key, row, {}});
         return {};
     }
+    TRY(check_key_size(key, kMaxStoredKeyBytes));
     if (row.size() > WriteBuffer::kMaxRowBytes) {
         return error(SqlState::kProgramLimitExceeded, "row is too big: size {}, maximum size {}",
                      row.size(), WriteBuffer::kMaxRowBytes);

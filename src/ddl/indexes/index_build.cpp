@@ -17,6 +17,7 @@
 #include "executor/rows/integer_entries.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/spill/sorted_batches.h"
+#include "txn/writes/key_size.h"
 
 namespace aerolith {
 namespace {
@@ -54,6 +55,7 @@ class EntryGatherer final : public IndexRowConsumer {
         const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
         if (!computed.included) return {};
         kind_.encode_entry(table_.format, index_, row, computed.values, entry_);
+        TRY(check_key_size(entry_.key));
         entries_.add(entry_.key, entry_.value);
         return bound_memory();
     }

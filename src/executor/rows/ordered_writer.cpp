@@ -4,6 +4,7 @@
 #include "executor/rows/error_places.h"
 #include "executor/rows/temporary_writes.h"
 #include "planner/deparse/print_tree.h"
+#include "txn/writes/key_size.h"
 
 namespace aerolith {
 
@@ -113,6 +114,7 @@ Status OrderedWriter::claim_opaque_key(const Entry& entry, const IndexedRow& row
 }
 
 Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
+    TRY(check_key_size(entry.key));
     if (opaque_keys_) TRY(claim_opaque_key(entry, row));
     if (entry.unique && !row.has_free_keys && TRY(claims_.is_duplicate_entry(entry.key)))
         return duplicate(row, entry.computed);

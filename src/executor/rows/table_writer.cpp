@@ -13,6 +13,7 @@
 #include "executor/rows/temporary_writes.h"
 #include "executor/triggers/trigger_batch.h"
 #include "planner/logical/comparisons.h"
+#include "txn/writes/key_size.h"
 #include "types/large_value.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -167,6 +168,7 @@ Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
             row_id =
                 TRY(context_.node.row_ids.next_row_ids(std::min(rows.size - row, kVectorSize)));
         format_->encode_key(rows, row, row_id++, key_);
+        TRY(check_key_size(key_));
         key_bytes_ += key_;
         ends.push_back(key_bytes_.size());
     }
@@ -472,6 +474,7 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
         format_->encode_key(new_rows, row, 0, key_);
     const IndexedRow before{old_rows, row, old_key}, after{new_rows, row, key_};
     bool moved = key_ != old_key;
+    if (moved) TRY(check_key_size(key_));
     if (moved && TRY(claims_.is_duplicate_row(key_))) return duplicate_row(after);
     TRY(check_composite_columns(*format_, after));
     StorageMeter* meter = assign_storages(format_->table(), transaction);

@@ -8,6 +8,9 @@
 #include <rocksdb/table.h>
 #include <rocksdb/write_buffer_manager.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "common/machine.h"
 #include "runtime/background_work.h"
 #include "storage/rocksdb/block_cache_pressure.h"
@@ -19,6 +22,7 @@ namespace {
 
 /// Ends a block after `bytes`, and puts each row of that size in its own block. Otherwise every lookup of a
 /// neighbouring row would decompress the long row too, because blocks that large are not cached.
+/// Long keys get larger blocks, because the file's index can hold a whole key for each block and stays in memory.
 class CutAtSize final : public rocksdb::FlushBlockPolicy {
   public:
     explicit CutAtSize(std::size_t bytes) : bytes_(bytes) {}
@@ -26,14 +30,19 @@ class CutAtSize final : public rocksdb::FlushBlockPolicy {
     bool Update(const rocksdb::Slice& key, const rocksdb::Slice& value) override {
         BackgroundWork::maybe_yield();
         const std::size_t added = key.size() + value.size();
-        const bool is_full = filled_ > 0 && (filled_ >= bytes_ || added >= bytes_);
+        const std::size_t longer_key =
+            std::max(std::exchange(last_key_bytes_, key.size()), key.size());
+        const std::size_t limit = std::max(bytes_, kMinKeysPerBlock * longer_key);
+        const bool is_full = filled_ > 0 && (filled_ >= limit || added >= limit);
         filled_ = is_full ? added : filled_ + added;
         return is_full;
     }
 
   private:
+    static constexpr std::size_t kMinKeysPerBlock = 32;
+
     const std::size_t bytes_;
-    std::size_t filled_ = 0;
+    std::size_t filled_ = 0, last_key_bytes_ = 0;
 };
 
 class CutAtSizeFactory final : public rocksdb::FlushBlockPolicyFactory {
