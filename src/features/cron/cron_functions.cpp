@@ -82,6 +82,30 @@ Status check_cron_login(const Value& user, const Value& database, std::string_vi
                  role->name, name);
 }
 
+// A superuser owns cron.job, so the storage quota of a job's role does not count the job.
+constexpr std::size_t kMaxJobTextBytes = 16 << 10;
+constexpr std::int64_t kMaxJobsPerRole = 100;
+
+Status check_cron_text(const Value& text, SessionContext& session) {
+    if (text.is_null() || text.as<std::string_view>().size() <= kMaxJobTextBytes ||
+        caller_is_superuser(session))
+        return {};
+    return error(SqlState::kProgramLimitExceeded,
+                 "name, schedule or command of a job is longer than {} bytes", kMaxJobTextBytes)
+        .hint("Put a long command into a procedure.");
+}
+
+Status check_cron_job_count(const Value& name, SessionContext& session, StatementRunner& runner) {
+    if (caller_is_superuser(session)) return {};
+    const Value others = TRY(run_as_cron_owner(
+        "SELECT count(*) FROM cron.job WHERE username = $1 AND (jobname = $2) IS NOT TRUE",
+        {caller_name(session), name}, session, runner));
+    if (others.as<std::int64_t>() < kMaxJobsPerRole) return {};
+    return error(SqlState::kProgramLimitExceeded, "a role cannot have more than {} jobs",
+                 kMaxJobsPerRole)
+        .hint("Remove a job with cron.unschedule().");
+}
+
 /// `job` has the leading arguments of cron.schedule_in_database(). A NULL name always adds a job.
 Result<Value> put_cron_job(std::vector<Value> job, SessionContext& session,
                            StatementRunner& runner) {
@@ -89,8 +113,10 @@ Result<Value> put_cron_job(std::vector<Value> job, SessionContext& session,
     Value &database = job[3], &user = job[4], &active = job[5];
     if (database.is_null()) database = Value::text(session.database_name());
     if (active.is_null()) active = Value::boolean(true);
+    for (const std::size_t i : {0u, 1u, 2u}) TRY(check_cron_text(job[i], session));
     TRY(check_cron_schedule(job[1]));
     TRY(check_cron_login(user, database, "create a job for another role", session));
+    TRY(check_cron_job_count(job[0], session, runner));
     if (user.is_null()) user = caller_name(session);
     return run_as_cron_owner(
         "INSERT INTO cron.job (jobname, schedule, command, database, username, active) "
@@ -118,6 +144,7 @@ Result<Value> alter_cron_job(SessionContext& session, StatementRunner& runner,
                              const std::vector<Value>& arguments) {
     if (arguments[0].is_null()) return Error(SqlState::kInternalError, "job_id can not be NULL");
     TRY(check_cron_login(arguments[4], arguments[3], "alter username", session));
+    for (const std::size_t i : {1u, 2u}) TRY(check_cron_text(arguments[i], session));
     TRY(check_cron_schedule(arguments[1]));
     if (std::all_of(arguments.begin() + 1, arguments.end(), std::mem_fn(&Value::is_null)))
         return Error(SqlState::kInternalError, "no updates specified")
