@@ -248,6 +248,50 @@ def test_no_escape():
     admin.fails("42501", "DROP ROLE stranger")
 
 
+def test_definitions():
+    tenant = Tenant(node, "20kB", "CREATEROLE")
+    app, name = tenant.app, tenant.name
+    steps = "DO $$BEGIN FOR i IN 1..{} LOOP EXECUTE format('COMMENT ON TABLE t IS %L', repeat('x', i * 240)); END LOOP; END$$"
+    tenant.rejects(steps.format(100))
+    tenant.rejects("BEGIN", *[steps.format(40), "COMMENT ON TABLE t IS NULL"] * 3, f"INSERT INTO t {rows(1, 130)}")
+    app.sql("CREATE ROLE sharer", f"GRANT sharer TO {name}", f"GRANT ALL ON SCHEMA {name} TO sharer")
+    tenant.rejects(f"ALTER TABLE t OWNER TO sharer, ALTER v SET DEFAULT '{'x' * 30000}'")
+    app.sql(f"INSERT INTO t {rows(1, 50)}")
+    tenant.limit("1kB")
+    tenant.rejects("ALTER TABLE t DROP CONSTRAINT t_pkey")
+    app.sql("DELETE FROM t", "ALTER TABLE t DROP CONSTRAINT t_pkey")
+
+
+def test_uncounted_data_is_bounded():
+    name, long = Tenant(node).name, "x" * 70000
+    node.sql(f"CREATE DATABASE ownerless OWNER {name}")
+    node.database("ownerless").sql("CREATE EXTENSION pg_cron", "GRANT USAGE ON SCHEMA cron TO PUBLIC", "CREATE FOREIGN DATA WRAPPER w",
+                                   "GRANT USAGE ON FOREIGN DATA WRAPPER w TO PUBLIC")
+    app = node.database("ownerless", name)
+    jobs = "SELECT cron.schedule('j' || i, '0 0 1 1 *', 'SELECT') FROM generate_series({}, {}) i"
+    app.sql("CREATE TYPE e AS ENUM ()", "CREATE CAST (e AS int) WITH INOUT", "CREATE EXTENSION hstore", "CREATE TABLE t (v text)",
+            "CREATE SERVER s FOREIGN DATA WRAPPER w", jobs.format(1, 100), jobs.format(1, 1))
+    for statement in (f"COMMENT ON CAST (e AS int) IS '{long}'", f"COMMENT ON EXTENSION hstore IS '{long}'",
+                      f"COMMENT ON DATABASE ownerless IS '{long}'", f"CREATE PUBLICATION p FOR TABLE t WHERE (v = '{long[:9000]}')",
+                      f"CREATE USER MAPPING FOR PUBLIC SERVER s OPTIONS (password '{long}')",
+                      f"SELECT cron.schedule('j1', '0 0 1 1 *', '{long}')", jobs.format(101, 101)):
+        app.fails("54000", statement)
+    node.sql("DROP DATABASE ownerless (FORCE)")
+
+
+def test_database_of_another_role():
+    name = Tenant(node, "50kB").name
+    node.sql("CREATE ROLE cloner LOGIN CREATEDB", "CREATE DATABASE model IS_TEMPLATE true")
+    node.database("model").sql(f"CREATE TABLE big AS {rows(1, 600)}", "ALTER TABLE big OWNER TO pg_database_owner",
+                               f"CREATE TABLE small AS {rows(1, 10)}", f"ALTER TABLE small OWNER TO {name}")
+    node.fails("53100", f"ALTER DATABASE model OWNER TO {name}")
+    cloner = node.database("postgres", "cloner")
+    cloner.fails("42501", "CREATE DATABASE model_copy TEMPLATE model")
+    node.sql(f"GRANT {name} TO cloner")
+    cloner.sql("CREATE DATABASE model_copy TEMPLATE model", "DROP DATABASE model_copy")
+    node.sql("ALTER DATABASE model IS_TEMPLATE false", "DROP DATABASE model (FORCE)")
+
+
 def test_database():
     node.sql("CREATE ROLE shop LOGIN CREATEDB", "CREATE DATABASE shop OWNER shop", "ALTER DATABASE shop STORAGE QUOTA '300kB'")
     owner, outside = node.database("shop", "shop"), node.database("postgres", "shop")

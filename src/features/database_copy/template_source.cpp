@@ -2,17 +2,37 @@
 
 #include "backup/cluster_contents.h"
 #include "catalog/predefined_roles.h"
+#include "catalog/storage_quotas.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/large_object_store.h"
 #include "features/support/past_tables/past_tables.h"
 #include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "txn/prepared/prepared_transaction.h"
 #include "txn/sequences/sequence_manager.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/storage_meter.h"
 
 namespace aerolith {
+namespace {
+
+/// The copied objects keep their owners, who may be unable to connect to the copy and free the space.
+Status check_quota_use(Oid holder, const DatabaseDescriptor& copy, SessionContext& caller) {
+    const Catalog& catalog = caller.catalog();
+    if (is_superuser(caller) ||
+        std::ranges::binary_search(quotas_covering(catalog, copy, copy.owner), holder))
+        return {};
+    for (const auto& [oid, role] : catalog.roles())
+        if (std::ranges::binary_search(quotas_of(catalog, oid), holder) &&
+            acts_as_owner(oid, caller))
+            return {};
+    return Error(SqlState::kInsufficientPrivilege,
+                 "permission denied to copy objects under the storage quota of another role")
+        .hint("Have a superuser run the statement, or change the owner of the template's objects.");
+}
+
+}  // namespace
 
 TemplateSource::TemplateSource(const NewDatabase& created, std::optional<Timestamp> as_of,
                                bool may_share, SessionContext& caller)
@@ -52,8 +72,11 @@ Result<DatabaseImage> TemplateSource::read_image(SessionContext& session) {
                      }));
     if (as_of_) TRY(check_history_access(image, session));
     TRY(read_sequences(image, session));
-    if (StorageMeter* meter = transaction.session().storage_meter)
+    if (StorageMeter* meter = transaction.session().storage_meter) {
         TRY(meter->charge_copy(transaction, copy_, database_->oid, snapshot_.timestamp));
+        for (const QuotaCharge& charge : meter->charges())
+            TRY(check_quota_use(charge.holder, copy_, caller_));
+    }
     return image;
 }
 

@@ -1,5 +1,6 @@
 #include "session/feature.h"
 #include "catalog/authority.h"
+#include "common/scoped_value.h"
 #include "features/quotas/quota_meter.h"
 #include "features/quotas/quota_rules.h"
 #include "functions/set/value_rows.h"
@@ -34,13 +35,14 @@ class QuotaHooks final : public SessionHooks {
         if (const auto* alter = statement.try_as<ast::AlterSystemStatement>();
             alter && is_quota_setting(alter->set->name) && !alter->set->values.empty())
             return misplaced_quota();
+        const ScopedValue<bool> removal(is_removal_, only_removes(statement));
         std::string tag = TRY(next());
         if (meter_.is_active && statement.kind != ast::StatementKind::kTransaction)
             TRY(meter_.check(session_.transaction(), StorageMeter::Point::kStatementEnd));
         return tag;
     }
     Status after_definition(const FinishedDefinition& finished) override {
-        return enforce_quota_rules(finished, meter_, session_);
+        return enforce_quota_rules(finished, is_removal_, meter_, session_);
     }
     Status before_setting(const SettingSpec& spec, const std::string&) override {
         if (is_quota_setting(spec.name) && transaction_.is_open() &&
@@ -56,6 +58,7 @@ class QuotaHooks final : public SessionHooks {
     SessionContext& session_;
     SessionTransaction& transaction_;
     QuotaMeter meter_;
+    bool is_removal_ = false;  // of the innermost utility statement
 };
 
 Status check_quota_setting(std::string_view name, std::string_view value) {

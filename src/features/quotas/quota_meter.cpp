@@ -68,6 +68,11 @@ void QuotaMeter::grow(std::size_t entry, std::int64_t bytes) {
     for (Reservation* reservation : *entries_[entry].payer) reservation->growth += bytes;
 }
 
+void QuotaMeter::waive(std::size_t entry, std::int64_t bytes) {
+    entries_[entry].waived += bytes;
+    for (Reservation* reservation : *entries_[entry].payer) reservation->waived += bytes;
+}
+
 Status QuotaMeter::charge(Transaction& transaction, const Payer& payer, std::int64_t bytes) {
     constexpr std::int64_t kMaxUncheckedBytes = 256 << 10;
     if (bytes > 0 && is_deleting) return {};
@@ -100,10 +105,17 @@ Status QuotaMeter::add(Transaction& transaction, std::uint32_t index, std::size_
     return charge(transaction, *found->second, static_cast<std::int64_t>(bytes));
 }
 
-Status QuotaMeter::charge_owner(Transaction& transaction, Oid owner, std::int64_t bytes) {
+Status QuotaMeter::charge_definition(Transaction& transaction, Oid from, Oid to, std::int64_t bytes,
+                                     bool is_waived) {
     is_deleting = false;
-    const QuotaSet quotas = quotas_for(owner);
-    return quotas.empty() ? Status() : charge(transaction, payer_of(quotas), bytes);
+    QuotaSet quotas;
+    std::ranges::set_intersection(quotas_for(from), quotas_for(to), std::back_inserter(quotas));
+    if (quotas.empty()) return {};
+    const Payer& payer = payer_of(quotas);
+    std::int64_t waived = bytes > 0 && !is_waived ? 0 : bytes;
+    for (const Reservation* reservation : payer) waived = std::max(waived, -reservation->waived);
+    waive(entry_of(payer), waived);
+    return charge(transaction, payer, bytes - waived);
 }
 
 void QuotaMeter::drop(std::uint32_t index) {
@@ -244,6 +256,28 @@ Status QuotaMeter::transfer(Transaction& transaction, const KeySpan& span, Oid f
     return charge(transaction, payer_of(gained), bytes);
 }
 
+Status QuotaMeter::transfer_database(Transaction& transaction, const DatabaseDescriptor& before,
+                                     const DatabaseDescriptor& after) {
+    is_deleting = false;
+    const Catalog& catalog = session_.catalog();
+    QuotaSet gained;
+    std::ranges::set_difference(quotas_covering(catalog, after, kDatabaseOwnerRole),
+                                quotas_covering(catalog, before, kDatabaseOwnerRole),
+                                std::back_inserter(gained));
+    if (gained.empty()) return {};
+    StorageUsage& usage = node().usage();
+    CancelToken& cancel = session_.cancel_token();
+    const auto slot = session_.storage().transactions().attach_session(0, &cancel);
+    const auto reader = session_.storage().transactions().begin(*slot, {.read_only = true});
+    const Timestamp at = TRY(reader->begin_statement()).timestamp;
+    const StorageInventoryPtr inventory = TRY(usage.inventory(at, cancel));
+    std::int64_t bytes = 0;
+    for (const StorageInventory::Item& item : inventory->items)
+        if (item.database == after.oid && item.owner == kDatabaseOwnerRole && !item.is_temporary)
+            bytes += TRY(usage.bytes_at(item, at, cancel));
+    return charge(transaction, payer_of(gained), bytes);
+}
+
 Status QuotaMeter::charge_copy(Transaction& transaction, const DatabaseDescriptor& copy, Oid source,
                                Timestamp at) {
     is_prepaid_ = true;
@@ -275,8 +309,10 @@ std::vector<QuotaCharge> QuotaMeter::charges() const {
 }
 
 void QuotaMeter::roll_back_to(std::uint32_t savepoint) {
-    for (; !entries_.empty() && entries_.back().savepoint >= savepoint; entries_.pop_back())
+    for (; !entries_.empty() && entries_.back().savepoint >= savepoint; entries_.pop_back()) {
         grow(entries_.size() - 1, -entries_.back().growth);
+        waive(entries_.size() - 1, -entries_.back().waived);
+    }
     const auto is_undone = [&](const auto& each) { return each.entry >= entries_.size(); };
     std::erase_if(replaced_, is_undone);
     std::erase_if(dropped_, is_undone);

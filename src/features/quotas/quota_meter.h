@@ -31,8 +31,13 @@ class QuotaMeter final : public StorageMeter {
     void roll_back_to(std::uint32_t savepoint) override;
     void end_transaction() override;
 
-    /// Charges growth that is not in an assigned index.
-    Status charge_owner(Transaction& transaction, Oid owner, std::int64_t bytes);
+    /// Charges the change in size of a definition to the quotas that cover both its old and its new owner. Growth that
+    /// `is_waived` needs no room, and in turn earns no credit when the transaction shrinks a definition.
+    Status charge_definition(Transaction& transaction, Oid from, Oid to, std::int64_t bytes,
+                             bool is_waived);
+    /// Charges the committed objects of pg_database_owner to the quotas that cover them only `after` the change.
+    Status transfer_database(Transaction& transaction, const DatabaseDescriptor& before,
+                             const DatabaseDescriptor& after);
 
   private:
     /// The transaction's use of one quota.
@@ -41,6 +46,7 @@ class QuotaMeter final : public StorageMeter {
         Timestamp version;
         std::int64_t growth = 0;  ///< an upper bound until settle()
         std::int64_t held = 0;
+        std::int64_t waived = 0;  ///< in addition to `growth`
     };
     /// The quotas that cover one owner.
     using Payer = std::vector<Reservation*>;
@@ -48,7 +54,7 @@ class QuotaMeter final : public StorageMeter {
     struct Entry {
         std::uint32_t savepoint;
         const Payer* payer;
-        std::int64_t growth = 0;
+        std::int64_t growth = 0, waived = 0;
     };
     struct ReplacedKey {
         std::string key;
@@ -66,6 +72,7 @@ class QuotaMeter final : public StorageMeter {
     /// Returns the position of the payer's current Entry.
     std::size_t entry_of(const Payer& payer);
     void grow(std::size_t entry, std::int64_t bytes);
+    void waive(std::size_t entry, std::int64_t bytes);
     Status charge(Transaction& transaction, const Payer& payer, std::int64_t bytes);
     /// Returns the size of the rows in `span` that the transaction sees.
     Result<std::int64_t> visible_bytes(Transaction& transaction, const KeySpan& span);

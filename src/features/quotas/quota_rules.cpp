@@ -6,6 +6,9 @@
 #include "catalog/ledger_options.h"
 #include "catalog/storage_quotas.h"
 #include "features/quotas/quota_meter.h"
+#include "parser/ast/alter_table.h"
+#include "parser/ast/grant.h"
+#include "parser/ast/role.h"
 #include "session/state/session_context.h"
 #include "storage/mvcc/ledger_keys.h"
 
@@ -14,8 +17,9 @@ namespace {
 
 class QuotaRules {
   public:
-    QuotaRules(QuotaMeter& meter, SessionContext& session)
-        : meter_(meter),
+    QuotaRules(bool is_removal, QuotaMeter& meter, SessionContext& session)
+        : is_removal_(is_removal),
+          meter_(meter),
           session_(session),
           catalog_(session.catalog_state().current()),
           is_superuser_(session.roles().is_superuser()) {}
@@ -34,6 +38,8 @@ class QuotaRules {
     Status check_database(const DatabaseDescriptor& before, const DatabaseDescriptor* after) {
         TRY(check_holder(before.oid, before.name, before.settings, after ? &after->name : nullptr,
                          after ? std::span(after->settings) : std::span<const std::string>()));
+        if (after && after->owner != before.owner)
+            TRY(meter_.transfer_database(session_.transaction(), before, *after));
         if (is_superuser_) return {};
         if (after) {
             if (std::ranges::includes(quotas_of(*catalog_, after->owner),
@@ -56,18 +62,19 @@ class QuotaRules {
     Status check_definition(const std::string& key, std::string_view old_row,
                             std::string_view new_row) {
         // Such statements as REVOKE, TRUNCATE and DROP COLUMN can add a few bytes, and must work above the quota.
-        constexpr std::int64_t kFreeBytes = 256;
+        constexpr std::int64_t kMaxWaivedBytes = 256;
         Transaction& transaction = session_.transaction();
         StoredDefinition before, after;
         if (!old_row.empty()) before = TRY(StoredDefinition::decode(key, old_row));
         if (!new_row.empty()) after = TRY(StoredDefinition::decode(key, new_row));
         if (!after.storages.empty()) TRY(check_retention(old_row, new_row));
-        if (new_row.empty()) return meter_.charge_owner(transaction, before.owner, -before.bytes);
+        if (new_row.empty()) after.owner = before.owner;
+        if (old_row.empty()) before.owner = after.owner;
+        if (after.owner == kInvalidOid) TRY(check_ownerless(old_row, new_row));
         const std::int64_t growth = after.bytes - before.bytes;
-        if (old_row.empty() || before.owner == after.owner)
-            return !old_row.empty() && growth > 0 && growth <= kFreeBytes
-                       ? Status()
-                       : meter_.charge_owner(transaction, after.owner, growth);
+        TRY(meter_.charge_definition(transaction, before.owner, after.owner, growth,
+                                     is_removal_ && growth <= kMaxWaivedBytes));
+        if (before.owner == after.owner) return {};
         std::vector<std::string> prefixes{key};
         for (const IndexId storage : after.storages) {
             prefixes.push_back(with_big_endian({}, storage));
@@ -79,6 +86,12 @@ class QuotaRules {
             TRY(meter_.transfer(transaction, KeySpan::of_prefix(prefix), before.owner,
                                 after.owner));
         return {};
+    }
+
+    /// Bounds the definition of a role, a database or another shared object, which no quota counts.
+    Status check_shared(std::string_view old_row, std::string_view new_row) const {
+        constexpr std::size_t kMaxBytes = 64 << 10;
+        return check_uncounted_size(old_row, new_row, kMaxBytes);
     }
 
     /// Rewrites the shared quotas that name one of the holders which were renamed or dropped.
@@ -134,6 +147,35 @@ class QuotaRules {
     }
     static Error denied(std::string_view action) {
         return error(SqlState::kInsufficientPrivilege, "must be superuser to {}", action);
+    }
+
+    bool is_restricted() const {
+        return !is_superuser_ && !is_removal_ && meter_.covers(session_.current_role());
+    }
+
+    Status check_uncounted_size(std::string_view old_row, std::string_view new_row,
+                                std::size_t max_bytes) const {
+        if (new_row.size() <= std::max(old_row.size(), max_bytes) || !is_restricted()) return {};
+        return error(SqlState::kProgramLimitExceeded,
+                     "definition is too large for a role under a storage quota")
+            .detail(
+                fmt::format("It has {} bytes, and the limit is {}.", new_row.size(), max_bytes));
+    }
+
+    /// Bounds the objects that no role's quota counts, such as casts and user mappings for PUBLIC.
+    Status check_ownerless(std::string_view old_row, std::string_view new_row) {
+        constexpr std::size_t kMaxBytes = 8 << 10, kMaxObjects = 2000;
+        TRY(check_uncounted_size(old_row, new_row, kMaxBytes));
+        if (!old_row.empty() || !is_restricted() || std::exchange(has_counted_ownerless_, true))
+            return {};
+        std::size_t count = 0;
+        catalog_->for_each_object([&](const auto& object) {
+            if (object.owner == kInvalidOid) ++count;
+        });
+        if (count <= kMaxObjects) return {};
+        return error(SqlState::kProgramLimitExceeded,
+                     "too many objects without an owner for a role under a storage quota")
+            .detail(fmt::format("The limit is {} in each database.", kMaxObjects));
     }
 
     Status check_retention(std::string_view old_row, std::string_view new_row) const {
@@ -199,17 +241,31 @@ class QuotaRules {
         return {};
     }
 
+    const bool is_removal_;
     QuotaMeter& meter_;
     SessionContext& session_;
     const CatalogPtr catalog_;
     const bool is_superuser_;
-    bool has_moved_holder_ = false;
+    bool has_moved_holder_ = false, has_counted_ownerless_ = false;
     std::vector<Oid> new_holders_;
 };
 
 }  // namespace
 
-Status enforce_quota_rules(const FinishedDefinition& finished, QuotaMeter& meter,
+bool only_removes(const ast::Statement& statement) {
+    using enum ast::AlterTableKind;
+    if (const auto* grant = statement.try_as<ast::GrantStatement>()) return !grant->is_grant;
+    if (const auto* owned = statement.try_as<ast::OwnedStatement>()) return !owned->reassigns;
+    if (const auto* alter = statement.try_as<ast::AlterTableStatement>())
+        return std::ranges::all_of(alter->commands, [](const ast::AlterTableCommand& command) {
+            return command.kind == kDropColumn || command.kind == kDropConstraint;
+        });
+    return statement.kind == ast::StatementKind::kTruncate ||
+           statement.kind == ast::StatementKind::kVacuum ||
+           ast::statement_kind_name(statement.kind).starts_with("Drop");
+}
+
+Status enforce_quota_rules(const FinishedDefinition& finished, bool is_removal, QuotaMeter& meter,
                            SessionContext& session) {
     meter.assigned_table = 0;
     const std::span<const std::string> changes = session.store().changes();
@@ -225,7 +281,7 @@ Status enforce_quota_rules(const FinishedDefinition& finished, QuotaMeter& meter
     Transaction& transaction = session.transaction();
     // The statement has locked the descriptors that it has changed.
     const Snapshot before{transaction.visible(), finished.first_command};
-    QuotaRules rules(meter, session);
+    QuotaRules rules(is_removal, meter, session);
     Catalog replaced;
     RowBuffer row, new_row;
     for (const std::string& key : keys) {
@@ -240,12 +296,14 @@ Status enforce_quota_rules(const FinishedDefinition& finished, QuotaMeter& meter
             else if (old != replaced.databases().end())
                 TRY(rules.check_database(
                     *old->second, now == catalog->databases().end() ? nullptr : now->second.get()));
-        } else if (has_quotas && StoredDefinition::is_counted(key)) {
-            const bool existed = TRY(transaction.get(before, key, row));
-            const bool exists = TRY(transaction.get({before.timestamp, UINT32_MAX}, key, new_row));
-            TRY(rules.check_definition(key, existed ? row.view() : "",
-                                       exists ? new_row.view() : ""));
         }
+        if (!has_quotas || object_class == ObjectClass::kStatistics) continue;
+        const bool existed = TRY(transaction.get(before, key, row));
+        const bool exists = TRY(transaction.get({before.timestamp, UINT32_MAX}, key, new_row));
+        const std::string_view old_bytes = existed ? row.view() : "",
+                               new_bytes = exists ? new_row.view() : "";
+        TRY(StoredDefinition::is_counted(key) ? rules.check_definition(key, old_bytes, new_bytes)
+                                              : rules.check_shared(old_bytes, new_bytes));
     }
     if (rules.has_moved_holder()) {
         for (const auto& [oid, role] : catalog->roles())
