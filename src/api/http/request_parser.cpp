@@ -114,10 +114,12 @@ bool RequestParser::has_head(std::string_view input) {
 Result<std::size_t> RequestParser::parse_head(std::string_view input, Request& request) {
     Beast::Code failure;
     beast_->request = &request;
-    const std::size_t size =
-        beast_->put(boost::asio::const_buffer(input.data(), input.size()), failure);
+    // Beast applies its limit to the request line and to the fields separately.
+    const std::size_t size = beast_->put(
+        boost::asio::const_buffer(input.data(), std::min(input.size(), kMaxHeadBytes)), failure);
     beast_->request = nullptr;
-    if (failure == Beast::Failure::header_limit)
+    if (failure == Beast::Failure::header_limit ||
+        (failure == Beast::Failure::need_more && input.size() > kMaxHeadBytes))
         return Error(SqlState::kProgramLimitExceeded, "HTTP request head is too large");
     if (failure) return malformed_request(failure.message());
     if (!beast_->is_header_done()) return malformed_request("the head is incomplete");
