@@ -363,7 +363,7 @@ Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, boo
     // Only queries commit early: COPY ignores a Sync that arrives before its data.
     if (ends && portal.statement->is_query && !is_suspended &&
         transaction_.state() == TransactionState::kImplicit)
-        TRY(transaction_.commit());
+        TRY(ClientStatement::commit_implicit(backend_));
     return is_suspended;
 }
 
@@ -480,7 +480,7 @@ Status SessionImpl::sync(bool failed, Client& client) {
         const ScopedValue hears(process_.client, &client);  // to report reverted settings
         if (failed)
             transaction_.rollback();
-        else if (Status committed = transaction_.commit(); !committed.ok())
+        else if (Status committed = ClientStatement::commit_implicit(backend_); !committed.ok())
             return fail(committed.take_error());
     }
     release_catalog();

@@ -116,7 +116,8 @@ Status SessionImpl::run_counted(QueryStringStatement& part, Client& client) {
 Status SessionImpl::run_last(QueryStringStatement& part, Client& client) {
     TRY(run_counted(part, client));
     TRY(check_end());
-    return transaction_.state() == TransactionState::kImplicit ? transaction_.commit() : Status();
+    if (transaction_.state() != TransactionState::kImplicit) return {};
+    return ClientStatement::commit_implicit(backend_);
 }
 
 }  // namespace aerolith

@@ -102,9 +102,28 @@ def test_concurrency_queue():
     assert node.value(usage("one", "wait_time")) > 0
 
 
+def test_a_commit_with_work_queues():
+    node.database("postgres", "one").sql(
+        "CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(NEW.n); RETURN NULL; END'",
+        "CREATE TABLE late (n int)",
+        "CREATE CONSTRAINT TRIGGER nap AFTER INSERT ON late INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION nap()")
+    cursor = Session(node, "one").run("BEGIN; DECLARE c CURSOR WITH HOLD FOR SELECT 1")
+    trigger, rejected = (Session(node, "one").run("BEGIN; INSERT INTO late VALUES (0)") for _ in range(2))
+    implicit = Session(node, "one", "INSERT INTO late VALUES (10000)").waits_for("PgSleep")
+    for session in cursor, trigger:
+        session.start("COMMIT").waits_for("ConcurrencyQueue")
+    rejected.start("COMMIT").fails("53000")
+    equal(rejected.connection.get_transaction_status(), psycopg2.extensions.TRANSACTION_STATUS_IDLE)
+    implicit.cancel()
+    cursor.finish()
+    trigger.finish()
+    equal(node.value("SELECT count(*) FROM one.late"), 1)
+
+
 def test_a_lock_holder_passes_the_statement_that_waits_for_it():
     for take, wait, event, release in (
             ("BEGIN; UPDATE t SET n = 1", "UPDATE t SET n = 2", "transactionid", "SELECT 1; COMMIT"),
+            ("BEGIN; UPDATE t SET n = 1; INSERT INTO late VALUES (0)", "UPDATE t SET n = 2", "transactionid", "COMMIT"),
             ("SELECT pg_advisory_lock(1)", "SELECT pg_advisory_xact_lock(1)", "advisory", "SELECT pg_advisory_unlock(1)")):
         holder = Session(node, "one").run(take)
         waiter = Session(node, "one", wait).waits_for(event)
