@@ -99,6 +99,7 @@ def test_a_member_cannot_leave():
              "GRANT USAGE ON SCHEMA cron TO PUBLIC", "GRANT ALL ON SCHEMA public TO PUBLIC",
              "GRANT CREATE ON DATABASE postgres TO granted",
              f"CREATE FUNCTION definer() RETURNS name SECURITY DEFINER RETURN ({OWN_GROUP})")
+    boss.sql("CREATE TABLE public.sampled (i int)", "CREATE STATISTICS public.sampled ON (i + 1) FROM sampled")
     boss.sql("CREATE TABLE public.expiring (t timestamptz PRIMARY KEY) WITH (ttl_expiration_expression = 't')",
              "GRANT SELECT ON expiring TO granted", "CREATE ROLE child LOGIN", "ALTER ROLE child PASSWORD 'x'", "GRANT child TO boss", "CREATE DATABASE own",
              "ALTER ROLE boss RESET ALL", "ALTER ROLE child RESET ALL", "ALTER DATABASE own RESET ALL")
@@ -114,7 +115,10 @@ def test_a_member_cannot_leave():
         boss.fails("42501", statement)
     for statement in (
             "ALTER ROLE free PASSWORD 'x'", "ALTER ROLE free RENAME TO x", "GRANT free TO boss", "CREATE ROLE x IN ROLE free",
-            "SELECT aerolith.create_api_token('free', 'x')",
+            "SELECT aerolith.create_api_token('free', 'x')", "ALTER ROLE free SET search_path = boss", "DROP ROLE free",
+            "SET ROLE granted; ALTER ROLE granted SET search_path = boss", "GRANT pg_write_server_files TO boss",
+            "CREATE ROLE x IN ROLE pg_execute_server_program", "ALTER TABLE sampled OWNER TO granted",
+            "SET ROLE granted; CREATE TABLE public.t (i int); CREATE STATISTICS public.s ON (i + 1) FROM public.t",
             "SET ROLE granted; ALTER ROLE granted PASSWORD 'x'", "SET ROLE granted; SELECT cron.schedule('@daily', 'SELECT')",
             "ALTER TABLE expiring OWNER TO granted", "REASSIGN OWNED BY boss TO granted",
             "SET ROLE granted; CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT t FROM expiring"):
@@ -125,6 +129,20 @@ def test_a_member_cannot_leave():
     equal(boss.value("SELECT definer()"), "boss")
     with contextlib.closing(boss.connect(options="-c work_mem=1GB -c role=granted")) as session:
         equal(value(session, "SHOW work_mem"), "1MB")
+
+
+def test_automatic_analyze_stays_in_the_group():
+    node.sql("CREATE DATABASE analyzed OWNER boss", "ALTER SYSTEM SET autovacuum_naptime = 1", "SELECT pg_reload_conf()")
+    boss = login(node, "boss", "analyzed")
+    boss.sql("SET ROLE pg_database_owner", "CREATE TABLE t (i int)",
+             """CREATE FUNCTION f(int) RETURNS text IMMUTABLE LANGUAGE plpgsql SET work_mem = '1GB'
+                AS $$BEGIN RETURN current_setting('work_mem'); END$$""",
+             "CREATE STATISTICS s ON (f(i)) FROM t", "INSERT INTO t SELECT generate_series(1, 500)")
+    seen = "SELECT max(most_common_vals::text) FROM pg_stats_ext_exprs"
+    wait_until(lambda: node.database("analyzed").value(seen))
+    equal(node.database("analyzed").value(seen), "{1MB}")
+    assert "is limited by resource group" in boss.fails("42501", "ALTER DATABASE analyzed OWNER TO granted")
+    node.sql("ALTER SYSTEM RESET autovacuum_naptime", "SELECT pg_reload_conf()", "DROP DATABASE analyzed WITH (FORCE)")
 
 
 def test_an_assignment_delays_a_drop():

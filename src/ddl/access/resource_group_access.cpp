@@ -1,9 +1,12 @@
 #include "ddl/access/resource_group_access.h"
 
 #include "catalog/incremental_view.h"
+#include "catalog/predefined_roles.h"
 #include "catalog/resource_groups.h"
+#include "catalog/statistics_descriptor.h"
 #include "ddl/access/authorize.h"
 #include "ddl/errors.h"
+#include "ddl/maintenance/sampled_expressions.h"
 #include "parser/ast/setting.h"
 #include "txn/transaction_manager.h"
 
@@ -55,6 +58,32 @@ Result<bool> store_resource_group(std::string_view group, std::vector<std::strin
     return group.empty() || TRY(hold_resource_group(group, context));
 }
 
+/// Returns the tenant that the change of `object` gives a background job. Its role is invalid if there is none.
+/// Automatic ANALYZE counts only for statistics expressions: it reads those of indexes from the stored keys.
+TenantId new_job_tenant(Oid object, const Catalog& before, const Catalog& now, Oid database) {
+    const auto has_job = [](const RelationDescriptor& table) {
+        return table.expiry || is_maintained_view(table);
+    };
+    Oid owner = kInvalidOid;
+    if (const RelationPtr table = now.relation(object)) {
+        const RelationPtr old = before.relation(object);
+        const bool has_new_owner = old && old->owner != table->owner;
+        if (has_job(*table) ? !old || has_new_owner || !has_job(*old)
+                            : has_new_owner && has_statistics_expressions(object, now))
+            owner = table->owner;
+    } else if (const auto statistics = now.objects<StatisticsDescriptor>().find(object)) {
+        if (!statistics->expressions.empty() &&
+            !before.objects<StatisticsDescriptor>().find(object))
+            owner = now.relation(statistics->table)->owner;
+    } else if (now.databases().contains(object) && before.databases().contains(object)) {
+        // The new owner takes over the jobs of pg_database_owner.
+        const Oid next = now.databases().find(object)->second->owner;
+        if (next != before.databases().find(object)->second->owner) return {next, object};
+    }
+    if (owner == kDatabaseOwnerRole) owner = now.databases().find(database)->second->owner;
+    return {owner, database};
+}
+
 }  // namespace
 
 Status assign_resource_group(std::string_view group, std::vector<std::string>& settings,
@@ -98,7 +127,8 @@ Status check_same_resource_group(const RoleDescriptor& role, std::string_view ac
     const std::string_view current = resource_group_of(tenant, catalog);
     RoleGroups own = groups_of_role(*self);
     const RoleGroups other = groups_of_role(role);
-    if (!role.superuser && other == own) return {};
+    // The privileges of a predefined role can overcome any group, also that of the database.
+    if (!role.superuser && role.oid >= kFirstUserOid && other == own) return {};
     if (other == RoleGroups{{kInvalidOid, current}}) return {};
     own.emplace_back(tenant.database, current);
     for (const auto& [database, name] : own) {
@@ -117,16 +147,13 @@ Status check_same_resource_group(const RoleDescriptor& role, std::string_view ac
 
 Status check_job_owners(std::span<const Oid> changed, const Catalog& before,
                         StatementContext& context) {
-    const auto job_owner = [](const RelationPtr& relation) {
-        const bool has_job = relation && (relation->expiry || is_maintained_view(*relation));
-        return has_job ? relation->owner : kInvalidOid;
-    };
     const Catalog& catalog = context.catalog();
     for (const Oid object : changed) {
-        const RoleDescriptor* owner = catalog.role(job_owner(catalog.relation(object)));
-        if (!owner || owner->oid == job_owner(before.relation(object))) continue;
-        // Unlike a login, the job cannot leave this database.
-        if (owner->superuser || resource_group_of({owner->oid, context.database()}, catalog) !=
+        const TenantId job = new_job_tenant(object, before, catalog, context.database());
+        const RoleDescriptor* owner = catalog.role(job.role);
+        if (!owner) continue;
+        // Unlike a login, the job cannot leave its database.
+        if (owner->superuser || resource_group_of(job, catalog) !=
                                     resource_group_of(tenant_of_session(context), catalog))
             TRY(check_same_resource_group(*owner, "run a background job as", context));
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/predefined_roles.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/resource_group_access.h"
 
@@ -27,6 +28,11 @@ Error denied(std::string message) {
 bool creates_roles(StatementContext& context) {
     return authority_of(context).has_attribute(context.current_role(),
                                                &RoleDescriptor::create_role);
+}
+
+bool gives_server_access(Oid role) {
+    return role == kReadServerFilesRole || role == kWriteServerFilesRole ||
+           role == kExecuteServerProgramRole;
 }
 
 }  // namespace
@@ -96,8 +102,9 @@ Status check_may_grant(const RoleDescriptor& role, StatementContext& context) {
     if (authority.is_admin_of(context.current_role(), role.oid)) return {};
     // A member of a role can give it objects, whose jobs then run in the role's resource group.
     if (creates_roles(context))
-        return role.oid < kFirstUserOid ? Status()
-                                        : check_same_resource_group(role, "grant", context);
+        return role.oid < kFirstUserOid && !gives_server_access(role.oid)
+                   ? Status()
+                   : check_same_resource_group(role, "grant", context);
     return denied(fmt::format("must have admin option on role \"{}\"", role.name));
 }
 

@@ -21,7 +21,8 @@ Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
     const Oid self = context.current_role();
     TRY(check_not_predefined(role));
     if (role.superuser) return require_superuser("alter superusers", context);
-    if (authority.has_attribute(self, &RoleDescriptor::create_role) || self == role.oid) return {};
+    if (authority.has_attribute(self, &RoleDescriptor::create_role) || self == role.oid)
+        return check_same_resource_group(role, "alter", context);
     return Error(SqlState::kInsufficientPrivilege, "permission denied");
 }
 

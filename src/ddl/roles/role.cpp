@@ -306,6 +306,7 @@ Result<const RoleDescriptor*> lock_role_for_drop(std::string_view name, Statemen
 }
 
 Status erase_role(const RoleDescriptor& role, StatementContext& context) {
+    TRY(check_same_resource_group(role, "drop", context));
     TRY(check_no_dependents(role, context));
     const auto is_in_role = [&](const Membership& membership) {
         return membership.role == role.oid;

@@ -1,5 +1,6 @@
 #include "session/jobs/job_session.h"
 
+#include "catalog/predefined_roles.h"
 #include "common/metered.h"
 #include "common/scoped_value.h"
 #include "runtime/fiber.h"
@@ -31,7 +32,9 @@ Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Pa
         return Error(SqlState::kUndefinedObject,
                      "cannot resume job: its database or role has been dropped");
     auto session = TRY(connect_job(*database->second, *role, job.record.number, node));
-    if (role->superuser) node.charge(session->process().use, {origin.role, origin.database});
+    const Oid charged = origin.role == kDatabaseOwnerRole ? database->second->owner : origin.role;
+    if (role->superuser || role->oid == kDatabaseOwnerRole)
+        node.charge(session->process().use, {charged, origin.database});
     for (const auto& [name, value] : origin.settings)
         TRY(session->settings().set_initial(name, value));
     TRY(session->features().check(&SessionHooks::start, false));

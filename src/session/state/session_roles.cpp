@@ -1,6 +1,7 @@
 #include "session/state/session_roles.h"
 
 #include "catalog/exits.h"
+#include "catalog/predefined_roles.h"
 #include "catalog/row_security.h"
 
 namespace aerolith {
@@ -16,7 +17,11 @@ void SessionRoles::apply_roles() {
     // Only a superuser can choose another tenant.
     const bool may_choose =
         AccessChecker(*catalog_.current(), process_.database).is_superuser(session_role_);
-    const TenantId tenant{may_choose ? outer_role() : session_role_, process_.database};
+    TenantId tenant{may_choose ? outer_role() : session_role_, process_.database};
+    const CatalogPtr catalog = catalog_.current();
+    if (tenant.role == kDatabaseOwnerRole)
+        for (const auto& [oid, database] : catalog->databases())
+            if (oid == tenant.database) tenant.role = database->owner;
     if (tenant != id_of_tenant(process_.use.tenant)) process_.node.charge(process_.use, tenant);
     borrow(outer_role());
     if (process_.client)
