@@ -91,6 +91,10 @@ PROBES = [
     Probe("Query", "SELECT g FROM c", "CREATE TABLE c (g text GENERATED ALWAYS AS (v) STORED) INHERITS (t);"
                                       "INSERT INTO c TABLE ONLY t"),
     Probe("Query", "TABLE t1", table=PARTITIONED),
+    Probe("Query", "admin: ALTER TABLE t DETACH PARTITION t1 | SELECT v FROM t1", table=PARTITIONED),
+    Probe("Query", "admin: ALTER TABLE c NO INHERIT t | SELECT v FROM c", "CREATE TABLE c () INHERITS (t); INSERT INTO c TABLE ONLY t"),
+    Probe("Query", "ALTER TABLE t ALTER g DROP EXPRESSION | SELECT g FROM t", "ALTER TABLE t ADD g text GENERATED ALWAYS AS (v) STORED"),
+    Probe("Query", "ALTER TABLE ONLY t DROP v | SELECT v FROM c", "CREATE TABLE c () INHERITS (t); INSERT INTO c TABLE ONLY t"),
     Probe("Query", "SELECT v FROM t FOR SYSTEM_TIME ALL", table=LEDGER, is_alone=True),
     Probe("Query", "DELETE FROM t" + KEPT, "CREATE RULE r AS ON DELETE TO t DO ALSO INSERT INTO public.kept VALUES (OLD.v)"),
     Probe("Query", "UPDATE t SET n = 1 RETURNING old.v"),
@@ -368,6 +372,26 @@ def test_incremental_view_passes_on_no_intermediate_rows(node):
            "DELETE FROM t", "INSERT INTO t VALUES (0, 0, 'last')", "COMMIT")
     db.wait_for("TABLE m", "last")
     equal(db.value("SELECT count(*) FROM kept WHERE v LIKE 'canary%'"), 0)
+
+
+def test_error_of_an_incremental_view_is_recorded(node):
+    db = node.create_database("failing")
+    db.sql(PLAIN, "GRANT SELECT (v) ON t TO audited", "CREATE VIEW w AS TABLE t",
+           "CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT v::int FROM w", "ALTER MATERIALIZED VIEW m OWNER TO app",
+           "INSERT INTO t VALUES (1, 0, 'canary')")
+    node.database("failing", "app").wait_for("SELECT error ~ 'canary' FROM aerolith.incremental_views")
+    assert db.value("""SELECT count(*) FROM aerolith.audit_log WHERE command = 'ERROR' AND login = 'app'
+                       AND object_name = 'public.t' AND statement ~ 'incremental_views'""") > 0
+    db.sql("DROP MATERIALIZED VIEW m")
+
+
+def test_statistics_do_not_outlast_the_mask_of_a_partition(node):
+    db = node.create_database("sampled")
+    for removal in "DROP TABLE t1", "ALTER TABLE t DETACH PARTITION t1":
+        db.sql(PARTITIONED, "INSERT INTO t VALUES (1, 0, 'canary'), (2, 0, 'canary')",
+               "CREATE POLICY hide ON t1 USING (aerolith.mask(v, NULL))", "ANALYZE t", removal)
+        equal(node.database("sampled", "app").sql("SELECT attname FROM pg_stats WHERE tablename = 't' ORDER BY 1"), [("id",), ("n",)])
+        db.sql("DROP TABLE IF EXISTS t, t1")
 
 
 def test_copy_of_a_database_stays_masked_and_audited(node):

@@ -2,6 +2,7 @@
 
 #include "catalog/references.h"
 #include "catalog/shared_references.h"
+#include "ddl/access/hierarchy_changes.h"
 #include "ddl/access/mask_invariants.h"
 #include "ddl/access/resource_group_access.h"
 #include "ddl/catalog/shared_locks.h"
@@ -154,6 +155,7 @@ Status DependencyGuard::hold_roles_and_tablespaces() {
 
 Result<bool> DependencyGuard::hold() {
     TRY(check_mask_invariants(changed_objects(), *before_, session_));
+    TRY(protect_separated_values(changed_objects(), *before_, session_));
     TRY(check_job_owners(changed_objects(), *before_, session_));
     TRY(hold_roles_and_tablespaces());
     return TRY(hold_references()) && TRY(hold_changed());

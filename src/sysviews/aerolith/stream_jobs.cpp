@@ -1,10 +1,14 @@
 #include "catalog/authority.h"
+#include "catalog/exits.h"
+#include "catalog/references.h"
 #include "ddl/catalog/catalog_view.h"
+#include "ddl/statement_context.h"
 #include "jobs/job_table.h"
 #include "replication/feeds/feed_definition.h"
 #include "replication/feeds/sink_address.h"
 #include "replication/views/view_header.h"
 #include "runtime/job_names.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/datetime/epoch.h"
@@ -19,6 +23,22 @@ Result<std::vector<StoredJob>> unfinished_jobs_of(std::string_view kind, Catalog
                job.origin.database != session.database();
     });
     return found;
+}
+
+/// Writes the audit records for showing the error of a job that reads `pending`, which are tables or views. The job has
+/// already applied its owner's masks to the text.
+Status report_job_error(std::vector<Oid> pending, StatementContext& session) {
+    std::vector<Disclosure> quoted;
+    for (std::set<Oid> seen; !pending.empty();) {
+        const RelationPtr relation = session.catalog().relation(pending.back());
+        pending.pop_back();
+        if (!relation || !seen.insert(relation->oid).second) continue;
+        quoted.push_back({ValueExit::kError, relation});
+        if (!relation->has_query()) continue;
+        for (const Oid used : references_of(relation->oid, session.catalog()).in_trees)
+            pending.push_back(used);
+    }
+    return session.report_disclosures(quoted);
 }
 
 }  // namespace
@@ -43,7 +63,12 @@ Status produce_changefeeds(SystemViewContext& context, RowBuilder& row) {
         if (authority.owns(session.current_role(), job.origin.role)) {
             const SinkAddress sink = TRY(SinkAddress::parse(feed.sink.value_or("")));
             row.set("sink", sink.shown());
-            if (!progress.error.empty()) row.set("error", progress.error);
+            if (!progress.error.empty()) {
+                std::vector<Oid> tables;
+                for (const FeedTable& table : feed.tables) tables.push_back(table.rows.table);
+                TRY(report_job_error(std::move(tables), context.session));
+                row.set("error", progress.error);
+            }
         }
         TRY(row.emit());
     }
@@ -70,8 +95,10 @@ Status produce_incremental_views(SystemViewContext& context, RowBuilder& row) {
             row.set("state", view->populated ? "waiting" : "unpopulated");
         } else {
             row.set("job", job->record.number).set("state", name_of(job->record.state));
-            if (!job->progress.empty() && authority.owns(session.current_role(), view->owner))
+            if (!job->progress.empty() && authority.owns(session.current_role(), view->owner)) {
+                TRY(report_job_error({oid}, context.session));
                 row.set("error", job->progress);
+            }
         }
         TRY(row.emit());
     }
