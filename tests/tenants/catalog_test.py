@@ -160,7 +160,10 @@ def test_unused_catalogs_are_evicted_and_statistics_are_read_on_demand():
     for number in range(8):
         equal(node.database(f"d{number}").sql("SELECT most_common_vals::text, length(obj_description('large'::regclass)) "
                                               "FROM pg_stats WHERE attname = 'v'"), [(f"{{v{number}}}", 2 * MB + number)])
-    assert area("catalog") < BUDGET + 3 * MB and area("planner statistics") > 0
+    assert area("catalog") < BUDGET + 3 * MB
+    # Statistics are freed with their catalog, which only a session keeps from being evicted.
+    assert node.database("d7").value("SELECT most_common_vals::text FROM pg_stats",
+                                     "SELECT bytes FROM aerolith.memory WHERE area = 'planner statistics'") > 0
 
 
 def test_large_statistics_are_shortened():
