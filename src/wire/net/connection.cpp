@@ -37,7 +37,7 @@ Connection::Connection(IoThread& thread, WireShared& shared, Transport::Socket s
 }
 
 Connection::~Connection() {
-    thread_.connections().erase(this);
+    if (!finished_) thread_.connections().erase(this);  // the event loop has stopped
     shared_.connections.fetch_sub(1);
 }
 
@@ -76,6 +76,8 @@ bool Connection::evict_oldest_login(IoThread& thread) {
 void Connection::close_hard() {
     closed_ = true;
     finished_ = true;
+    // The last reference can end on a thread that has lost the event loop, so the destructor cannot do this.
+    thread_.connections().erase(this);
     disarm_timer();
     transport_.close();
 }
