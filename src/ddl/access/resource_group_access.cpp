@@ -5,8 +5,8 @@
 #include "catalog/resource_groups.h"
 #include "catalog/statistics_descriptor.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/statistics_expressions.h"
 #include "ddl/errors.h"
-#include "ddl/maintenance/sampled_expressions.h"
 #include "parser/ast/setting.h"
 #include "txn/transaction_manager.h"
 

@@ -53,9 +53,4 @@ Status SampledExpressions::append_to(Chunk& rows) const {
     return {};
 }
 
-bool has_statistics_expressions(Oid table, const Catalog& catalog) {
-    return std::ranges::any_of(statistics_objects(table, catalog),
-                               [](const auto& object) { return !object.expressions.empty(); });
-}
-
 }  // namespace aerolith

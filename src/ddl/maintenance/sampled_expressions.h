@@ -30,7 +30,4 @@ class SampledExpressions {
     std::map<Oid, std::vector<std::int16_t>> numbers_;
 };
 
-/// Returns whether a statistics object of the table has an expression.
-bool has_statistics_expressions(Oid table, const Catalog& catalog);
-
 }  // namespace aerolith

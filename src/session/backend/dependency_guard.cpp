@@ -2,9 +2,9 @@
 
 #include "catalog/references.h"
 #include "catalog/shared_references.h"
-#include "ddl/access/hierarchy_changes.h"
 #include "ddl/access/mask_invariants.h"
 #include "ddl/access/resource_group_access.h"
+#include "ddl/alter_table/hierarchy_changes.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/dependency_lock.h"
 #include "session/state/session_context.h"

@@ -1,7 +1,7 @@
 #include "ddl/alter_table/online_alter_table.h"
+#include "ddl/catalog/statistics_expressions.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/analyze.h"
-#include "ddl/maintenance/sampled_expressions.h"
 #include "runtime/blocking.h"
 #include "session/feature.h"
 #include "session/jobs/job_session.h"

@@ -2,8 +2,8 @@
 
 #include "common/metered.h"
 #include "ddl/bulk/table_job.h"
+#include "ddl/catalog/statistics_expressions.h"
 #include "ddl/maintenance/row_sample.h"
-#include "ddl/maintenance/sampled_expressions.h"
 #include "executor/parallel/restricted_eval.h"
 #include "session/instance_parts.h"
 #include "types/boolean/boolean.h"

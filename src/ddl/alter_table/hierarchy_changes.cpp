@@ -1,4 +1,4 @@
-#include "ddl/access/hierarchy_changes.h"
+#include "ddl/alter_table/hierarchy_changes.h"
 
 #include "catalog/column_masks.h"
 #include "catalog/inheritance.h"
