@@ -1,11 +1,11 @@
 #include "ddl/maintenance/analyze.h"
 
 #include "catalog/statistics_descriptor.h"
+#include "catalog/statistics_expressions.h"
 #include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/bulk/table_job.h"
-#include "ddl/catalog/statistics_expressions.h"
 #include "ddl/catalog/table_size.h"
 #include "ddl/command_progress.h"
 #include "ddl/maintenance/row_sample.h"

@@ -1,5 +1,5 @@
+#include "catalog/statistics_expressions.h"
 #include "ddl/alter_table/online_alter_table.h"
-#include "ddl/catalog/statistics_expressions.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/analyze.h"
 #include "runtime/blocking.h"

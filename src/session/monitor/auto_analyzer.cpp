@@ -1,8 +1,8 @@
 #include "session/monitor/auto_analyzer.h"
 
+#include "catalog/statistics_expressions.h"
 #include "common/metered.h"
 #include "ddl/bulk/table_job.h"
-#include "ddl/catalog/statistics_expressions.h"
 #include "ddl/maintenance/row_sample.h"
 #include "executor/parallel/restricted_eval.h"
 #include "session/instance_parts.h"
