@@ -263,6 +263,7 @@ def test_cluster_with_snapshot_transfer_and_recovery():
     run(BINARY, "cert", "node", "--ca", cluster.authority, "--node", cluster.nodes.index(follower) + 1,
         "--out", follower.data / "cluster")
     (follower.data / "store.unsound").touch()  # The node discards its rows and requests a snapshot.
+    leader.sql(f"SELECT aerolith.replace_node_key('{(follower.data / 'cluster/node.crt').read_text()}')")
     follower.start()
     assert (follower.data / "cluster/node.key").read_bytes().startswith(MAGIC)
     for node in cluster.nodes:

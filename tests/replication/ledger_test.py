@@ -388,6 +388,7 @@ def test_shard_move_new_member_and_new_node_key(*_):
     for name in "node.key", "node.crt":
         (second.data / "cluster" / name).unlink()
     run(BINARY, "cert", "node", "--ca", WORK / f"test{first.port}", "--node", 2, "--out", second.data / "cluster")
+    first.sql(f"SELECT aerolith.replace_node_key('{(second.data / 'cluster/node.crt').read_text()}')")
     second.start()
     second.wait_for("UPDATE t SET v = v || 'x' RETURNING true")
     check(second.value(f"SELECT aerolith.ledger_consistency_proof('{since}')"), ca, since)

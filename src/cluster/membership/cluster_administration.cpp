@@ -273,6 +273,15 @@ Status ClusterAdministration::label_node(RaftNode node, const NodeLabels& change
     return {};
 }
 
+Status ClusterAdministration::replace_key(RaftNode node, const PublicKey& key,
+                                          CancelToken* cancel) {
+    const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
+    auto ask = [&](RaftNode leader) {
+        return membership_.request_key_change(leader, node, key, deadline, cancel);
+    };
+    return ask_leader(ask, deadline, cancel);
+}
+
 Status ClusterAdministration::upgrade(CancelToken* cancel) {
     // Nodes that have just been started may be about to connect.
     auto may_upgrade = [this] { return membership_.check_upgrade().ok(); };

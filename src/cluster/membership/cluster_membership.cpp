@@ -89,7 +89,7 @@ void ClusterMembership::run() {
     keep(*known);
     const auto self = known->find(configuration_.node);
     if (self == known->end() || !(self->second == configuration_.listen))
-        report_entering(enter(*known));
+        report_entering(join(*known));
     follow_joining(*known);
     // The plan takes time in proportion to the number of nodes, and only leaders need it.
     const auto is_led_here = [](const auto& replica) {
@@ -146,15 +146,24 @@ void ClusterMembership::dial(const AddressBook& members) {
 }
 
 void ClusterMembership::keep(const AddressBook& members) {
-    if (members != kept_ && store_.engine().flush().ok()) kept_ = members;
-}
-
-Status ClusterMembership::enter(const AddressBook& members) {
-    if (TRY(was_removed(configuration_.node))) return removed_before(configuration_.node);
-    return join(members);
+    if (const Result<MemberKeys> keys = read_member_keys(store_);
+        keys.ok() && *keys != pinned_keys_) {
+        pinned_keys_ = *keys;
+        host_.pin_keys(pinned_keys_);
+        needs_flush_ = true;
+        const auto own = keys->find(configuration_.node);
+        if (own != keys->end() && own->second != host_.key_of(own->first) && host_.report)
+            host_.report(Severity::kWarning,
+                         "node.key is not the key that is recorded for this node, so the other "
+                         "nodes reject it; see aerolith.replace_node_key()");
+    }
+    if ((members == kept_ && !needs_flush_) || !store_.engine().flush().ok()) return;
+    kept_ = members;
+    needs_flush_ = false;
 }
 
 Status ClusterMembership::join(const AddressBook& members) {
+    if (TRY(was_removed(configuration_.node))) return removed_before(configuration_.node);
     const std::string address = to_string(configuration_.listen);
     if (leads()) {
         if (members.empty()) {
@@ -201,7 +210,11 @@ void ClusterMembership::learn_members(RaftNode peer) {
 }
 
 Status ClusterMembership::write_down(RaftNode node, const std::string& address) {
-    return replica_.propose_and_wait(encode_entry(SetMember{node, address}));
+    SetMember entry{node, address};
+    if (const std::optional<PublicKey> key = host_.key_of(node);
+        key && !TRY(read_member_key(store_, node)))
+        entry.key = MemberKey{*key};
+    return replica_.propose_and_wait(encode_entry(entry));
 }
 
 // On its own, libraft can choose a node that has just stopped, or one that is draining.
@@ -310,6 +323,12 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
         case MemberRequest::kLabel: {
             const auto node = TRY(reader.get<RaftNode>());
             TRY(label(node, TRY(parse_labels(TRY(reader.get_string())))));
+            return std::string();
+        }
+        case MemberRequest::kReplaceKey: {
+            const auto node = TRY(reader.get<RaftNode>());
+            const MemberKey key = TRY(decode_fields<MemberKey>(reader.rest()));
+            TRY(request_key_change(replica_.self(), node, key.bytes, Deadline::never(), &cancel));
             return std::string();
         }
         case MemberRequest::kAdminStates:

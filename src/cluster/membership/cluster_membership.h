@@ -7,6 +7,7 @@
 #include "cluster/membership/node_labels.h"
 #include "cluster/membership/replication_mode_change.h"
 #include "cluster/rpc/peer_network.h"
+#include "cluster/state/member_keys.h"
 #include "runtime/jobs.h"
 
 namespace aerolith {
@@ -24,6 +25,7 @@ namespace aerolith {
 //   kReplicate                replication_mode(u8)
 //   kPersistModeChange        the fields of a ReplicationModeChange
 //   kMembers                  nothing; response: { node(u64) address(u32 size, bytes) }*
+//   kReplaceKey               node(u64) public_key(32 bytes)
 // All other responses are empty.
 enum class MemberRequest : std::uint8_t {
     kState = 1,
@@ -37,8 +39,9 @@ enum class MemberRequest : std::uint8_t {
     kReplicate = 10,
     kPersistModeChange = 11,
     kMembers = 12,  ///< requests the id and address of each cluster member known to the receiver
-    kConfirmRelease =
-        13  ///< fails unless the group has committed a configuration without the voter
+    /// Fails unless the group has committed a configuration without the voter
+    kConfirmRelease = 13,
+    kReplaceKey = 14,
 };
 
 struct ClusterHealth;
@@ -65,11 +68,15 @@ struct MembershipHost {
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
     /// Records the applied cluster version in the data directory. Called again if it fails.
     std::function<Status(std::uint32_t)> record_version;
+    /// Returns this node's own key, or the key with which another node has authenticated its connection.
+    std::function<std::optional<PublicKey>(RaftNode)> key_of;
+    /// Makes this node accept no other keys for these nodes. Called when the recorded keys have changed.
+    std::function<void(const MemberKeys&)> pin_keys = [](const MemberKeys&) {};
 };
 
-/// Maintains the list of cluster members and their addresses. A new node sends a join request; the leader records it in
-/// the log and later promotes it to voter; every node connects to all recorded members. Also serves snapshot requests
-/// from other nodes. Thread-safe.
+/// Maintains the list of cluster members, with their addresses and keys. A new node sends a join request; the leader
+/// records it in the log and later promotes it to voter; every node connects to all recorded members. Also serves
+/// snapshot requests from other nodes. Thread-safe.
 class ClusterMembership final : public PeerHandler {
   public:
     ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups, MvccStore& store,
@@ -112,6 +119,10 @@ class ClusterMembership final : public PeerHandler {
     /// Asks `leader` to change a node's labels. Fails with 57P03 if it is not the leader.
     Status request_label_change(RaftNode leader, RaftNode node, const NodeLabels& changes,
                                 Deadline deadline, CancelToken* cancel);
+    /// Asks `leader` to replace a member's recorded key. Fails with 57P03 if it is not the leader, and like
+    /// ClusterAdministration::replace_key().
+    Status request_key_change(RaftNode leader, RaftNode node, const PublicKey& key,
+                              Deadline deadline, CancelToken* cancel);
     /// Returns the labels of every node of the cluster, according to this node's applied state.
     Result<LabelsOfNodes> labels() const;
     /// Returns the cluster version, as applied on this node; see cluster_version.h.
@@ -147,17 +158,17 @@ class ClusterMembership final : public PeerHandler {
     /// Returns which nodes need which group's log.
     Result<MemberPlan> member_plan() const;
     void dial(const AddressBook& members);
-    /// Flushes the store when the member list changes. A restarted node must know its peers, and cannot learn them from
-    /// the log until a quorum has responded.
+    /// Pins the recorded keys, and flushes the store when the members or their keys change. A restarted node must know
+    /// its peers, and cannot learn them from the log until a quorum has responded.
     void keep(const AddressBook& members);
     Status join(const AddressBook& members);
     /// Fetches the member list from `peer`. A joining node needs it if it only knows one follower.
     void learn_members(RaftNode peer);
+    /// Logs the node's address, and its key unless one is recorded.
     Status write_down(RaftNode node, const std::string& address);
     static Error removed_before(RaftNode node);
     static Error not_leader_error();
     static Error another_change();
-    Status enter(const AddressBook& members);
     void report_entering(const Status& entered);
     /// Sends a request whose response is empty.
     Status ask(RaftNode node, std::string request, Deadline deadline,
@@ -218,6 +229,8 @@ class ClusterMembership final : public PeerHandler {
     AddressBook dialled_;
     AddressBook announced_;  // members reported by the configured peers
     AddressBook kept_;
+    MemberKeys pinned_keys_;
+    bool needs_flush_ = false;
     // Serializes membership changes, because each must count the voters that would remain.
     std::atomic<bool> deciding_ = false;
     std::int64_t led_at_ = 0;  // when a leader was last known

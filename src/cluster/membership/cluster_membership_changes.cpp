@@ -22,9 +22,7 @@ Error ClusterMembership::not_leader_error() {
 }
 
 Result<bool> ClusterMembership::was_removed(RaftNode node) const {
-    std::string address;
-    const bool written = TRY(store_.get_state(state_names::member(node), address));
-    return written && address.empty();
+    return is_removed_member(store_, node);
 }
 
 Error ClusterMembership::removed_before(RaftNode node) {
@@ -159,6 +157,42 @@ Status ClusterMembership::label(RaftNode node, const NodeLabels& changes) {
     if (deciding_.exchange(true)) return another_change();
     Status done = check_known(node);
     if (done.ok()) done = write_labels(node, changes);
+    deciding_.store(false);
+    return done;
+}
+
+Status ClusterMembership::request_key_change(RaftNode leader, RaftNode node, const PublicKey& key,
+                                             Deadline deadline, CancelToken* cancel) {
+    if (leader != replica_.self())
+        return ask(leader, encode_fields(MemberRequest::kReplaceKey, node, MemberKey{key}),
+                   deadline, cancel);
+    // A new leader must present the last quorum certificate, which the old key may have signed.
+    if (replica_.replication() == ReplicationMode::kByzantine)
+        return not_supported("replacing the key of a node in byzantine mode")
+            .hint("Add a node with a new number, and then decommission the old node.");
+    const auto replace = [&]() -> Status {
+        const AddressBook all = TRY(members());
+        if (!all.contains(node))
+            return error(SqlState::kInvalidParameterValue, "node {} is not in the cluster", node);
+        if (TRY(read_member_key(store_, node)) == key) return {};
+        Error refused = error(SqlState::kObjectNotInPrerequisiteState,
+                              "cannot replace the key of node {}", node);
+        // The evidence could no longer be verified.
+        if (replica_.evidence().contains(node))
+            return std::move(refused).detail("The node is proven to be Byzantine.");
+        // A node that has missed the change could not catch up while `node` is the leader.
+        for (const auto& [other, address] : all) {
+            if (other != node && other != leader && !network_.connected(other))
+                return std::move(refused)
+                    .detail(fmt::format("Node {} is not connected.", other))
+                    .hint("Start that node, or remove it from the cluster.");
+        }
+        return replica_.propose_and_wait(
+            encode_entry(SetMember{node, to_string(all.at(node)), MemberKey{key}}));
+    };
+    if (!leads()) return not_leader_error();
+    if (deciding_.exchange(true)) return another_change();
+    Status done = replace();
     deciding_.store(false);
     return done;
 }

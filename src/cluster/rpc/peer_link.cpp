@@ -85,6 +85,12 @@ bool PeerLink::poll() {
     return is_overdue_ && !std::exchange(is_reported_, true);
 }
 
+void PeerLink::recheck_key() {
+    if (stopped_ || !is_secured_) return;
+    if (const Status pinned = shared_.check_key(peer_, key_); !pinned.ok())
+        lose(pinned.error().message());
+}
+
 void PeerLink::report_suspect(RaftNode node) {
     proto::Envelope envelope;
     envelope.mutable_suspect()->set_node(node);
@@ -111,6 +117,7 @@ void PeerLink::lose(const std::string& why) {
     fail_calls();
     if (connection_) connection_->close();
     connection_.reset();
+    is_secured_ = false;
     if (stopped_) return;
     if (was_connected || reported_ != why)
         shared_.report(Severity::kWarning, fmt::format("{} node {} at {}: {}",
@@ -159,7 +166,9 @@ void PeerLink::give_up(PeerService service) {
 }
 
 Status PeerLink::secured(const TlsSubject& peer) {
-    RaftNode node = TRY(identify(peer, shared_.options));
+    RaftNode node = TRY(shared_.identify(peer));
+    key_ = peer.public_key;
+    is_secured_ = true;
     if (node != peer_)
         return error(SqlState::kProtocolViolation, "the peer presented the certificate of node {}",
                      node);

@@ -24,6 +24,8 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     /// start() and stop() run on the I/O thread. After stop(), calls fail immediately and the link does not reconnect.
     void start();
     void stop();
+    /// Closes the connection if another key than the peer's has been pinned since the handshake. Runs on the I/O thread.
+    void recheck_key();
 
     // --- Failure detection, on the I/O thread
     /// Sends a ping if one is due, and closes a connection that has stopped answering. Returns whether this node must
@@ -106,6 +108,8 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     std::chrono::nanoseconds delay_;
     TimerId timer_ = 0;
     bool stopped_ = false;
+    bool is_secured_ = false;  // connection_ has completed the TLS handshake, which has set key_
+    std::optional<PublicKey> key_;
     ConnectionProbe probe_;
     bool is_reported_ = false;  // as a suspect, since bytes last arrived
     std::string reported_;      // the last failure that was logged

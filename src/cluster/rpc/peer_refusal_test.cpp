@@ -127,6 +127,22 @@ TEST_SUITE("peer network refuses") {
         CHECK(!one.network.connected(2));
     }
 
+    TEST_CASE("a certificate of its authority without the pinned key, also on open connections") {
+        PeerClusterForTest cluster(2);
+        RefusalReports reports;
+        PeerForTest one(reports.watch(cluster.options(1)), cluster.book());
+        PeerForTest two(cluster, 2);
+        const auto links = [&] { return one.network.connected(2) + two.network.connected(1); };
+        REQUIRE(eventually([&] { return links() == 2; }));
+        one.network.pin({{2, SigningKey::from_seed({}).public_key()}});
+        CHECK(reports.mentions("refused a connection from 127.0.0.1"));
+        CHECK(reports.mentions("does not have the key that is recorded for node 2"));
+        CHECK(eventually([&] { return links() == 0; }));
+        const std::string pem = system_disk().read_file(cluster.options(2).key_file).value();
+        one.network.pin({{2, public_key_of(pem).value()}});
+        CHECK(eventually([&] { return links() == 2; }));
+    }
+
     TEST_CASE("a node that it is told to, until it is told otherwise") {
         PeerClusterForTest cluster(3);
         RefusalReports at_one, at_two;

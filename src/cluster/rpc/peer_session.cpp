@@ -38,6 +38,11 @@ void PeerSession::poll(std::int64_t max_silent) {
         end("timed out waiting for the peer");
 }
 
+void PeerSession::recheck_key() {
+    if (const Status pinned = shared_.check_key(node_, key_); !pinned.ok())
+        end(pinned.error().message());
+}
+
 void PeerSession::queue(const std::string& frame) {
     PeerCounters::add(counters_->frames_sent, 1);
     connection_->queue(frame);
@@ -79,7 +84,8 @@ void PeerSession::disconnect_handlers() {
 }
 
 Status PeerSession::secured(const TlsSubject& peer) {
-    node_ = TRY(identify(peer, shared_.options));
+    node_ = TRY(shared_.identify(peer));
+    key_ = peer.public_key;
     if (node_ == shared_.options.self)
         return error(SqlState::kProtocolViolation,
                      "the peer presented a certificate with this node's own number, {}", node_);

@@ -31,6 +31,8 @@ class PeerSession final : public PeerConnection::Owner,
     void start();
     /// Closes the session as if the peer had disconnected.
     void end(const std::string& why);
+    /// Ends the session if another key than the peer's has been pinned since the handshake.
+    void recheck_key();
 
     /// Pings the peer if that was requested, or after `max_silent` calls in which nothing has arrived. Ends the session
     /// if the peer has stopped answering. Call it once per PeerNetworkOptions::ping. REQUIRES: the peer is admitted.
@@ -77,6 +79,7 @@ class PeerSession final : public PeerConnection::Owner,
     std::string address_;
     std::shared_ptr<PeerConnection> connection_;
     RaftNode node_ = 0;
+    std::optional<PublicKey> key_;            // set by secured()
     std::shared_ptr<PeerCounters> counters_;  // set by secured()
     std::optional<NodeAddress> listens_;
     bool admitted_ = false;

@@ -78,10 +78,19 @@ Result<RaftNode> node_of_certificate(const TlsSubject& subject, const std::strin
     return node;
 }
 
-Result<RaftNode> identify(const TlsSubject& subject, const PeerNetworkOptions& options) {
+Result<RaftNode> PeerShared::identify(const TlsSubject& subject) const {
     const RaftNode node = TRY(node_of_certificate(subject, options.cluster));
+    TRY(check_key(node, subject.public_key));
     if (options.identified) options.identified(node, subject);
     return node;
+}
+
+Status PeerShared::check_key(RaftNode node, const std::optional<PublicKey>& key) const {
+    std::lock_guard lock(refusals_mutex);
+    const auto pinned = pinned_keys.find(node);
+    if (pinned == pinned_keys.end() || pinned->second == key) return {};
+    return error(SqlState::kInvalidAuthorizationSpecification,
+                 "the peer's certificate does not have the key that is recorded for node {}", node);
 }
 
 Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& options) {

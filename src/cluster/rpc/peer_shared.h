@@ -86,6 +86,12 @@ struct PeerShared {
         return found == refusals.end() ? std::nullopt : std::optional(found->second);
     }
 
+    /// Returns the node id in a peer's certificate, and calls `options.identified`. Fails like node_of_certificate() and
+    /// check_key(). Call after the TLS handshake.
+    Result<RaftNode> identify(const TlsSubject& subject) const;
+    /// Fails with 28000 if another key than `key` is pinned for the node.
+    Status check_key(RaftNode node, const std::optional<PublicKey>& key) const;
+
     std::shared_ptr<PeerCounters> counters_of(RaftNode node) {
         std::lock_guard lock(counters_mutex);
         std::shared_ptr<PeerCounters>& found = counters[node];
@@ -99,6 +105,7 @@ struct PeerShared {
     mutable std::mutex refusals_mutex;
     PeerRefusals refusals;                 // under refusals_mutex
     std::set<RaftNode> refusals_reported;  // accessed only on the I/O thread
+    std::map<RaftNode, PublicKey> pinned_keys;  // under refusals_mutex
     std::shared_ptr<TlsContext> tls;
     std::array<PeerHandler*, 16> handlers{};
     std::unique_ptr<char[]> scratch;
@@ -119,7 +126,5 @@ Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& o
 Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options);
 /// Fails with 08P01 if the peer uses a different replication mode.
 Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& options);
-/// Like node_of_certificate(), and also calls `options.identified`. Call after the TLS handshake.
-Result<RaftNode> identify(const TlsSubject& subject, const PeerNetworkOptions& options);
 
 }  // namespace aerolith

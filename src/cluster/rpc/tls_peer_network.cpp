@@ -40,6 +40,20 @@ void TlsPeerNetwork::set_peers(const AddressBook& peers) {
     links_ = std::move(next);
 }
 
+void TlsPeerNetwork::pin(const std::map<RaftNode, PublicKey>& keys) {
+    {
+        std::lock_guard lock(shared_.refusals_mutex);
+        shared_.pinned_keys = keys;
+    }
+    std::shared_lock lock(links_mutex_);
+    if (!started_) return;
+    shared_.io.post([this] {
+        for (const auto& [node, link] : all_links()) link->recheck_key();
+        const auto sessions = sessions_;  // a session that ends erases itself
+        for (const auto& session : sessions) session->recheck_key();
+    });
+}
+
 Status TlsPeerNetwork::start() {
     const PeerNetworkOptions& options = shared_.options;
     shared_.tls = TRY(TlsContext::load_mutual(options.authority_file, options.certificate_file,

@@ -4,8 +4,20 @@ namespace aerolith {
 
 void NodeSignatures::learn(RaftNode node, const PublicKey& key, std::string certificate_pem) {
     std::unique_lock lock(mutex_);
+    if (const auto pin = pinned_.find(node); pin != pinned_.end() && pin->second != key) return;
     keys_[node] = key;
     certificates_[node] = std::move(certificate_pem);
+}
+
+void NodeSignatures::pin(std::map<RaftNode, PublicKey> keys) {
+    std::unique_lock lock(mutex_);
+    pinned_ = std::move(keys);
+    for (const auto& [node, key] : pinned_) {
+        const auto learned = keys_.find(node);
+        if (learned == keys_.end() || learned->second == key) continue;
+        keys_.erase(learned);
+        certificates_.erase(node);
+    }
 }
 
 std::string NodeSignatures::certificate_of(RaftNode node) const {
@@ -24,13 +36,17 @@ std::optional<PublicKey> NodeSignatures::key_of(RaftNode node) const {
 bool NodeSignatures::is_of(RaftNode node, std::string_view bytes,
                            const Ed25519Signature& signature) const {
     const std::optional<PublicKey> key = key_of(node);
-    if (!key) return false;
-    Genuine claimed{*key, signature, std::string(bytes)};
+    return key && verify(*key, bytes, signature);
+}
+
+bool NodeSignatures::verify(const PublicKey& key, std::string_view bytes,
+                            const Ed25519Signature& signature) const {
+    Genuine claimed{key, signature, std::string(bytes)};
     {
         std::lock_guard lock(genuine_mutex_);
         if (place_of(signature) == claimed) return true;
     }
-    if (!is_signed_by(*key, bytes, signature)) return false;
+    if (!is_signed_by(key, bytes, signature)) return false;
     std::lock_guard lock(genuine_mutex_);
     place_of(signature) = std::move(claimed);
     return true;

@@ -16,6 +16,12 @@ class Signatures {
   public:
     virtual ~Signatures() = default;
     virtual Ed25519Signature sign(std::string_view bytes) const = 0;
+    /// Returns the public key that verifies the results of sign().
+    virtual PublicKey own_key() const = 0;
+    /// Returns whether `signature` is a signature of `bytes` under `key`. Unlike is_of(), the result is the same on every
+    /// node, so replicas may use it while they apply an entry; see member_keys.h.
+    virtual bool verify(const PublicKey& key, std::string_view bytes,
+                        const Ed25519Signature& signature) const = 0;
     /// Returns the node's X.509 certificate as PEM, or an empty string if it is not known.
     virtual std::string certificate_of(RaftNode) const { return {}; }
     /// Returns whether `signature` is the node's signature of `bytes`. Returns false if its key is not known yet.
@@ -31,11 +37,17 @@ class NodeSignatures final : public Signatures {
         : own_(own), keys_(std::move(keys)) {}
 
     /// Records a node's key and certificate. The caller must have verified them against the cluster's authority.
+    /// Does nothing if another key is pinned for the node.
     void learn(RaftNode node, const PublicKey& key, std::string certificate_pem);
+    /// Replaces the pinned keys, and discards the learned keys and certificates that differ from them.
+    void pin(std::map<RaftNode, PublicKey> keys);
     std::optional<PublicKey> key_of(RaftNode node) const;
     std::string certificate_of(RaftNode node) const override;
 
     Ed25519Signature sign(std::string_view bytes) const override { return own_.sign(bytes); }
+    PublicKey own_key() const override { return own_.public_key(); }
+    bool verify(const PublicKey& key, std::string_view bytes,
+                const Ed25519Signature& signature) const override;
     bool is_of(RaftNode node, std::string_view bytes,
                const Ed25519Signature& signature) const override;
 
@@ -53,7 +65,7 @@ class NodeSignatures final : public Signatures {
 
     SigningKey own_;
     mutable std::shared_mutex mutex_;
-    std::map<RaftNode, PublicKey> keys_;
+    std::map<RaftNode, PublicKey> keys_, pinned_;
     std::map<RaftNode, std::string> certificates_;
     mutable std::mutex genuine_mutex_;
     mutable std::array<Genuine, kRemembered> genuine_;

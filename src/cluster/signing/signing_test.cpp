@@ -176,6 +176,17 @@ TEST_SUITE("signing") {
         CHECK(!convicts(kContext, judge, agreeing));
     }
 
+    TEST_CASE("a signature counts for a node only under its pinned key") {
+        NodeSignatures judge = signatures_of(4);
+        const Ed25519Signature first = key_of(2).sign("text"), second = key_of(3).sign("text");
+        REQUIRE(judge.is_of(2, "text", first));
+        judge.pin({{2, key_of(3).public_key()}});
+        judge.learn(2, key_of(2).public_key(), {});
+        CHECK(!judge.is_of(2, "text", first));
+        judge.learn(2, key_of(3).public_key(), {});
+        CHECK(judge.is_of(2, "text", second));
+    }
+
     TEST_CASE("a false commit and a falling timestamp convict a leader, an honest log does not") {
         const auto commit = [](std::uint64_t number, std::uint64_t timestamp) {
             const std::string inner = encode_entry(WriteTransaction{{timestamp}, {}, {}});

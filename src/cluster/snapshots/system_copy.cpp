@@ -46,6 +46,7 @@ Status SystemCopy::erase() {
                                 KeySpan{state_names::applied(kSystemGroup) + '\0',
                                         prefix_end(state_names::kAppliedPrefix)},
                                 KeySpan::of_prefix(state_names::kMemberPrefix),
+                                KeySpan::of_prefix(state_names::kMemberKeyPrefix),
                                 KeySpan::of_prefix(state_names::kAdminStatePrefix)})
         states.remove(kept);
     for (const KeySpan& span : states) batch->erase_range(Family::kState, span.start, span.end);

@@ -15,7 +15,7 @@ struct SystemCopyHost {
 
 /// Replaces the system group's data, which is everything but the rows and records of commit groups. These groups may
 /// apply entries meanwhile. is_installing_snapshot() holds from the erasure until the end, and only the member list and
-/// the nodes' administrative state are valid to read then.
+/// the nodes' keys and administrative state are valid to read then.
 class SystemCopy final : public SnapshotTarget {
   public:
     SystemCopy(MvccStore& store, SystemCopyHost host) : store_(store), host_(std::move(host)) {}

@@ -48,6 +48,10 @@ std::string member(std::uint64_t node) {
     return with_big_endian(kMemberPrefix, node);
 }
 
+std::string member_key(std::uint64_t node) {
+    return with_big_endian(kMemberKeyPrefix, node);
+}
+
 std::string evidence(std::uint64_t node) {
     return with_big_endian(kEvidencePrefix, node);
 }

@@ -17,6 +17,7 @@ namespace aerolith::state_names {
 //   dropped commit(u64) index id(u32)   -> empty; the index is deleted once the GC horizon passes the commit
 //   shard id(u64)                       -> see StoredShardMap
 //   member node(u64)                    -> the node's peer address; empty if the node was removed
+//   public key node(u64)                -> the node's Ed25519 key; it stays if the node is removed
 //   evidence node(u64)                  -> see signing/evidence.h
 //   standing node(u64)                  -> see node_admin_state.h
 //   labels node(u64)                    -> see node_labels.h
@@ -51,6 +52,7 @@ inline constexpr std::string_view kRepairPrefix = "repair ";
 inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
 inline constexpr std::string_view kMemberPrefix = "member ";
+inline constexpr std::string_view kMemberKeyPrefix = "public key ";
 inline constexpr std::string_view kEvidencePrefix = "evidence ";
 inline constexpr std::string_view kAdminStatePrefix = "standing ";
 inline constexpr std::string_view kLabelsPrefix = "labels ";
@@ -77,6 +79,7 @@ std::string digest_plan(std::uint64_t index);
 std::string digests(std::uint64_t index, std::uint64_t node);
 std::string sequence(std::uint32_t oid, std::uint64_t generation);
 std::string member(std::uint64_t node);
+std::string member_key(std::uint64_t node);
 std::string evidence(std::uint64_t node);
 std::string standing(std::uint64_t node);
 std::string labels(std::uint64_t node);

@@ -1,5 +1,6 @@
 #include "ddl/access/disclose.h"
 #include "executor/rows/table_format.h"
+#include "security/cluster_certificate.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "txn/group_service/receipts.h"
@@ -84,6 +85,16 @@ Result<Value> label_node(CatalogView& session, const std::vector<Value>& argumen
     const RaftNode node = TRY(node_number(arguments[0]));
     const NodeLabels changes = TRY(parse_labels(arguments[1].as<std::string_view>()));
     TRY(cluster->administration().label_node(node, changes, &session.cancel_token()));
+    return void_value();
+}
+
+Result<Value> replace_node_key(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const std::string authority = TRY(system_disk().read_file(cluster->authority_file()));
+    const NodeCertificate certificate =
+        TRY(read_node_certificate(std::string(arguments[0].as<std::string_view>()), authority));
+    TRY(cluster->administration().replace_key(certificate.node, certificate.key,
+                                              &session.cancel_token()));
     return void_value();
 }
 
@@ -204,6 +215,9 @@ constexpr FunctionSpec kClusterCalls[] = {
         15112, "aerolith.label_node(bigint, text) -> void",
         "Sets a node's placement labels, such as region=eu,zone=a; an empty value "
         "removes the label."),
+    volatile_call<replace_node_key>(
+        15118, "aerolith.replace_node_key(text) -> void",
+        "Records the key in the given PEM certificate as the key of the node that it names."),
     volatile_call<set_replication>(
         15111, "aerolith.set_replication(text) -> void",
         "Switches the cluster to another replication mode and restarts all nodes; "

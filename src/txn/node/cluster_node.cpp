@@ -286,6 +286,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
     network_->refuse(membership().refusals());
+    pin_keys(TRY(read_member_keys(store)));
     if (options_.report) elections_ = std::make_unique<ElectionLog>(*groups_, options_.report);
     groups_->start(options_.report);
     digests_->start(replica());
@@ -297,8 +298,16 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     return {};
 }
 
+void ClusterNode::pin_keys(MemberKeys keys) {
+    keys.erase(configuration_.node);  // the node verifies its own attestations with the key that it has
+    signatures_->pin(keys);
+    network_->pin(keys);
+}
+
 MembershipHost ClusterNode::membership_host(Disk& disk) {
     MembershipHost host;
+    host.key_of = [this](RaftNode node) { return signatures_->key_of(node); };
+    host.pin_keys = [this](const MemberKeys& keys) { pin_keys(keys); };
     host.dial = [this](const AddressBook& peers) { network_->set_peers(peers); };
     host.report = options_.report;
     host.progress_of = [this](RaftNode node) { return rows_->progress_of(node); };

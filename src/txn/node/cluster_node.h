@@ -73,6 +73,10 @@ class ClusterNode {
     ClusterMembership& membership() const { return manager_->membership(); }
     ClusterAdministration administration() { return manager_->administration(); }
     const NodeConfiguration& configuration() const { return configuration_; }
+    /// Returns the path of the certificate of the cluster's authority.
+    std::string authority_file() const {
+        return NodeIdentity(options_.data_directory).authority_file();
+    }
     bool connected(RaftNode peer) const;
     /// Returns the newest cluster version that the peer's binary supports, or 0 if the peer is not connected.
     std::uint32_t version_of(RaftNode peer) const;
@@ -103,6 +107,7 @@ class ClusterNode {
     std::vector<RaftNode> connected_peers() const;
     void follow_shard_map();
     DigestOptions digest_options();
+    void pin_keys(MemberKeys keys);
     MembershipHost membership_host(Disk& disk);
     /// Persists the new replication mode and requests a restart, which activates it.
     Status change_replication(const Replication& next, Disk& disk);

@@ -1,8 +1,10 @@
 #include "sim/transactions/transaction_node.h"
 
+#include "cluster/commands/set_member.h"
 #include "cluster/health/cluster_health.h"
 #include "common/assert.h"
 #include "runtime/fiber.h"
+#include "sim/replica/sim_signatures.h"
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
 #include "storage/mvcc/change_tracker.h"
@@ -72,6 +74,7 @@ void TransactionNode::create_cluster_manager() {
     host.dial = [](const AddressBook&) {};
     host.progress_of = [this](RaftNode node) { return rows_->progress_of(node); };
     host.is_shutting_down = [](RaftNode) { return false; };
+    host.key_of = SimSignatures::key_of;
     host.record_version = [](std::uint32_t) { return Status(); };
     cluster_manager_ = std::make_unique<ClusterManager>(std::move(configuration), groups(), store(),
                                                         *network_, clock_, host);
@@ -94,6 +97,14 @@ PlacementMembers TransactionNode::placement_members() {
 }
 
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
+    const bool needs_keys =
+        replica.group() == kSystemGroup && replication.mode == ReplicationMode::kByzantine;
+    for (RaftNode node = 1; needs_keys && node <= nodes; ++node) {
+        if (read_member_key(store(), node).value()) continue;
+        const std::string address = fmt::format("127.0.0.1:{}", node);
+        const SetMember entry{node, address, MemberKey{SimSignatures::key_of(node)}};
+        replica.propose(encode_entry(entry), {}, [](const Status&) {});
+    }
     MemberPlan plan;
     plan.group_members = GroupDirectory::read(store()).value().members();
     for (RaftNode node = 1; node <= nodes; ++node) plan.nodes.insert(node);

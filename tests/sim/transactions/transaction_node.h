@@ -73,7 +73,8 @@ class TransactionNode final : public ReplicaNode {
     Status place(const PlacementChange& order, CancelToken& cancel) {
         return cluster_->change_placement(order, cancel);
     }
-    /// Makes one membership change that moves a group led by this node towards the nodes that need its log.
+    /// Makes one membership change that moves a group led by this node towards the nodes that need its log. In
+    /// byzantine mode, also records the nodes' keys.
     void advance_members(RaftReplica& replica, RaftNode nodes);
     /// Garbage-collects the row versions that no snapshot needs, as a node's background maintenance does.
     void collect() {
