@@ -52,8 +52,9 @@ Result<SalvagedLog> salvage_directory(const std::string& path, const RecoveryOpt
     KeyManager encryption(system_runtime(), path);
     TRY(encryption.open(options.master_key));
     MvccStore store(TRY(open_rocks_store(directory.store_path(), {.disk = &encryption.disk()})));
+    const NodeConfiguration member = TRY(NodeIdentity(options.survivor).read(system_disk()));
     SalvagedLog salvaged = TRY(salvage_member(
-        store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
+        member.cluster, store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
         RecoveryPointFile(system_disk(), options.survivor).read(),
         options.keeps_uncertain.value_or(true)));
     for (const std::string& segment : TRY(system_disk().list(directory.log_path())))

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "cluster/commands/checked_commit.h"
 #include "cluster/signing/receipt.h"
 #include "replication/ledger/ledger_entry.h"
 #include "replication/ledger/ledger_verifier.h"
@@ -55,6 +56,10 @@ Status run_verify(const std::string& receipt_file, const std::string& authority_
         receipt.cluster, receipt.group, receipt.index, receipt.entry.term,
         receipt.data.empty() ? "" : fmt::format(", {} bytes", receipt.data.size()),
         to_hex(bytes_of(receipt.entry.content)), fmt::join(signers, ", "));
+    if (const Result<CheckedCommit> commit = CheckedCommit::of_entry(receipt.data);
+        commit.ok() && receipt.entry.kind == RaftEntryKind::kCommand)
+        fmt::print("author      node {}, role OID {} (as the entry names them)\n",
+                   commit->origin.node, commit->author.role);
     if (receipt.row) print_row(*receipt.row, TRY(row_of_receipt(receipt)));
     return {};
 }

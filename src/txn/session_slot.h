@@ -34,6 +34,8 @@ class SessionSlot {
         locks_.deadlock_timeout = timeout;
     }
 
+    /// The role as which the session has logged in; see CommitRequest::role.
+    Oid login_role = kInvalidOid;
     /// Enforces the storage quotas on the slot's transactions; may be nullptr. Not owned.
     StorageMeter* storage_meter = nullptr;
 

@@ -264,6 +264,7 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     request.snapshot = ssi_ ? ssi_->snapshot() : snapshot_.timestamp;
     request.cancel = &session_.cancel_;
     request.log_index = &log_index_;
+    request.role = session_.login_role;
     request.prepares = prepares_;
     request.ends_prepared = ends_prepared_;
     // Validation assumes that all reads used one snapshot.

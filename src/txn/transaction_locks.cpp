@@ -17,6 +17,7 @@ Status Transaction::commit_barrier(CommitConditions conditions) {
     request.entry = WriteTransactionBuilder({}).take();
     request.cancel = &session_.cancel();
     request.conditions = &conditions;
+    request.role = session_.login_role;
     LockOwner owner(session_.process_id());
     locks.attach(owner);
     Status committed = manager_.commits_.commit(owner, std::move(request));

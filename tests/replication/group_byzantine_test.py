@@ -133,6 +133,11 @@ def test_receipts_and_digests(cluster):
     retry(cluster.nodes[4], "UPDATE account SET n = 7 WHERE id = 7")
     (WORK / "receipt.json").write_text(retry(cluster, "SELECT aerolith.row_receipt('account', 7)::text")[0][0])
     assert "is valid" in run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
+    [(role, receipt)] = retry(cluster.nodes[4], "UPDATE account SET n = 8 WHERE id = 8",
+                              "SELECT session_user::text::regrole::oid, aerolith.receipt()::text")
+    (WORK / "receipt.json").write_text(receipt)
+    printed = run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
+    assert f"node 5, role OID {role} " in printed, printed
     retry(cluster, "SELECT aerolith.take_digests()")
     cluster.wait_for("""SELECT count(DISTINCT node) >= 3 FROM aerolith.digests JOIN aerolith.shards USING (shard_id)
                         WHERE agrees AND relation = 'account'::regclass""")

@@ -60,7 +60,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
 
 }  // namespace
 
-Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
+Result<SalvagedLog> salvage_member(std::string cluster, MvccStore& store, LogStore& log,
                                    const std::optional<RecoveryPoint>& point,
                                    bool keeps_uncertain) {
     if (std::string had; TRY(store.get_state(state_names::kTakeover, had)))
@@ -69,7 +69,10 @@ Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
                      "incomplete")
             .hint("Use another surviving node, or restore a backup.");
     std::map<std::uint64_t, RecoveredLog> logs = TRY(recover_logs(log));
-    StateMachine machine(kSystemGroup, store);
+    // The key is not used: the replicated state has those that verify the commits.
+    const auto verifier = std::make_shared<NodeSignatures>(SigningKey::from_seed({}));
+    StateMachine machine(kSystemGroup, store,
+                         {.cluster = std::move(cluster), .signatures = verifier});
     TRY(machine.load());
     const std::vector<LogRecord> entries =
         entries_after(machine.applied(), kSystemGroup, logs[kSystemGroup].persisted);

@@ -22,8 +22,9 @@ struct SalvagedLog {
 /// Durably converts the store of a cluster member into that of a standalone node with an empty log. Applies all entries
 /// in the member's log, since committed ones cannot be told from the rest, and erases the cluster metadata. Fails with
 /// 55000 if the member was installing a snapshot. With commit groups, continues with salvage_commit_groups().
+/// `cluster` is the name with which the gateways have signed their commits.
 /// REQUIRES: `store` and `log` are not otherwise in use.
-Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
+Result<SalvagedLog> salvage_member(std::string cluster, MvccStore& store, LogStore& log,
                                    const std::optional<RecoveryPoint>& point, bool keeps_uncertain);
 
 }  // namespace aerolith

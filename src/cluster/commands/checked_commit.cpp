@@ -19,13 +19,14 @@ bool CommitConditions::valid() const {
         return lock.mode <= TableLockCondition::kModes;
     };
     const auto is_range = [](const ReadCondition& read) { return read.start < read.end; };
-    return std::ranges::all_of(locks, is_mode) && std::ranges::all_of(reads, is_range);
+    return ticket.slot < CommitTicket::kSlots && std::ranges::all_of(locks, is_mode) &&
+           std::ranges::all_of(reads, is_range);
 }
 
 std::string CheckedCommit::entry() const {
     ByteWriter writer;
     writer.put(kId).put(origin.node).put(origin.number);
-    writer.put(std::string_view(encode_fields(conditions)));
+    writer.put(std::string_view(encode_fields(conditions, author)));
     writer.bytes().append(inner);
     return writer.take();
 }
@@ -37,7 +38,7 @@ Result<CheckedCommit> CheckedCommit::of_entry(std::string_view entry) {
     command.origin.node = TRY(reader.get<std::uint64_t>());
     command.origin.number = TRY(reader.get<std::uint64_t>());
     FieldReader fields(TRY(reader.get_string()));
-    fields(command.conditions);
+    fields(command.conditions, command.author);
     if (!fields.finish().ok() || !command.conditions.valid()) return malformed_checked_commit();
     command.inner = reader.rest();
     return command;
@@ -54,24 +55,29 @@ Result<std::string_view> without_origin(std::string_view entry) {
     return reader.rest();
 }
 
-Result<CommitDigest> CommitDigest::begin(const Origin& origin, const CommitConditions& conditions,
-                                         std::string_view transaction) {
-    const std::string_view writes = TRY(writes_of(transaction));
-    std::string head(transaction.substr(0, transaction.size() - writes.size()));
-    WriteTransactionBuilder::set_timestamp(head, {});
+Result<CommitDigest> CommitDigest::begin(std::string_view cluster, CheckedCommit commit) {
+    std::string head;
+    if (!commit.inner.empty()) {
+        commit.inner.remove_suffix(TRY(writes_of(commit.inner)).size());
+        head = commit.inner;
+        WriteTransactionBuilder::set_timestamp(head, {});
+    }
+    commit.inner = head;
+    commit.author.signature = {};
     CommitDigest digest;
-    digest.head_ = CheckedCommit{origin, conditions, head}.entry();
+    digest.stream_.add(encode_fields(cluster, commit.entry()));
     return digest;
 }
 
+// The hash would not reveal a write that is cut in two at the end of a part.
 Status CommitDigest::add(std::string_view writes) {
-    for (ByteReader reader(writes); !reader.at_end();)
-        writes_.add(TRY(read_write(reader)).bytes, {});
+    for (ByteReader reader(writes); !reader.at_end();) TRY(read_write(reader));
+    stream_.add(writes);
     return {};
 }
 
-Digest CommitDigest::finish() const {
-    return digest_of(std::string(bytes_of(writes_.checksum())) + head_);
+std::string CommitDigest::finish() {
+    return std::string("aerolith commit ").append(bytes_of(stream_.finish()));
 }
 
 }  // namespace aerolith

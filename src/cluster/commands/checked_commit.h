@@ -5,7 +5,8 @@
 
 #include "cluster/commands/command.h"
 #include "cluster/state/commit_decision.h"
-#include "security/set_hash.h"
+#include "security/digest.h"
+#include "security/ed25519.h"
 
 namespace aerolith {
 
@@ -41,14 +42,26 @@ struct CommitConditions {
     Timestamp snapshot;  ///< the snapshot at which the ranges in `reads` were read
     std::vector<ReadCondition> reads;
 
-    /// Returns false if a lock mode is out of range or a read range is empty.
+    /// Returns false if the ticket's slot or a lock mode is out of range, or a read range is empty.
     bool valid() const;
     void fields(auto& archive) { archive(ticket, locks, snapshot, reads); }
 };
 
-/// A commit in byzantine mode, which takes effect only if every replica finds that its conditions hold. CommitChecker
-/// applies it; it is never nested in another entry.
-///   body = origin_node(u64) request_number(u64) conditions(u32 size, fields) inner
+/// The gateway's statement that it has requested a commit for a role.
+struct CommitAuthor {
+    /// The OID of the role as which the session has logged in; 0 for the node's own work.
+    std::uint32_t role = 0;
+    Ed25519Signature signature{};  ///< of CommitDigest::finish()
+
+    void fields(auto& archive) {
+        archive(role);
+        for (std::uint8_t& byte : signature) archive(byte);
+    }
+};
+
+/// A commit in byzantine mode, which takes effect only if every replica finds that the node of its `origin` has signed
+/// it and that its conditions hold. CommitChecker applies it; it is never nested in another entry.
+///   body = origin_node(u64) request_number(u64) size(u32) conditions author inner
 /// `inner` is the log entry of a WriteTransaction or a CommitParts. It is empty if the requesting node
 /// abandons the commit.
 struct CheckedCommit {
@@ -57,6 +70,7 @@ struct CheckedCommit {
     Origin origin;
     CommitConditions conditions;
     std::string_view inner;
+    CommitAuthor author{};
 
     /// Returns the log entry.
     std::string entry() const;
@@ -67,22 +81,21 @@ struct CheckedCommit {
 /// Returns the entry without its OriginatedCommand or CheckedCommit wrapper, if it has one.
 Result<std::string_view> without_origin(std::string_view entry);
 
-/// Hashes a commit as the requesting node sent it, so that this node can detect a leader that altered it. Excludes what
-/// the leader decides: the commit timestamp and the division of the writes into transaction parts (parts.h). The writes
-/// have distinct keys, so their order does not matter and they are hashed as a set.
+/// Computes the bytes that a gateway signs for a CheckedCommit. They cover the cluster's name and the whole commit,
+/// except for the commit timestamp, which the leader decides, and the division of the writes into transaction parts.
 class CommitDigest {
   public:
-    /// Starts a digest. `transaction` is the log entry of a WriteTransaction; pass its writes to add()
-    /// separately.
-    static Result<CommitDigest> begin(const Origin& origin, const CommitConditions& conditions,
-                                      std::string_view transaction);
-    /// Adds whole writes, encoded as in a WriteTransaction.
+    /// Starts a digest. `commit.inner` is the log entry of a WriteTransaction, or empty for an abandonment. Its writes
+    /// and the signature are ignored.
+    static Result<CommitDigest> begin(std::string_view cluster, CheckedCommit commit);
+    /// Adds whole writes, encoded as in a WriteTransaction. Call it in the order in which replicas apply them: first
+    /// for the parts, then for the entry. Fails with XX001 if a write is malformed.
     Status add(std::string_view writes);
-    Digest finish() const;
+    /// Returns the bytes to sign. REQUIRES: no method is called afterwards.
+    std::string finish();
 
   private:
-    std::string head_;
-    SetHash writes_;
+    DigestStream stream_;
 };
 
 }  // namespace aerolith

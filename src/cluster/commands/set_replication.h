@@ -19,6 +19,8 @@ struct SetReplication {
     }
     Status apply(ApplyContext& context) const {
         context.put_state(state_names::kReplication, encode_fields(order));
+        // The other modes do not keep the records that the conditions of a delayed CheckedCommit refer to.
+        context.put_state(state_names::kCommitSlotFloor, encode_fields(context.index()));
         return {};
     }
 };

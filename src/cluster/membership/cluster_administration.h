@@ -33,7 +33,8 @@ class ClusterAdministration {
     /// Applies `changes` to the node's labels and keeps its other labels; see node_labels.h.
     Status label_node(RaftNode node, const NodeLabels& changes, CancelToken* cancel);
     /// Records `key` as the node's public key, after which the other nodes reject its former key. Fails with 0A000 in
-    /// byzantine mode, 22023 if the node does not exist, and 55000 if it is proven faulty or another node is not connected.
+    /// byzantine mode, 22023 if the node does not exist, and 55000 if it is proven faulty or another node is not
+    /// connected.
     Status replace_key(RaftNode node, const PublicKey& key, CancelToken* cancel);
     /// Switches the cluster to another replication mode. All nodes restart, this one within a second of the return.
     /// Returns false if `mode` is already in use. Fails with 22023 for an unknown mode, 55000 if a node is not

@@ -25,7 +25,7 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       store_(store),
       runtime_(runtime),
       send_(std::move(send)),
-      machine_(options_.raft.group, store, options_.signing.guards, &runtime.scheduler),
+      machine_(options_.raft.group, store, options_.signing, &runtime.scheduler),
       storage_(options_.raft.group, log),
       gate_(options_.signing, options_.raft.group, options_.raft.self),
       lease_(options_.raft.self, options_.raft.election_timeout) {
@@ -459,6 +459,8 @@ void RaftReplica::apply_committed() {
         for (const CommitDecision& rejection : rejections) {
             if (rejection.verdict == CommitVerdict::kTimestampTooLow)
                 enqueue([this, rejection] { dispute_timestamp(rejection); });
+            if (rejection.verdict == CommitVerdict::kNotSigned)
+                depose(rejection.term, "it logged a commit that its gateway has not signed");
         }
     }
 }

@@ -32,6 +32,11 @@ struct AppliedPosition {
     RaftConfiguration members;
 };
 
+/// Returns the point of the hash chain at the applied index.
+inline ChainAnchor anchor_of(const AppliedState& applied) {
+    return {applied.index, applied.term, applied.head};
+}
+
 struct RaftReplicaOptions {
     RaftOptions raft;
     /// Called on the replica's thread when the leader's log starts after this replica's last entry, so that the node
@@ -189,6 +194,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// `listener` runs on the replica's thread whenever applied_position() may have changed.
     /// REQUIRES: before start().
     void on_position(std::function<void()> listener) { on_position_ = std::move(listener); }
+    const SigningOptions& signing() const { return options_.signing; }
     const SigningGuards& guards() const { return options_.signing.guards; }
 
     std::uint64_t group() const { return options_.raft.group; }
@@ -257,7 +263,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     Status found(RaftPersisted& persisted);
     RaftSnapshot snapshot_of(const AppliedState& applied) const;
     RaftSnapshot provable_snapshot(RaftIndex first_index) const;
-    ChainAnchor applied_anchor() const;
     /// Returns the hash chain head at `index`; all zeros in an unsigned group.
     Digest head_of(RaftIndex index) const;
     StateMachine::HeadOf heads() const {

@@ -106,7 +106,7 @@ void RaftReplica::finish_install() {
         applied_index_.store(anchor.index);
     }
     gate_.begin(anchor, recovery_.target()->configuration, recovery_.target()->configuration_index,
-                {}, applied_anchor());
+                {}, anchor_of(machine_.applied()));
     storage_.put_reset(anchor);
     recovery_.finish();
     take(core_->snapshot_persisted());

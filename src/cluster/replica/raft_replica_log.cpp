@@ -28,11 +28,6 @@ RaftSnapshot RaftReplica::provable_snapshot(RaftIndex first_index) const {
     return snapshot_of(applied);
 }
 
-ChainAnchor RaftReplica::applied_anchor() const {
-    const AppliedState& applied = machine_.applied();
-    return {applied.index, applied.term, applied.head};
-}
-
 Digest RaftReplica::head_of(RaftIndex index) const {
     const Digest* head = gate_.chain().head_at(index);
     return head ? *head : Digest{};
@@ -78,7 +73,7 @@ Status RaftReplica::recover(RecoveredLog log) {
         // The state covers the log. It came from another member, or from the node in single-node mode.
         persisted.first_index = applied + 1;
         persisted.entries.clear();
-        anchor = founds ? gate_.log().genesis(applied) : applied_anchor();
+        anchor = founds ? gate_.log().genesis(applied) : anchor_of(machine_.applied());
         if (applied > 0) anchor.term = machine_.applied().term;
         // A group that was split off begins in the term of its first state.
         if (!founds) persisted.hard_state.term = std::max(persisted.hard_state.term, anchor.term);
@@ -96,7 +91,7 @@ Status RaftReplica::recover(RecoveredLog log) {
     TRY(evidence_.load(store_));
     const bool alone = founds && persisted.hard_state.term <= 1;
     gate_.begin(anchor, machine_.applied().configuration, machine_.applied().configuration_index,
-                persisted.entries, applied_anchor());
+                persisted.entries, anchor_of(machine_.applied()));
     TRY(gate_.certificates().restore(log.certificates));
     const Digest* head = gate_.chain().head_at(applied);
     if (!founds && head && *head != machine_.applied().head)

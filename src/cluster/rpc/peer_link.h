@@ -24,7 +24,8 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     /// start() and stop() run on the I/O thread. After stop(), calls fail immediately and the link does not reconnect.
     void start();
     void stop();
-    /// Closes the connection if another key than the peer's has been pinned since the handshake. Runs on the I/O thread.
+    /// Closes the connection if another key than the peer's has been pinned since the handshake. Runs on the I/O
+    /// thread.
     void recheck_key();
 
     // --- Failure detection, on the I/O thread

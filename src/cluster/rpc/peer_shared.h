@@ -86,8 +86,8 @@ struct PeerShared {
         return found == refusals.end() ? std::nullopt : std::optional(found->second);
     }
 
-    /// Returns the node id in a peer's certificate, and calls `options.identified`. Fails like node_of_certificate() and
-    /// check_key(). Call after the TLS handshake.
+    /// Returns the node id in a peer's certificate, and calls `options.identified`. Fails like node_of_certificate()
+    /// and check_key(). Call after the TLS handshake.
     Result<RaftNode> identify(const TlsSubject& subject) const;
     /// Fails with 28000 if another key than `key` is pinned for the node.
     Status check_key(RaftNode node, const std::optional<PublicKey>& key) const;

@@ -32,8 +32,8 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     void serve(PeerService service, PeerHandler& handler);
     /// Sets the peers to connect to, ignoring this node's own entry. May be called while running.
     void set_peers(const AddressBook& peers);
-    /// Replaces the pinned keys. A peer whose certificate has another key than the one pinned for its node id is rejected,
-    /// and its open connections are closed. May be called while running.
+    /// Replaces the pinned keys. A peer whose certificate has another key than the one pinned for its node id is
+    /// rejected, and its open connections are closed. May be called while running.
     void pin(const std::map<RaftNode, PublicKey>& keys);
     /// Starts listening and connects to the peers.
     Status start();

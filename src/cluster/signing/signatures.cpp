@@ -39,6 +39,13 @@ bool NodeSignatures::is_of(RaftNode node, std::string_view bytes,
     return key && verify(*key, bytes, signature);
 }
 
+Ed25519Signature NodeSignatures::sign_and_cache(std::string_view bytes) const {
+    const Ed25519Signature signature = sign(bytes);
+    std::lock_guard lock(genuine_mutex_);
+    place_of(signature) = {own_key(), signature, std::string(bytes)};
+    return signature;
+}
+
 bool NodeSignatures::verify(const PublicKey& key, std::string_view bytes,
                             const Ed25519Signature& signature) const {
     Genuine claimed{key, signature, std::string(bytes)};

@@ -1,10 +1,10 @@
 #pragma once
 
-#include <array>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <shared_mutex>
+#include <vector>
 
 #include "cluster/raft/raft_types.h"
 #include "security/ed25519.h"
@@ -16,10 +16,12 @@ class Signatures {
   public:
     virtual ~Signatures() = default;
     virtual Ed25519Signature sign(std::string_view bytes) const = 0;
+    /// Like sign(), for a signature that this node will soon pass to verify(), which is then cheap.
+    virtual Ed25519Signature sign_and_cache(std::string_view bytes) const { return sign(bytes); }
     /// Returns the public key that verifies the results of sign().
     virtual PublicKey own_key() const = 0;
-    /// Returns whether `signature` is a signature of `bytes` under `key`. Unlike is_of(), the result is the same on every
-    /// node, so replicas may use it while they apply an entry; see member_keys.h.
+    /// Returns whether `signature` is a signature of `bytes` under `key`. Unlike is_of(), the result is the same on
+    /// every node, so replicas may use it while they apply an entry; see member_keys.h.
     virtual bool verify(const PublicKey& key, std::string_view bytes,
                         const Ed25519Signature& signature) const = 0;
     /// Returns the node's X.509 certificate as PEM, or an empty string if it is not known.
@@ -30,7 +32,7 @@ class Signatures {
 };
 
 /// Implements Signatures with Ed25519 and the keys of the nodes' X.509 certificates. Caches recent successful
-/// verifications, because several attestations share one signature.
+/// verifications, because several attestations share one signature, and a leader verifies each commit twice.
 class NodeSignatures final : public Signatures {
   public:
     explicit NodeSignatures(const SigningKey& own, std::map<RaftNode, PublicKey> keys = {})
@@ -45,6 +47,7 @@ class NodeSignatures final : public Signatures {
     std::string certificate_of(RaftNode node) const override;
 
     Ed25519Signature sign(std::string_view bytes) const override { return own_.sign(bytes); }
+    Ed25519Signature sign_and_cache(std::string_view bytes) const override;
     PublicKey own_key() const override { return own_.public_key(); }
     bool verify(const PublicKey& key, std::string_view bytes,
                 const Ed25519Signature& signature) const override;
@@ -58,9 +61,9 @@ class NodeSignatures final : public Signatures {
         std::string bytes;
         bool operator==(const Genuine&) const = default;
     };
-    static constexpr std::size_t kRemembered = 64;
+    static constexpr std::size_t kRemembered = 1024;
     Genuine& place_of(const Ed25519Signature& signature) const {
-        return genuine_[signature[0] % kRemembered];
+        return genuine_[(signature[0] + 256u * signature[1]) % kRemembered];
     }
 
     SigningKey own_;
@@ -68,7 +71,7 @@ class NodeSignatures final : public Signatures {
     std::map<RaftNode, PublicKey> keys_, pinned_;
     std::map<RaftNode, std::string> certificates_;
     mutable std::mutex genuine_mutex_;
-    mutable std::array<Genuine, kRemembered> genuine_;
+    mutable std::vector<Genuine> genuine_ = std::vector<Genuine>(kRemembered);
 };
 
 }  // namespace aerolith

@@ -19,7 +19,8 @@ class SigningGuards {
         kNewTerm,  ///< byzantine mode: a leader's log must include its voters' certificates
         // Transactions in byzantine mode
         kOwnEntry,   ///< a commit succeeds only after the requesting node has applied its log entry
-        kOwnDigest,  ///< a commit's log entry must have the digest of what the requesting node sent
+        kAuthor,     ///< the replicas reject a commit that its gateway has not signed
+        kAuthorAtLeader,  ///< the leader logs no commit that its gateway has not signed
         /// A commit is reported as failed only after its CommitTicket is used up, so that it cannot take effect later
         kAbandonment,
         kTickets,     ///< a commit without a valid CommitTicket is rejected

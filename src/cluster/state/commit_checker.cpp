@@ -3,7 +3,7 @@
 #include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/shards/group_ownership.h"
-#include "cluster/state/origin_registry.h"
+#include "cluster/state/commit_author.h"
 
 namespace aerolith {
 
@@ -14,6 +14,12 @@ Result<std::uint64_t> read_number(MvccStore& store, std::string_view name) {
     std::string value;
     if (!TRY(store.get_state(name, value))) return std::uint64_t{0};
     return ByteReader(value).get<std::uint64_t>();
+}
+
+Result<std::uint64_t> read_commit_slot(MvccStore& store, std::string_view name) {
+    const std::uint64_t floor = TRY(read_number(store, state_names::kCommitSlotFloor));
+    const std::uint64_t used_at = TRY(read_number(store, name));
+    return std::max(floor, used_at);
 }
 
 Result<CommitChecker::LastHolders> read_last_holders(MvccStore& store, std::uint32_t table) {
@@ -44,7 +50,7 @@ Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock) {
 }
 
 Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint32_t slot) {
-    return CommitTicket{slot, TRY(read_number(store, state_names::commit_slot(node, slot)))};
+    return CommitTicket{slot, TRY(read_commit_slot(store, state_names::commit_slot(node, slot)))};
 }
 
 Result<Timestamp> closed_timestamp(MvccStore& store) {
@@ -74,6 +80,14 @@ Result<CommitDecision> CommitChecker::apply(std::string_view entry, std::uint64_
     const CheckedCommit command = TRY(CheckedCommit::of_entry(entry));
     const CommitTicket& ticket = command.conditions.ticket;
     CommitDecision decision{command.origin, ticket, context_.index(), term};
+    if (guards_.on(SigningGuards::kAuthor)) {
+        const auto show_progress = [this] { return context_.write_so_far(); };
+        if (const auto rejection =
+                TRY(check_commit_author(store_, signing_, command, show_progress))) {
+            decision.verdict = *rejection;
+            return decision;
+        }
+    }
     const std::string slot_name = state_names::commit_slot(command.origin.node, ticket.slot);
     std::uint64_t& used_at = *TRY(slot(slot_name));
     // A large commit is written in several steps, and the slot goes with the first. After a crash
@@ -95,8 +109,6 @@ Result<CommitDecision> CommitChecker::apply(std::string_view entry, std::uint64_
         decision.verdict = TRY(check(command.conditions, *content));
 
     const bool commits = decision.verdict == CommitVerdict::kCommitted;
-    if (commits && origins_ && origins_->is_expected(command.origin))
-        decision.digest = TRY(digest(command, *content));
     if (has_ticket) {
         used_at = context_.index();
         context_.put_state(slot_name, encode_fields(used_at));
@@ -170,13 +182,6 @@ Result<bool> CommitChecker::versions_hold(std::string_view writes) {
     return true;
 }
 
-Result<Digest> CommitChecker::digest(const CheckedCommit& command, const Content& content) {
-    CommitDigest digest =
-        TRY(CommitDigest::begin(command.origin, command.conditions, content.parts.inner));
-    TRY(for_all_writes(content, [&](std::string_view writes) { return digest.add(writes); }));
-    return digest.finish();
-}
-
 Status CommitChecker::commit(const CommitConditions& conditions, const Content& content) {
     for (const TableLockCondition& lock : conditions.locks) {
         if (lock.mode == 0) continue;
@@ -202,7 +207,7 @@ Status CommitChecker::commit(const CommitConditions& conditions, const Content& 
 
 Result<std::uint64_t*> CommitChecker::slot(const std::string& name) {
     const auto [found, is_new] = slots_.try_emplace(name);
-    if (is_new) found->second = TRY(read_number(store_, name));
+    if (is_new) found->second = TRY(read_commit_slot(store_, name));
     return &found->second;
 }
 

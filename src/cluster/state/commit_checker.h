@@ -6,11 +6,9 @@
 
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/commit_parts.h"
-#include "cluster/signing/signing_guards.h"
+#include "cluster/signing/signing_member.h"
 
 namespace aerolith {
-
-class OriginRegistry;
 
 /// Returns the CommitTicket that the node's next CheckedCommit in commit slot `slot` must carry to be valid.
 Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint32_t slot);
@@ -21,18 +19,17 @@ Result<Timestamp> closed_timestamp(MvccStore& store);
 /// Returns whether the table lock condition of a commit holds in the store now. Once false, it stays false.
 Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
 
-/// Applies the CheckedCommit entries of one batch: it checks the conditions of each, and writes the
-/// rows of those that pass. See "Transactions in byzantine mode" in docs/internals/signing.md.
+/// Applies the CheckedCommit entries of one batch: it checks the signature and the conditions of each, and
+/// writes the rows of those that pass. See "Transactions in byzantine mode" in docs/internals/signing.md.
 ///
 /// Every replica must reach the same verdict. The checks therefore use only the newest version of
 /// live rows, which garbage collection never touches, and skip rows that not all nodes store.
 /// Not thread-safe.
 class CommitChecker {
   public:
-    /// `origins` may be nullptr. REQUIRES: the batch of `context` has no other kind of entry.
-    CommitChecker(MvccStore& store, ApplyContext& context, OriginRegistry* origins,
-                  SigningGuards guards)
-        : store_(store), context_(context), origins_(origins), guards_(guards) {}
+    /// `signing` must outlive this object. REQUIRES: the batch of `context` has no other kind of entry.
+    CommitChecker(MvccStore& store, ApplyContext& context, const SigningOptions& signing)
+        : store_(store), context_(context), signing_(signing), guards_(signing.guards) {}
 
     /// Returns whether the entry must be alone in its apply batch, because its check reads transaction parts or ranges
     /// of rows from the store.
@@ -61,14 +58,13 @@ class CommitChecker {
     Result<bool> is_in_order(Timestamp commit);
     Result<bool> holds(const ReadCondition& read, Timestamp snapshot);
     Result<bool> versions_hold(std::string_view writes);
-    Result<Digest> digest(const CheckedCommit& command, const Content& content);
     Status commit(const CommitConditions& conditions, const Content& content);
     Result<std::uint64_t*> slot(const std::string& name);
     Result<LastHolders*> last_holders(std::uint32_t table);
 
     MvccStore& store_;
     ApplyContext& context_;
-    OriginRegistry* const origins_;
+    const SigningOptions& signing_;
     const SigningGuards guards_;
     // The state as the batch has left it so far; the store does not have it yet.
     std::map<std::string, std::uint64_t> slots_;

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "cluster/commands/list.h"
+#include "cluster/state/origin_registry.h"
 #include "cluster/state/state_machine.h"
 #include "storage/memory_store.h"
 
@@ -11,10 +12,28 @@ namespace {
 
 using enum CommitVerdict;
 
+SigningKey gateway_key(std::uint8_t node) {
+    return SigningKey::from_seed({node});
+}
+
+std::string entry_of_member(std::uint8_t node) {
+    return encode_entry(SetMember{node, "host:1", MemberKey{gateway_key(node).public_key()}});
+}
+
+/// Returns the commit with the signature of `signer`. `commit.inner` is a WriteTransaction or empty.
+CheckedCommit signed_by(std::uint8_t signer, CheckedCommit commit,
+                        std::string_view cluster = "test") {
+    CommitDigest digest = CommitDigest::begin(cluster, commit).value();
+    if (!commit.inner.empty()) REQUIRE(digest.add(writes_of(commit.inner).value()).ok());
+    commit.author.signature = gateway_key(signer).sign(digest.finish());
+    return commit;
+}
+
 /// A log in which node 2 commits, each entry in a slot of its own unless it says otherwise.
 struct CheckedLog {
-    std::vector<std::string> entries;
+    std::vector<std::string> entries{entry_of_member(2)};
     std::map<std::uint64_t, CommitVerdict> rejected;  // by index
+    std::shared_ptr<Signatures> verifier = std::make_shared<NodeSignatures>(gateway_key(1));
 
     void add(CommitVerdict expected, std::uint64_t commit, WriteEffect effect, std::string_view key,
              std::uint64_t replaces, CommitConditions conditions = {}) {
@@ -24,15 +43,20 @@ struct CheckedLog {
         WriteTransactionBuilder::set_timestamp(inner, {commit});
         if (conditions.ticket.slot == 0)
             conditions.ticket.slot = 100 + static_cast<std::uint32_t>(entries.size());
-        entries.push_back(CheckedCommit{{2, entries.size()}, conditions, inner}.entry());
-        if (expected != kCommitted) rejected[entries.size()] = expected;
+        add(expected, signed_by(2, {{2, entries.size()}, conditions, inner}));
+    }
+
+    void add(CommitVerdict expected, const CheckedCommit& commit) {
+        entries.push_back(commit.entry());
+        if (expected != kCommitted && expected != kAbandoned) rejected[entries.size()] = expected;
     }
 
     /// Applies so many entries at a time, and returns the rejections.
-    auto verdicts(std::size_t at_once, bool collects) const {
+    auto verdicts(std::size_t at_once, bool collects, OriginRegistry* origins = nullptr) const {
         MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-        StateMachine machine(kSystemGroup, store);
+        StateMachine machine(kSystemGroup, store, {.cluster = "test", .signatures = verifier});
         REQUIRE(machine.load().ok());
+        machine.set_origins(origins);
         std::vector<LogRecord> records;
         for (const std::string& entry : entries)
             records.push_back({LogRecordKind::kEntry, kSystemGroup, records.size() + 1, 1, entry});
@@ -79,7 +103,7 @@ TEST_CASE("checked commits: verdicts depend on neither batches nor garbage colle
     const std::uint64_t used_at = log.entries.size();
     log.add(kCommitted, 22, WriteEffect::kDelete, "once", 21);
     log.add(kTicketUsed, 23, kInsert, "once", 0, {{1, 0}, {}, {}, {}});
-    log.entries.push_back(CheckedCommit{{2, 99}, {{1, used_at}, {}, {}, {}}, {}}.entry());
+    log.add(kAbandoned, signed_by(2, {{2, 99}, {.ticket = {1, used_at}}, {}}));
     log.add(kTicketUsed, 24, kInsert, "once", 0, {{1, used_at}, {}, {}, {}});
 
     log.add(kCommitted, 30, kInsert, "a", 0, holding(3, 1 << 8, 0));
@@ -103,26 +127,85 @@ TEST_CASE("checked commits: verdicts depend on neither batches nor garbage colle
     }
 }
 
-TEST_CASE("checked commits: the digest covers all but the timestamp and the order of writes") {
-    const auto digest = [](Origin origin, const CommitConditions& conditions, std::uint64_t commit,
-                           std::initializer_list<std::pair<const char*, std::uint64_t>> writes,
-                           const std::vector<std::uint32_t>& dropped = {}) {
-        WriteTransactionBuilder builder(dropped);
-        for (const auto& [key, version] : writes)
-            builder.add(WriteEffect::kReplace, key, "row", Timestamp{version});
-        std::string entry = builder.take();
-        WriteTransactionBuilder::set_timestamp(entry, {commit});
-        CommitDigest made = CommitDigest::begin(origin, conditions, entry).value();
-        REQUIRE(made.add(writes_of(entry).value()).ok());
-        return made.finish();
+/// Returns a WriteTransaction that inserts a row for each character of `keys`.
+std::string inserting(std::string_view keys, std::uint64_t commit,
+                      const std::vector<std::uint32_t>& dropped = {}) {
+    WriteTransactionBuilder builder(dropped);
+    for (const char& key : keys) builder.add(WriteEffect::kInsertNew, {&key, 1}, "row");
+    std::string entry = builder.take();
+    WriteTransactionBuilder::set_timestamp(entry, {commit});
+    return entry;
+}
+
+TEST_CASE("checked commits: an altered commit has no effect and leaves the ticket valid") {
+    CheckedLog log;
+    log.entries.push_back(entry_of_member(3));
+    const std::string sent = inserting("ab", 0), logged = inserting("ab", 10);
+    CheckedCommit commit = signed_by(2, {{2, 7}, holding(3, 1 << 8, 0), sent, {.role = 10}});
+    commit.inner = logged;
+    const auto add_altered = [&](const auto& alter) {
+        CheckedCommit altered = commit;
+        alter(altered);
+        log.add(kNotSigned, altered);
     };
-    const Digest sent = digest({2, 3}, {}, 0, {{"a", 1}, {"b", 2}});
-    CHECK(sent == digest({2, 3}, {}, 9, {{"b", 2}, {"a", 1}}));
-    CHECK(sent != digest({2, 4}, {}, 0, {{"a", 1}, {"b", 2}}));
-    CHECK(sent != digest({2, 3}, having_read(1, 1), 0, {{"a", 1}, {"b", 2}}));
-    CHECK(sent != digest({2, 3}, {}, 0, {{"a", 1}, {"b", 3}}));
-    CHECK(sent != digest({2, 3}, {}, 0, {{"a", 1}}));
-    CHECK(sent != digest({2, 3}, {}, 0, {{"a", 1}, {"b", 2}}, {5}));
+    add_altered([](CheckedCommit& each) { each.origin.node = 3; });
+    add_altered([](CheckedCommit& each) { each.origin.node = 4; });
+    add_altered([](CheckedCommit& each) { ++each.origin.number; });
+    add_altered([](CheckedCommit& each) { ++each.author.role; });
+    add_altered([](CheckedCommit& each) { ++each.conditions.ticket.slot; });
+    add_altered([](CheckedCommit& each) { each.conditions.locks.clear(); });
+    for (const std::string& inner : {inserting("a", 10), inserting("ba", 10), inserting("abb", 10),
+                                     inserting("ab", 10, {5}), std::string()})
+        add_altered([&](CheckedCommit& each) { each.inner = inner; });
+    log.add(kNotSigned, signed_by(3, commit));
+    log.add(kNotSigned, signed_by(2, commit, "other"));
+    log.add(kCommitted, commit);
+
+    OriginRegistry origins(2);
+    const OriginRegistry::OutcomePtr outcome = origins.expect(7, commit.conditions.ticket);
+    CHECK(log.verdicts(1, false, &origins) == log.rejected);
+    CHECK(outcome->decision.index == log.entries.size());
+    CHECK(log.verdicts(log.entries.size(), false) == log.rejected);
+}
+
+TEST_CASE("checked commits: the signature covers the parts, but not their boundaries") {
+    CheckedLog log;
+    const auto stage = [&](std::string_view keys) {
+        const std::string name(keys), transaction = inserting(keys, 0);
+        const std::string_view writes = writes_of(transaction).value();
+        GroupCommit entry;
+        entry.records.push_back({LoggedParts::kWritesRecord + name, encode_fields(writes)});
+        log.entries.push_back(encode_entry(entry));
+        return LoggedParts::Part{name, LoggedWrites::hash(writes)};
+    };
+    const LoggedParts::Part first = stage("ab"), second = stage("c");
+    const std::string sent = inserting("abcd", 0), rest = inserting("d", 10);
+    CheckedCommit commit = signed_by(2, {{2, 7}, {}, sent});
+    const auto add = [&](CommitVerdict expected, std::vector<LoggedParts::Part> parts) {
+        const std::string inner =
+            encode_entry(CommitParts{{LoggedParts::Step::kWrite, std::move(parts)}, rest});
+        commit.inner = inner;
+        log.add(expected, commit);
+    };
+    add(kNotSigned, {first});
+    add(kNotSigned, {second, first});
+    add(kCommitted, {first, second});
+    CHECK(log.verdicts(log.entries.size(), false) == log.rejected);
+}
+
+TEST_CASE("checked commits: a change of mode or the gateway's removal rejects a delayed commit") {
+    CheckedLog log;
+    log.entries.push_back(encode_entry(SetReplication{}));
+    log.add(kTicketUsed, 10, WriteEffect::kInsertNew, "a", 0);
+    log.add(kCommitted, 11, WriteEffect::kInsertNew, "a", 0, {.ticket = {1, 2}});
+    log.entries.push_back(encode_entry(SetMember{2, {}}));
+    log.add(kGatewayRemoved, 12, WriteEffect::kInsertNew, "b", 0, {.ticket = {2, 2}});
+    CHECK(log.verdicts(log.entries.size(), false) == log.rejected);
+}
+
+TEST_CASE("checked commits: a node has a limited number of slots") {
+    CHECK(CommitConditions{.ticket = {CommitTicket::kSlots - 1, 0}}.valid());
+    CHECK(!CommitConditions{.ticket = {CommitTicket::kSlots, 0}}.valid());
 }
 
 }  // namespace

@@ -3,14 +3,17 @@
 #include <cstdint>
 
 #include "cluster/state/origin.h"
-#include "security/digest.h"
 
 namespace aerolith {
 
 /// Lets a checked commit take effect at most once. Each node has numbered slots in the replicated
 /// state, one for each of its concurrent commits. A slot holds the log index of the last entry that
-/// used it, and an entry is valid only while the slot still holds `previous` (compare-and-swap).
+/// used it, and an entry is valid only while the slot still holds `previous` (compare-and-swap). A change of the
+/// replication mode counts as a use of every slot.
 struct CommitTicket {
+    /// The number of slots of a node. It bounds the state that a faulty node can create.
+    static constexpr std::uint32_t kSlots = 1u << 16;
+
     std::uint32_t slot = 0;
     std::uint64_t previous = 0;
 
@@ -28,18 +31,23 @@ enum class CommitVerdict : std::uint8_t {
     kRowChanged,       ///< a write names a version that is not the newest
     kTableLocked,      ///< a transaction with a conflicting table lock has committed meanwhile
     kReadChanged,      ///< a range that a serializable transaction has read has changed
+    kNotSigned,        ///< the gateway that the entry names has not signed it, so the leader is faulty
+    /// The gateway has been removed from the cluster, which the leader may not have known yet
+    kGatewayRemoved,
 };
 
-/// The result of applying a CheckedCommit. Whatever the verdict, its CommitTicket cannot be used again.
+/// Returns whether an entry with this verdict leaves its CommitTicket invalid.
+constexpr bool ends_ticket(CommitVerdict verdict) {
+    return verdict != CommitVerdict::kNotSigned && verdict != CommitVerdict::kGatewayRemoved;
+}
+
+/// The result of applying a CheckedCommit.
 struct CommitDecision {
     Origin origin;
     CommitTicket ticket;
     std::uint64_t index = 0;  ///< index of the log entry
     std::uint64_t term = 0;  ///< term of the log entry
     CommitVerdict verdict = CommitVerdict::kCommitted;
-    /// The CommitDigest of the applied commit. Computed only for kCommitted, and only on the node that awaits the
-    /// entry.
-    Digest digest{};
 };
 
 }  // namespace aerolith

@@ -11,11 +11,6 @@ OriginRegistry::OutcomePtr OriginRegistry::expect(std::uint64_t number,
     return outcome;
 }
 
-bool OriginRegistry::is_expected(const Origin& origin) {
-    std::lock_guard lock(mutex_);
-    return find(origin) != nullptr;
-}
-
 void OriginRegistry::discard(std::uint64_t number) {
     std::lock_guard lock(mutex_);
     expected_.erase(number);
@@ -38,29 +33,23 @@ void OriginRegistry::applied(std::span<const AppliedOrigin> origins) {
     std::lock_guard lock(mutex_);
     for (const auto& [origin, index] : origins) {
         Outcome* outcome = find(origin);
-        if (!outcome) continue;
-        // A leader that strips the conditions from a commit makes an entry without a digest.
-        if (outcome->ticket)
-            decide(*outcome, {origin, {}, index, newest_term_});
-        else
-            outcome->applied.set();
+        // Only a CheckedCommit proves that this node has requested the entry.
+        if (outcome && !outcome->ticket) outcome->applied.set();
     }
 }
 
 void OriginRegistry::decided(std::span<const CommitDecision> decisions) {
     std::lock_guard lock(mutex_);
     for (const CommitDecision& decision : decisions) {
-        if (Outcome* outcome = find(decision.origin)) decide(*outcome, decision);
+        Outcome* outcome = find(decision.origin);
+        // While its ticket is valid, the commit can still take effect.
+        if (!outcome || outcome->decided.is_set() || decision.ticket != outcome->ticket ||
+            !ends_ticket(decision.verdict))
+            continue;
+        outcome->decision = decision;
+        if (decision.verdict == CommitVerdict::kCommitted) outcome->applied.set();
+        outcome->decided.set();
     }
-}
-
-void OriginRegistry::decide(Outcome& outcome, const CommitDecision& decision) {
-    const bool took_effect = decision.verdict == CommitVerdict::kCommitted;
-    // After the rejection of an entry with another ticket the commit can still take effect.
-    if (outcome.decided.is_set() || (!took_effect && decision.ticket != outcome.ticket)) return;
-    outcome.decision = decision;
-    if (took_effect) outcome.applied.set();
-    outcome.decided.set();
 }
 
 void OriginRegistry::missed() {

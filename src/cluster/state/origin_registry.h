@@ -35,7 +35,6 @@ class OriginRegistry {
     /// CheckedCommit.
     OutcomePtr expect(std::uint64_t number, std::optional<CommitTicket> ticket = {});
     void discard(std::uint64_t number);
-    bool is_expected(const Origin& origin);
 
     /// Records the log index of each tracked request. The replica calls this before the entries become visible.
     void placed(std::span<const AppliedOrigin> origins);
@@ -62,7 +61,6 @@ class OriginRegistry {
   private:
     /// Returns nullptr if the origin belongs to another node or is not tracked.
     Outcome* find(const Origin& origin);
-    static void decide(Outcome& outcome, const CommitDecision& decision);
 
     const std::uint64_t node_;
     std::mutex mutex_;

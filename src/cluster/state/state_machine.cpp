@@ -164,7 +164,7 @@ Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries
     bool map_changed = false;
     std::optional<CommitChecker> checker;
     std::vector<CommitDecision> decisions;
-    if (is_checked(entries[0])) checker.emplace(store_, context, origins_, guards_);
+    if (is_checked(entries[0])) checker.emplace(store_, context, signing_);
     std::size_t count = 0;
     while (count < entries.size() && !batch.has_shares()) {
         const LogRecord& entry = entries[count++];

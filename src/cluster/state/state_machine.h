@@ -7,7 +7,7 @@
 #include <set>
 #include <span>
 
-#include "cluster/signing/signing_guards.h"
+#include "cluster/signing/signing_member.h"
 #include "cluster/state/applied_state.h"
 #include "cluster/state/apply_hooks.h"
 #include "cluster/state/commit_decision.h"
@@ -31,10 +31,11 @@ struct DigestHooks {
 /// methods may be called from any thread.
 class StateMachine {
   public:
-    /// `scheduler` runs the background work of the PartIngester and may be nullptr.
-    StateMachine(std::uint64_t group, MvccStore& store, SigningGuards guards = {},
+    /// `scheduler` runs the background work of the PartIngester and may be nullptr. `signing` must have the cluster's
+    /// name and `signatures` if the log can contain a CheckedCommit.
+    StateMachine(std::uint64_t group, MvccStore& store, SigningOptions signing = {},
                  Scheduler* scheduler = nullptr)
-        : group_(group), store_(store), guards_(guards), ingester_(store, scheduler) {}
+        : group_(group), store_(store), signing_(std::move(signing)), ingester_(store, scheduler) {}
 
     /// Reads the applied state from the store. Call before applying entries, and again after a snapshot installation.
     Status load();
@@ -63,7 +64,7 @@ class StateMachine {
     /// Returns whether the last call of prepare_files() would still return false.
     bool awaits_files();
 
-    /// Returns, in log order, the CheckedCommit entries whose conditions have failed since the last call.
+    /// Returns, in log order, the CheckedCommit entries that were rejected since the last call.
     std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
     /// Calls `then` once every commit at or below `timestamp` is visible. Runs it immediately or on the applying thread.
@@ -118,7 +119,7 @@ class StateMachine {
 
     std::uint64_t group_;
     MvccStore& store_;
-    SigningGuards guards_;
+    const SigningOptions signing_;
     PartIngester ingester_;
     std::string
         awaited_files_;  // the first part of the entry for which prepare_files() has returned false

@@ -28,6 +28,7 @@ namespace aerolith::state_names {
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log, highest dropped_at(u64) of any
 //   unlogged load                       -> index(u64) of the entry after the last UnloggedLoad
 //   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
+//   commit slot floor                   -> index(u64) of the last SetReplication; no slot counts as lower
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
 //   active commit groups                -> see GroupDirectory
@@ -64,6 +65,7 @@ inline constexpr std::string_view kUnloggedLoad = "unlogged load";
 inline constexpr std::string_view kSnapshotInstalled = "snapshot installed";
 inline constexpr std::string_view kSnapshotHorizon = "snapshot horizon";
 inline constexpr std::string_view kCommitSlotPrefix = "commit slot ";
+inline constexpr std::string_view kCommitSlotFloor = "commit slot floor";
 inline constexpr std::string_view kTableLocksPrefix = "table locks ";
 inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 

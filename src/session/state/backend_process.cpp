@@ -13,6 +13,7 @@ BackendProcess::BackendProcess(Instance::Parts& node, SessionOptions options, Oi
       id(id),
       slot(transactions().attach_session(id)) {
     slot->set_database(database);
+    slot->login_role = role;
     node.charge(use, {role, database});
     slot->locks().session_token = &slot->cancel();
     activity->options = this->options;

@@ -3,6 +3,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/commit_checker.h"
+#include "cluster/state/member_keys.h"
 #include "storage/spill/spill_space.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
@@ -34,8 +35,11 @@ bool ByzantineCommits::guards(SigningGuards::Guard guard) const {
     return replica_.guards().on(guard);
 }
 
-std::uint32_t ByzantineCommits::take_slot() {
+Result<std::uint32_t> ByzantineCommits::take_slot() {
     std::lock_guard lock(slots_mutex_);
+    if (free_slots_.empty() && slots_ == CommitTicket::kSlots)
+        return Error(SqlState::kInsufficientResources,
+                     "could not commit: this node has too many concurrent commits");
     if (free_slots_.empty()) return slots_++;
     const std::uint32_t slot = free_slots_.back();
     free_slots_.pop_back();
@@ -43,7 +47,8 @@ std::uint32_t ByzantineCommits::take_slot() {
 }
 
 Status ByzantineCommits::commit(LockOwner& session, CommitRequest request) {
-    const std::uint32_t slot = take_slot();
+    TRY(await_own_key(*request.cancel));
+    const std::uint32_t slot = TRY(take_slot());
     Status result = commit_in_slot(GatewayLocks::session_of(session), request, slot);
     if (result.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
     std::lock_guard lock(slots_mutex_);
@@ -56,26 +61,46 @@ Status ByzantineCommits::commit_in_slot(GatewaySession& session, CommitRequest& 
     const Origin origin{client_.self(), requests_.next_number()};
     CommitConditions& conditions = *request.conditions;
     conditions.ticket = TRY(next_ticket(store_, origin.node, slot));
-    CommitDigest digest = TRY(CommitDigest::begin(origin, conditions, request.entry));
-    TRY(digest.add(TRY(writes_of(request.entry))));
-    if (request.large_writes) {
-        const Pause pause = yielding_pause(request.cancel);
-        std::string encoded;
-        TRY(request.large_writes([&](const EncodedWrite& write) -> Status {
-            encoded.clear();
-            append_write(encoded, write);
-            TRY(digest.add(encoded));
-            return pause();
-        }));
-    }
+    const CommitAuthor author =
+        TRY(sign({origin, conditions, request.entry, {.role = request.role}}, &request));
 
     const OriginRegistry::OutcomePtr outcome = origins_.expect(origin.number, conditions.ticket);
     session.set_committing(outcome);
-    Pending commit{session, request, origin.number, *outcome, digest.finish()};
+    Pending commit{session, request, origin.number, *outcome, author};
     Status result = await_outcome(commit);
     session.set_committing(nullptr);
     origins_.discard(origin.number);
     return result;
+}
+
+Status ByzantineCommits::await_own_key(CancelToken& cancel) {
+    const PublicKey own = replica_.signing().signatures->own_key();
+    const Deadline deadline = client_.next_leader_deadline();
+    if (TRY(is_removed_member(store_, client_.self())))
+        return Error(SqlState::kCannotConnectNow,
+                     "could not commit: this node has been removed from the cluster");
+    for (;; client_.pause()) {
+        if (TRY(read_member_key(store_, client_.self())) == own) return {};
+        TRY(cancel.check());
+        if (deadline.passed() || client_.stopped())
+            return Error(SqlState::kCannotConnectNow,
+                         "could not commit: the cluster has not recorded the key of this node")
+                .hint("Check in aerolith.nodes that this node has joined the cluster.");
+    }
+}
+
+Result<CommitAuthor> ByzantineCommits::sign(const CheckedCommit& commit,
+                                            const CommitRequest* request) const {
+    const SigningOptions& signing = replica_.signing();
+    CommitDigest digest = TRY(CommitDigest::begin(signing.cluster, commit));
+    if (request) {
+        const Pause pause = yielding_pause(request->cancel);
+        TRY(requests_.for_each_in_log_order(*request, [&](std::string_view writes) -> Status {
+            TRY(digest.add(writes));
+            return request->large_writes ? pause() : Status();
+        }));
+    }
+    return CommitAuthor{commit.author.role, signing.signatures->sign_and_cache(digest.finish())};
 }
 
 // A leader may keep a request and log it much later. So once a request is out, only the log can end
@@ -124,15 +149,18 @@ Status ByzantineCommits::await_outcome(Pending& commit) {
 Result<std::optional<std::string>> ByzantineCommits::next_request(Pending& commit,
                                                                   const Leadership& leader) {
     if (commit.failure) {
-        return std::optional(encode_request(AbandonRequest{client_.head(leader), commit.number,
-                                                           commit.request.conditions->ticket}));
+        AbandonRequest abandon{client_.head(leader), commit.number,
+                               commit.request.conditions->ticket};
+        abandon.author = TRY(sign(abandon.command(client_.self()), nullptr));
+        return std::optional(encode_request(abandon));
     }
     if (requests_.needs_staging(commit.request) && commit.staged.term != leader.term) {
         commit.staged = TRY(requests_.stage(commit.session, commit.request, commit.number));
         commit.deadline = client_.next_leader_deadline();
         if (commit.staged.term != leader.term) return std::optional<std::string>();
     }
-    return requests_.message(commit.session, leader, commit.request, commit.staged, commit.number);
+    return requests_.message(commit.session, leader, commit.request, commit.staged, commit.number,
+                             commit.author);
 }
 
 void ByzantineCommits::take_reply(Pending& commit, Reply& reply) {
@@ -177,12 +205,6 @@ bool ByzantineCommits::verify_done(Pending& commit, const Reply& reply) {
 Status ByzantineCommits::conclude(Pending& commit) {
     const CommitDecision& decision = commit.outcome.decision;
     if (decision.verdict == CommitVerdict::kCommitted) {
-        if (decision.digest != commit.digest && guards(SigningGuards::kOwnDigest)) {
-            replica_.depose(decision.term, "it altered a transaction");
-            return Error(SqlState::kTransactionResolutionUnknown,
-                         "the leader has committed an altered version of the transaction")
-                .detail(fmt::format("The altered transaction is log entry {}.", decision.index));
-        }
         if (commit.refused_in != 0)
             replica_.depose(commit.refused_in, "it reported a failure of a commit that it logged");
         if (commit.request.log_index) *commit.request.log_index = decision.index;

@@ -27,8 +27,10 @@ class ByzantineCommits final : public CommitManager {
           store_(store),
           quorum_(quorum) {}
 
-    /// Commits, and returns success only if the commit has taken effect exactly as requested. After any error other
-    /// than 40003 and 08007, the commit has not taken effect and never will. REQUIRES: request.conditions is not null.
+    /// Signs and commits the request, and returns success only if it has taken effect. After any error other than
+    /// 40003, the commit has not taken effect and never will. Fails with 57P03 if this node's key is not recorded in
+    /// time.
+    /// REQUIRES: request.conditions is not null.
     Status commit(LockOwner& session, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return requests_.large_commit_bytes(); }
     Result<Timestamp> snapshot(CancelToken& cancel) override;
@@ -47,7 +49,7 @@ class ByzantineCommits final : public CommitManager {
         const CommitRequest& request;
         const std::uint64_t number;
         OriginRegistry::Outcome& outcome;
-        Digest digest{};
+        const CommitAuthor author;
         Deadline deadline{};
         GatewayCommits::Staged staged = {};
         unsigned requests = 0;  ///< number of requests that may have reached a leader
@@ -58,6 +60,10 @@ class ByzantineCommits final : public CommitManager {
     };
 
     Status commit_in_slot(GatewaySession& session, CommitRequest& request, std::uint32_t slot);
+    /// Waits until the replicas accept this node's signatures. A new cluster has a leader before that.
+    Status await_own_key(CancelToken& cancel);
+    /// Signs `commit`, whose writes are those of `request`. `request` is nullptr for an abandonment.
+    Result<CommitAuthor> sign(const CheckedCommit& commit, const CommitRequest* request) const;
     Status await_outcome(Pending& commit);
     /// Returns the next request for the leader; nullopt if it cannot be sent yet.
     Result<std::optional<std::string>> next_request(Pending& commit, const Leadership& leader);
@@ -67,7 +73,7 @@ class ByzantineCommits final : public CommitManager {
     bool verify_done(Pending& commit, const Reply& reply);
     Status conclude(Pending& commit);
     bool guards(SigningGuards::Guard guard) const;
-    std::uint32_t take_slot();
+    Result<std::uint32_t> take_slot();
     Status pass_oracle_timestamps(CancelToken& cancel);
 
     GatewayCommits& requests_;

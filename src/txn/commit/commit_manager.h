@@ -50,6 +50,8 @@ struct CommitRequest {
     /// The conditions that replicas check in byzantine mode (see CommitManager::needs_conditions()), or nullptr. The
     /// CommitManager fills in their CommitTicket.
     CommitConditions* conditions = nullptr;
+    /// The OID of the role that the entry names in byzantine mode; see CommitAuthor.
+    std::uint32_t role = 0;
     /// If not null, receives the entry's log index from the replica (ProposeOptions::index).
     std::uint64_t* proposed_at = nullptr;
 };

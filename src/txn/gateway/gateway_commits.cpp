@@ -108,11 +108,27 @@ Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
     return staged;
 }
 
+// Replicas apply the parts first, and stage() moves the writes of a large entry to the first parts.
+Status GatewayCommits::for_each_in_log_order(
+    const CommitRequest& request, const std::function<Status(std::string_view)>& then) const {
+    const std::string_view in_entry = TRY(writes_of(request.entry));
+    if (has_large_entry(request)) TRY(then(in_entry));
+    std::string encoded;
+    if (request.large_writes)
+        TRY(request.large_writes([&](const EncodedWrite& write) {
+            encoded.clear();
+            append_write(encoded, write);
+            return then(encoded);
+        }));
+    return has_large_entry(request) ? Status() : then(in_entry);
+}
+
 Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& session,
                                                            const Leadership& leader,
                                                            const CommitRequest& request,
                                                            const Staged& staged,
-                                                           std::uint64_t number) {
+                                                           std::uint64_t number,
+                                                           const std::optional<CommitAuthor>& author) {
     CommitMessage message;
     message.head = client_.head(leader);
     message.number = number;
@@ -132,6 +148,7 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
     if (request.prepares) message.prepares = *request.prepares;
     message.ends_prepared = request.ends_prepared;
     if (request.conditions) message.conditions = *request.conditions;
+    message.author = author;
     std::lock_guard lock(session.mutex);
     if (!TRY(locks_.prepare(session, leader))) return std::optional<std::string>();
     message.session = session.head();

@@ -59,11 +59,15 @@ class GatewayCommits final : public CommitManager {
     /// Stages the writes of the commit `number`. If the leader changes meanwhile, Staged::term is 0.
     Result<Staged> stage(GatewaySession& session, const CommitRequest& request,
                          std::uint64_t number);
+    /// Passes the request's encoded writes to `then`, in the order in which replicas will apply them.
+    Status for_each_in_log_order(const CommitRequest& request,
+                                 const std::function<Status(std::string_view writes)>& then) const;
     /// Encodes the request for the commit `number` (see next_number()). Returns nullopt if the session is already in a
     /// later term than `leader`.
     Result<std::optional<std::string>> message(GatewaySession& session, const Leadership& leader,
                                                const CommitRequest& request, const Staged& staged,
-                                               std::uint64_t number);
+                                               std::uint64_t number,
+                                               const std::optional<CommitAuthor>& author = {});
     /// Sends the leader a request to close `timestamp` (see CommitManager::close()), and returns its reply.
     Result<Reply> ask_to_close(Timestamp timestamp, CancelToken& cancel);
 

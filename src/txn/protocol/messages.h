@@ -361,11 +361,12 @@ struct CommitMessage {
     std::string_view ends_prepared;
     /// The conditions that replicas check in byzantine mode. If set, the reply is an AttestedAnswer.
     std::optional<CommitConditions> conditions;
+    std::optional<CommitAuthor> author;  ///< set together with `conditions`
     /// If not empty, the keys that the transaction writes in all groups; see CommitRequest::written.
     std::vector<WrittenKeys::Span> written;
     void fields(auto& archive) {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, is_sorted,
-                entry, prepares, ends_prepared, conditions, written);
+                entry, prepares, ends_prepared, conditions, author, written);
     }
 };
 struct AttestedAnswer {
@@ -380,7 +381,13 @@ struct AbandonRequest {
     RequestHead head;
     std::uint64_t number = 0;  ///< the commit number; see GatewayCommits::next_number()
     CommitTicket ticket;
-    void fields(auto& archive) { archive(head, number, ticket); }
+    CommitAuthor author{};
+    void fields(auto& archive) { archive(head, number, ticket, author); }
+
+    /// Returns the entry to log for this request of `node`.
+    CheckedCommit command(RaftNode node) const {
+        return {{node, number}, {.ticket = ticket}, {}, author};
+    }
 };
 
 struct CloseRequest {

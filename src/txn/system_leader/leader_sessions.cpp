@@ -144,10 +144,22 @@ void LeaderSessions::end_transaction(LeaderSession& session) {
     discard_parts(session);
 }
 
+bool LeaderSessions::begin_staging(LeaderSession& session, GlobalTransactionId id) {
+    if (session.staging == id) return true;
+    discard_parts(session);
+    std::lock_guard lock(mutex_);
+    if (!staging_.insert(id).second) return false;
+    session.staging = id;
+    return true;
+}
+
 // An entry that commits the parts precedes this one in the log. If this one fails, the next leader erases them.
 void LeaderSessions::discard_parts(LeaderSession& session) {
+    if (session.staging == GlobalTransactionId()) return;
     if (const GroupCommit entry = session.staged.erase(session.staging); !entry.records.empty())
         replica_.propose(encode_entry(entry), {}, [](const Status&) {});
+    std::lock_guard lock(mutex_);
+    staging_.erase(std::exchange(session.staging, {}));
 }
 
 void LeaderSessions::end_serializable(LeaderSession& session) {

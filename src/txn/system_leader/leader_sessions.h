@@ -98,6 +98,9 @@ class LeaderSessions {
     /// Applies a lock release that the session's node sent asynchronously. Duplicate and outdated releases are ignored.
     void release(RaftNode node, LeaderSession& session, const Release& release);
     void end_transaction(LeaderSession& session);
+    /// Makes `id` the commit whose parts the session stages, and discards those of any other. Returns false if another
+    /// session stages that commit: it could replace a part after the leader has verified the commit's signature.
+    bool begin_staging(LeaderSession& session, GlobalTransactionId id);
     /// Logs the erasure of the parts that the session has staged.
     void discard_parts(LeaderSession& session);
     /// Releases the session's serializable snapshot, if it has one.
@@ -125,6 +128,7 @@ class LeaderSessions {
     Replica& replica_;
     std::mutex mutex_;
     std::map<std::pair<RaftNode, std::uint64_t>, LeaderSessionPtr> sessions_;
+    std::set<GlobalTransactionId> staging_;  // the LeaderSession::staging of all sessions
 };
 
 }  // namespace aerolith

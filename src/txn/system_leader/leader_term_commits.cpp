@@ -3,7 +3,9 @@
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
+#include "cluster/state/commit_author.h"
 #include "runtime/timeout_scale.h"
+#include "storage/spill/spill_space.h"
 #include "txn/commit/read_spans.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term.h"
@@ -15,6 +17,23 @@ namespace {
 /// Shorter than the gateway's timeout for a reply.
 constexpr std::chrono::seconds kConfirmation{4};
 constexpr std::chrono::milliseconds kLookAgain{5};
+
+/// Returns the log entry of the commit, unless the replicas would depose the leader for its signature.
+Result<std::string> entry_if_signed(const LeaderComponents& parts, const CheckedCommit& commit,
+                                    CancelToken& cancel) {
+    const SigningOptions& signing = parts.byzantine->signing();
+    if (!commit.conditions.valid()) return FieldReader::corrupt();
+    if (!signing.guards.on(SigningGuards::kAuthorAtLeader)) return commit.entry();
+    Result<std::optional<CommitVerdict>> rejection =
+        check_commit_author(parts.store, signing, commit, yielding_pause(&cancel));
+    // The next leader may have erased the parts already.
+    if (!rejection.ok() && rejection.error().state() == SqlState::kDataCorrupted)
+        return locks_lost_error();
+    if (!TRY(std::move(rejection))) return commit.entry();
+    return error(SqlState::kInvalidAuthorizationSpecification,
+                 "could not commit: the request of node {} lacks the signature of a member",
+                 commit.origin.node);
+}
 
 }  // namespace
 
@@ -55,8 +74,7 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
     return for_session(from, request.session, [&](LeaderSession& session) {
         session.transaction_number = request.number;
         const GlobalTransactionId id{from, request.commit};
-        if (session.staging != id) sessions_.discard_parts(session);
-        session.staging = id;
+        if (!sessions_.begin_staging(session, id)) return failure(FieldReader::corrupt());
         SpanSet keys;
         keys.add({{}, std::string(8, '\xff')});
         const auto part = StagedPart::describe({id, request.part, request.writes}, keys);
@@ -111,11 +129,16 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     const Status sound = for_each_key(
         request.entry, [&](std::string_view key) { notifies |= key == notifications; });
     if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
-        (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
+        request.conditions.has_value() != (parts_.byzantine != nullptr) ||
+        request.conditions.has_value() != request.author.has_value())
         return failure(FieldReader::corrupt());
     if (request.serializable && session.serializable != request.snapshot)
         return failure(locks_lost_error());  // this term has not tracked conflicts with its reads
     Result<std::string> entry = entry_with_parts(from, session, request, cancel);
+    const Origin origin{from, request.number};
+    if (entry.ok() && request.conditions)
+        entry =
+            entry_if_signed(parts_, {origin, *request.conditions, *entry, *request.author}, cancel);
     if (!entry.ok()) {
         // A repeated request must not commit after this one has failed.
         if (cancel.is_cancelled()) sessions_.discard_parts(session);
@@ -124,9 +147,8 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     session.commit_number = request.number;
     session.commit_answer.reset();
     CommitRequest commit;
-    const Origin origin{from, request.number};
-    commit.entry = request.conditions ? CheckedCommit{origin, *request.conditions, *entry}.entry()
-                                      : encode_entry(OriginatedCommand{origin, *entry});
+    commit.entry =
+        request.conditions ? std::move(*entry) : encode_entry(OriginatedCommand{origin, *entry});
     RaftIndex index = 0;
     if (request.conditions) commit.proposed_at = &index;
     if (!request.written.empty()) commit.written = std::make_shared<WrittenKeys>(request.written);
@@ -175,9 +197,10 @@ std::string LeaderTerm::attested(RaftIndex index, const Origin& origin) {
 
 std::string LeaderTerm::take(RaftNode from, const AbandonRequest& request, CancelToken& cancel) {
     if (!parts_.byzantine) return failure(FieldReader::corrupt());
-    const CheckedCommit empty{{from, request.number}, {request.ticket, {}, {}, {}}, {}};
+    Result<std::string> entry = entry_if_signed(parts_, request.command(from), cancel);
+    if (!entry.ok()) return failure(entry.error());
     const Status logged = replica_.propose_and_wait(
-        empty.entry(), [&] { return !ended_.load() && !cancel.is_cancelled(); });
+        std::move(*entry), [&] { return !ended_.load() && !cancel.is_cancelled(); });
     return logged.ok() ? done() : failure(logged.error());
 }
 

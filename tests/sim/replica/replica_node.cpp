@@ -32,6 +32,7 @@ std::string ReplicaNode::start() {
         on_fatal(fmt::format("node {} stops: {}", id_, error.message()));
     };
     options.signing = {replication, "sim", std::make_shared<SimSignatures>(id_), signing_guards};
+    if (signatures) options.signing.signatures = signatures;
     options.on_deposition = on_deposition;
     groups_options.others = others;
     groups_options.configure = configure;

@@ -44,6 +44,8 @@ class ReplicaNode {
     std::size_t kept_bytes = 1u << 20;
     Replication replication;
     SigningGuards signing_guards;
+    /// If set, replaces the node's SimSignatures.
+    std::shared_ptr<const Signatures> signatures;
     /// For a Byzantine member, returns the frame to send instead of `frame`.
     std::function<std::string(RaftNode to, std::string frame, const RaftReplica& honest)> twist;
     std::uint32_t commit_groups = 0;

@@ -7,7 +7,7 @@ namespace aerolith::sim {
 
 /// Fast fake signatures: a hash that includes the signer's ID. Simulated nodes can sign only through their
 /// own instance. Ed25519 is tested separately.
-class SimSignatures final : public Signatures {
+class SimSignatures : public Signatures {
   public:
     explicit SimSignatures(RaftNode self) : self_(self) {}
 

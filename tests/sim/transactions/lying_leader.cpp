@@ -2,6 +2,7 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/signing/row_proof.h"
+#include "sim/replica/sim_signatures.h"
 #include "txn/gateway/read_quorum.h"
 #include "txn/protocol/leader_errors.h"
 
@@ -48,6 +49,27 @@ std::string empty_transaction(Timestamp commit) {
     return encode_entry(WriteTransaction{commit, {}, {}});
 }
 
+using WriteList = std::vector<EncodedWrite>;
+
+/// Returns the entry of a WriteTransaction after `edit` has changed its writes.
+std::string edit_writes(std::string_view entry, const std::function<void(WriteList&)>& edit) {
+    const std::string_view encoded = writes_of(entry).value();
+    WriteList writes;
+    for (ByteReader reader(encoded); !reader.at_end();) writes.push_back(read_write(reader).value());
+    edit(writes);
+    std::string edited(entry.substr(0, entry.size() - encoded.size()));
+    for (const EncodedWrite& write : writes) append_write(edited, write);
+    return edited;
+}
+
+void turn_into_deletions(WriteList& writes) {
+    for (EncodedWrite& write : writes) write.effect = WriteEffect::kDelete;
+}
+
+void strip_versions(WriteList& writes) {
+    for (EncodedWrite& write : writes) write.replaces.reset();
+}
+
 }  // namespace
 
 class LyingLeader::Handler final : public PeerHandler {
@@ -91,6 +113,18 @@ class LyingLeader::Log final : public Replica {
     RaftReplica& honest_;
 };
 
+class LyingLeader::Signer final : public SimSignatures {
+  public:
+    Signer(LyingLeader& liar, RaftNode self) : SimSignatures(self), liar_(liar) {}
+
+    Ed25519Signature sign_and_cache(std::string_view bytes) const override {
+        return sign(liar_.tells(LeaderLie::kFalseSignature, 2) ? "another commit" : bytes);
+    }
+
+  private:
+    LyingLeader& liar_;
+};
+
 LyingLeader::LyingLeader(LeaderLie lie, SimScheduler& scheduler, Random& random)
     : lie_(lie), scheduler_(scheduler), random_(random) {}
 
@@ -101,6 +135,10 @@ Replica& LyingLeader::attach(RaftReplica& replica, PeerNetwork& network) {
     network_ = &network;
     log_ = std::make_unique<Log>(*this, replica);
     return *log_;
+}
+
+std::shared_ptr<const Signatures> LyingLeader::signatures(RaftNode self) {
+    return std::make_shared<Signer>(*this, self);
 }
 
 SimPeers::Handlers LyingLeader::intercept(const SimPeers::Handlers& honest) {
@@ -124,7 +162,7 @@ std::string LyingLeader::answer(PeerHandler& honest, RaftNode from, std::string 
     const bool leads = replica_ && replica_->leadership().leader == replica_->self();
     if (!leads) return honest.called(from, request, cancel).value();
     if (std::optional<std::string> invented = invent_reply(from, kind, request)) return *invented;
-    alter_request(from, kind, request);
+    alter_request(kind, request);
     std::string reply = honest.called(from, request, cancel).value();
     alter_reply(kind, reply);
     return reply;
@@ -155,22 +193,18 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
     if (kind == LeaderRequest::kTakeValues && !last_values_.empty() &&
         tells(LeaderLie::kRepeatSequence))
         return last_values_;
-    if (kind == LeaderRequest::kStage) {
-        const auto stage = parse_request<StageRequest>(request);
-        if (stage.part == 1 && tells(LeaderLie::kDropStaged))
-            discarded_.insert({from, stage.commit});
-        if (discarded_.contains({from, stage.commit})) return encode_reply(Verdict::kDone, visible);
-    }
     if (!tells(LeaderLie::kAnyReply, 40)) return std::nullopt;
     falsified_.insert(kind);
     const std::string zeros(random_.below(3) * 8 + random_.below(2), '\0');
     return garble(encode_reply(Verdict::kDone, visible, zeros));
 }
 
-void LyingLeader::alter_request(RaftNode from, LeaderRequest kind, std::string& request) {
+void LyingLeader::alter_request(LeaderRequest kind, std::string& request) {
     // A lock with another name conflicts with nothing.
     const auto rename = [&](LockName& lock) {
-        if (tells(grant_lie(lock), 2)) lock.low = random_.below(UINT32_MAX);
+        if (tells(grant_lie(lock), 2) ||
+            (lock.lock_class == LockClass::kRow && tells(LeaderLie::kStripConditions, 2)))
+            lock.low = random_.below(UINT32_MAX);
     };
     const auto rename_all = [&](auto& many) { std::ranges::for_each(many.locks, rename); };
     if (kind == LeaderRequest::kAcquire)
@@ -182,7 +216,6 @@ void LyingLeader::alter_request(RaftNode from, LeaderRequest kind, std::string& 
         if (commit.serializable && tells(LeaderLie::kSkipValidation, 1))
             commit.serializable = false;
         if (commit.prepares && tells(LeaderLie::kDropPrepared, 1)) commit.prepares.reset();
-        if (discarded_.contains({from, commit.number})) commit.staged = 0;
     });
 }
 
@@ -278,6 +311,38 @@ void LyingLeader::propose_later(std::string entry, ProposeOptions options) {
                               });
 }
 
+std::optional<std::string> LyingLeader::alter_commit(CheckedCommit commit) {
+    std::string inner;
+    if (is_entry_of(CommitParts::kId, commit.inner)) {
+        if (!tells(LeaderLie::kDropStaged)) return std::nullopt;
+        ByteReader body(commit.inner.substr(sizeof(CommandKind)));
+        CommitParts command = decode_body<CommitParts>(body).value();
+        command.staged.parts.resize(random_.below(command.staged.parts.size()));
+        inner = encode_entry(command);
+    } else if (writes_of(commit.inner).value().empty()) {
+        return std::nullopt;
+    } else if (tells(LeaderLie::kAlterWrites)) {
+        inner = edit_writes(commit.inner, turn_into_deletions);
+    } else if (tells(LeaderLie::kSplitCommit)) {
+        inner = edit_writes(commit.inner, [](WriteList& writes) { writes.erase(writes.begin()); });
+    } else if (tells(LeaderLie::kStripConditions, 1)) {
+        inner = edit_writes(commit.inner, strip_versions);
+        commit.conditions = {.ticket = commit.conditions.ticket};
+    } else {
+        return std::nullopt;
+    }
+    commit.inner = inner;
+    return commit.entry();
+}
+
+std::string LyingLeader::forge(CheckedCommit commit) const {
+    const SigningOptions& signing = replica_->signing();
+    CommitDigest digest = CommitDigest::begin(signing.cluster, commit).value();
+    if (!commit.inner.empty()) ASSERT(digest.add(writes_of(commit.inner).value()).ok());
+    commit.author.signature = signing.signatures->sign(digest.finish());
+    return commit.entry();
+}
+
 void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::OnApplied done) {
     const Result<CheckedCommit> commit = CheckedCommit::of_entry(entry);
     if (!commit.ok() || commit->inner.empty())
@@ -290,10 +355,24 @@ void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::On
         return done(locks_lost_error());
     }
     if (!has_parts && tells(LeaderLie::kReplay)) propose_later(entry, options);
+    if (!has_parts && tells(LeaderLie::kForgeCommit)) {
+        const std::string deletions = edit_writes(commit->inner, [](WriteList& writes) {
+            turn_into_deletions(writes);
+            strip_versions(writes);
+        });
+        const CommitTicket unused{static_cast<std::uint32_t>(1000 + random_.below(60'000)), 0};
+        propose_later(forge({{commit->origin.node, 0}, {.ticket = unused}, deletions}), options);
+    }
+    if (tells(LeaderLie::kForgeAbandonment))
+        replica_->propose(forge({commit->origin, {.ticket = commit->conditions.ticket}, {}}),
+                          {.term = options.term}, [](const Status&) {});
     if (tells(LeaderLie::kDropWrites)) {
         const std::string empty = empty_transaction(timestamp);
-        entry = random_.below(2) ? CheckedCommit{commit->origin, commit->conditions, empty}.entry()
+        const CheckedCommit emptied{commit->origin, commit->conditions, empty, commit->author};
+        entry = random_.below(2) ? emptied.entry()
                                  : encode_entry(OriginatedCommand{commit->origin, empty});
+    } else if (std::optional<std::string> altered = alter_commit(*commit)) {
+        entry = std::move(*altered);
     }
     if (last_commit_ != Timestamp() && tells(LeaderLie::kLowTimestamp))
         entry = with_timestamp(std::move(entry), {last_commit_.value - random_.below(2)});

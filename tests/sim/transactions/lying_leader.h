@@ -1,7 +1,6 @@
 #pragma once
 
 #include <array>
-#include <map>
 #include <set>
 
 #include "cluster/replica/raft_replica.h"
@@ -19,7 +18,7 @@ enum class LeaderLie : std::uint8_t {
     kLateCommit,      ///< reports a failure, and logs the commit later
     kReplay,          ///< logs a commit a second time
     kDropWrites,      ///< logs a commit without its writes, or as an unchecked entry without them
-    kDropStaged,      ///< confirms the staged writes of a large transaction and discards them
+    kDropStaged,      ///< logs a large transaction without some of its staged parts
     kStaleSnapshot,   ///< returns old snapshots, and reports false indexes to the read quorum
     kFalseClose,      ///< reports a timestamp as closed without closing it
     kGrantRows,       ///< grants row locks that others hold, or refuses a request that must wait
@@ -32,13 +31,21 @@ enum class LeaderLie : std::uint8_t {
     kDropPrepared,    ///< frees the locks of a prepared transaction
     kAnyReply,        ///< falsifies the verdict, the position or the bytes of any reply
     kFrameLeader,     ///< as a follower, tries to get honest leaders deposed and convicted
+    kAlterWrites,     ///< logs a commit whose writes have become deletions
+    kStripConditions,  ///< grants row locks that others hold, and logs commits without their conditions
+    kSplitCommit,     ///< logs a commit without its first write
+    kForgeCommit,     ///< deletes the rows of a commit, in the name of its gateway
+    kForgeAbandonment,  ///< abandons a commit in the name of its gateway
+    kFalseSignature,  ///< as a gateway, sends commits and abandonments with invalid signatures
 };
-inline constexpr std::array<std::string_view, 19> kLeaderLies = {
+inline constexpr std::array<std::string_view, 25> kLeaderLies = {
     "none",          "false success",   "false failure", "late commit",
     "replay",        "drop writes",     "drop staged",   "stale snapshot",
     "false close",   "grant rows",      "grant tables",  "skip wait",
     "stale grant",   "skip validation", "low timestamp", "repeat sequence",
-    "drop prepared", "any reply",       "frame leader"};
+    "drop prepared", "any reply",       "frame leader",  "alter writes",
+    "strip conditions", "split commit", "forge commit", "forge abandonment",
+    "false signature"};
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {
@@ -53,6 +60,8 @@ class LyingLeader {
     void detach() { replica_ = nullptr; }
     /// Makes one attempt at LeaderLie::kFrameLeader.
     void frame_leader();
+    /// Returns signatures for the node that tell LeaderLie::kFalseSignature.
+    std::shared_ptr<const Signatures> signatures(RaftNode self);
 
     bool is_active = false;
     LeaderLie lie() const { return lie_; }
@@ -63,6 +72,7 @@ class LyingLeader {
   private:
     class Handler;
     class Log;
+    class Signer;
 
     /// Returns true with a probability of 1 in `one_in` if `lie` is this node's lie.
     bool tells(LeaderLie lie, std::uint64_t one_in = 3);
@@ -70,11 +80,15 @@ class LyingLeader {
                        CancelToken& cancel);
     std::optional<std::string> invent_reply(RaftNode from, LeaderRequest kind,
                                             std::string_view request);
-    void alter_request(RaftNode from, LeaderRequest kind, std::string& request);
+    void alter_request(LeaderRequest kind, std::string& request);
     void alter_reply(LeaderRequest kind, std::string& bytes);
     std::string garble(std::string bytes);
     void receive(PeerService service, PeerHandler& honest, RaftNode from, std::string message);
     void propose(std::string entry, ProposeOptions options, Replica::OnApplied done);
+    /// Returns the entry to log instead of `commit`, with the same signature; `nullopt` to log the commit as it is.
+    std::optional<std::string> alter_commit(CheckedCommit commit);
+    /// Returns the entry of `commit`, signed with this node's key. `commit.inner` has no parts.
+    std::string forge(CheckedCommit commit) const;
     /// Returns the entry with a timestamp above all that this leader has logged.
     std::string in_order(std::string entry);
     void propose_later(std::string entry, ProposeOptions options);
@@ -90,7 +104,6 @@ class LyingLeader {
     std::set<LeaderRequest> falsified_;
     Timestamp last_commit_, old_snapshot_;
     std::string last_values_;
-    std::set<Origin> discarded_;  // commits whose staged writes were discarded
 };
 
 }  // namespace aerolith::sim

@@ -1,5 +1,7 @@
 #include "sim/transactions/lying_leader_story.h"
 
+#include "cluster/commands/write_transaction.h"
+
 namespace aerolith::sim {
 
 namespace {
@@ -11,6 +13,13 @@ constexpr std::int64_t kBanNanos = 3'000'000'000;
 /// These lies can have their effect in a later term: a false sequence value may be used again then.
 bool may_discredit_honest_leader(LeaderLie lie) {
     return lie == LeaderLie::kRepeatSequence || lie == LeaderLie::kAnyReply;
+}
+
+/// These lies are told only about commits without parts.
+bool needs_unstaged_commits(LeaderLie lie) {
+    using enum LeaderLie;
+    return lie == kLateCommit || lie == kReplay || lie == kAlterWrites || lie == kStripConditions ||
+           lie == kSplitCommit || lie == kForgeCommit;
 }
 
 }  // namespace
@@ -26,9 +35,7 @@ LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGua
     set_replication({ReplicationMode::kByzantine});
     world_.uses_all_requests = true;
     world_.splits = false;
-    // Only a commit without parts can be kept for later.
-    if (lie == LeaderLie::kLateCommit || lie == LeaderLie::kReplay || random_.below(2) == 0)
-        part_bytes_ = 2'000;
+    if (needs_unstaged_commits(lie) || random_.below(2) == 0) part_bytes_ = 2'000;
     if (lie == LeaderLie::kDropStaged) part_bytes_ = 40 + random_.below(40);
 }
 
@@ -39,6 +46,7 @@ std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
     node.signing_guards = guards_;
     if (id == liar_node_) {
         node.liar = &liar_;
+        node.signatures = liar_.signatures(id);
         return made;
     }
     node.on_deposition = [this, id](std::uint64_t group, const Deposition& deposition) {
@@ -90,6 +98,25 @@ void LyingLeaderStory::give_liar_the_lead() {
     }
 }
 
+void LyingLeaderStory::commit_as_liar() {
+    auto& liar = static_cast<TransactionNode&>(node(liar_node_));
+    if (!liar.up() || !liar.alive() || liar.running() > 0) return;
+    liar.run([this, &liar] {
+        if (!liar.alive()) return;
+        WriteTransactionBuilder writes({});
+        writes.add(WriteEffect::kReplace, ListWorld::key_of(1000),
+                   std::string(random_.below(4 * part_bytes_), 'x'));
+        std::unique_ptr<SessionSlot> slot = liar.open_session();
+        CommitConditions none;
+        CommitRequest request;
+        request.entry = writes.take();
+        request.cancel = &slot->cancel();
+        request.conditions = &none;
+        (void)liar.cluster().commits().commit(slot->locks(), std::move(request));
+        liar.close_session(std::move(slot));
+    });
+}
+
 void LyingLeaderStory::propose() {
     if (is_over_) return;
     if (!is_whole_ || random_.below(10) == 0) repair();
@@ -100,6 +127,8 @@ void LyingLeaderStory::propose() {
     liar_.is_active = true;
     if (liar_.lie() == LeaderLie::kFrameLeader)
         liar_.frame_leader();
+    else if (liar_.lie() == LeaderLie::kFalseSignature)
+        commit_as_liar();
     else if (liar_node_ != 0 && !convicted_ && random_.below(6) == 0)
         give_liar_the_lead();
     check_accused();

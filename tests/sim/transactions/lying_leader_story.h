@@ -34,6 +34,8 @@ class LyingLeaderStory final : public TransactionStory {
     bool has_all_voters();
     void repair();
     void give_liar_the_lead();
+    /// Starts a commit on the faulty node, of a row that no other session uses.
+    void commit_as_liar();
     void note_deposition(RaftNode by, std::uint64_t group, const Deposition& deposition);
     void check_accused();
     void check_depositions();

@@ -59,7 +59,8 @@ class CountedLiarStory {
 
 /// The replicas reject a replay, but an honest leader may also log a request twice.
 bool leads_to_deposition(LeaderLie lie) {
-    return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader;
+    return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader &&
+           lie != LeaderLie::kFalseSignature;
 }
 
 bool leaves_proof(LeaderLie lie) {
@@ -77,7 +78,7 @@ bool print_totals() {
                            (told == 0 || (leads_to_deposition(lie) && deposed == 0) ||
                             (leaves_proof(lie) && convicted == 0));
         is_complete = is_complete && !lacks;
-        fmt::print("{:16} {:5} stories, told {:6} times, deposed in {:4}, convicted in {:4}{}\n",
+        fmt::print("{:17} {:5} stories, told {:6} times, deposed in {:4}, convicted in {:4}{}\n",
                    kLeaderLies[i], stories, told, deposed, convicted, lacks ? ": TOO FEW" : "");
     }
     fmt::print("replies to {} kinds of requests were falsified at random\n", falsified.size());
@@ -92,8 +93,10 @@ struct NeededGuard {
 };
 constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kOwnEntry, "own entry", LeaderLie::kFalseSuccess, 1},
-    {SigningGuards::kOwnDigest, "own digest", LeaderLie::kDropWrites, 1},
-    {SigningGuards::kOwnDigest, "own digest", LeaderLie::kDropStaged, 1},
+    {SigningGuards::kAuthor, "author", LeaderLie::kDropWrites, 1},
+    {SigningGuards::kAuthor, "author", LeaderLie::kDropStaged, 1},
+    {SigningGuards::kAuthor, "author", LeaderLie::kForgeCommit, 1},
+    {SigningGuards::kAuthorAtLeader, "author at leader", LeaderLie::kFalseSignature, 1},
     {SigningGuards::kAbandonment, "abandonment", LeaderLie::kFalseFailure, 1},
     {SigningGuards::kTickets, "tickets", LeaderLie::kLateCommit, 1},
     {SigningGuards::kVersions, "versions", LeaderLie::kGrantRows, 1},
