@@ -328,7 +328,7 @@ class Transaction {
     /// cluster has commit groups.
     Status hold_relations(std::span<const RelationToLock> relations);
     /// Locks an object other than a row or relation, identified by two numbers of the caller's choice.
-    /// REQUIRES: `lock_class` is LockClass::kObject.
+    /// REQUIRES: `lock_class` is LockClass::kObject, or kAdvisory for the numbers of an advisory_tag().
     Result<LockOutcome> lock_object(LockClass lock_class, std::uint32_t high, std::uint64_t low,
                                     RelationLockMode mode, WaitPolicy policy = WaitPolicy::kBlock);
 

@@ -282,8 +282,8 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     }
     std::optional<CommitConditions> conditions;
     if (basis_) {
-        conditions = TRY(basis_->conditions(request.read_spans, snapshot_.timestamp, manager_.rows_,
-                                            session_.cancel_));
+        conditions = TRY(basis_->conditions(write_set_.get(), request.read_spans,
+                                            snapshot_.timestamp, manager_.rows_, session_.cancel_));
         request.conditions = &*conditions;
     }
     CommitGroups* groups = manager_.rows_.groups();

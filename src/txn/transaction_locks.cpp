@@ -48,8 +48,9 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
     if (manager_.rows_.is_local(key)) return LockOutcome::kAcquired;
     TRY(before_row_locks());
     const auto noted = [&](LockOutcome outcome) -> Result<LockOutcome> {
-        if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
-            TRY(note_locked_row(key));
+        if (!basis_ || outcome == LockOutcome::kNotAvailable) return outcome;
+        if (mode >= RowLockMode::kShare) TRY(note_locked_row(key));
+        TRY(basis_->note_row_lock(key, mode, visible()));
         return outcome;
     };
     // The result after a wait must not depend on when a restart took its snapshot.
@@ -114,7 +115,15 @@ std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
         wanted.push_back({std::string(row.key), row.mode, {}});
     }
     const std::size_t locked = group_locks().acquire_available(wanted, history_needed());
+    const Timestamp granted = basis_ ? visible() : Timestamp();
     cache_locked_rows(rows.first(locked));
+    if (!basis_) return locked;
+    // The caller will read the cached rows, so their locks must not be dated from its later lock_row().
+    for (const auto& [key, mode] : rows.first(locked)) {
+        const LockName name(LockManager::row_tag(key), static_cast<std::uint8_t>(mode));
+        if (const auto* cached = find_locked(key, {}); cached && cached->found && !cached->deleted)
+            basis_->note_lock({name, granted, std::string(key)});
+    }
     return locked;
 }
 
@@ -225,9 +234,16 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
                                              std::uint64_t low, RelationLockMode mode,
                                              WaitPolicy policy) {
     ASSERT(active_);
-    ASSERT(lock_class == LockClass::kObject);
-    return manager_.locks_.acquire(session_.locks_, {lock_class, high, low},
-                                   static_cast<std::uint8_t>(mode), policy, session_.cancel_);
+    ASSERT(lock_class == LockClass::kObject || lock_class == LockClass::kAdvisory);
+    const LockName name({lock_class, high, low}, static_cast<std::uint8_t>(mode));
+    LockManager& locks = manager_.locks_;
+    const LockOutcome outcome =
+        TRY(lock_class == LockClass::kObject
+                ? locks.acquire(session_.locks_, name.tag(), name.mode, policy, session_.cancel_)
+                : locks.acquire_advisory(session_.locks_, name.tag(), name.mode,
+                                         LockDuration::kTransaction, policy, session_.cancel_));
+    if (basis_ && outcome != LockOutcome::kNotAvailable) basis_->note_lock({name, visible()});
+    return outcome;
 }
 
 bool Transaction::has_locked(std::string_view key, RowLockMode mode) const {

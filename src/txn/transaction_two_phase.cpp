@@ -66,6 +66,9 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
             if (!is_of_catalog(key)) hold.writes.emplace_back(key);
         }));
     }
+    // The prepared transaction does not keep the lock on its id.
+    const std::string other_locks =
+        encode_fields(basis_ ? basis_->named_locks() : std::vector<NamedLock>());
     Result<bool> is_new = claim_prepared(hold.id);
     if (!is_new.ok() || !*is_new) {
         finish();
@@ -75,7 +78,7 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     }
     const std::string table_locks =
         encode_fields(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
-    entry.insert(0, ByteWriter().put(std::string_view(table_locks)).take());
+    entry.insert(0, encode_fields(table_locks, other_locks));
     dropped_indexes_.clear();  // they are dropped by COMMIT PREPARED
     change_log_.reset();
     change_head_.clear();
@@ -134,7 +137,8 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     ByteReader stored(entry);
     const std::string_view encoded = TRY(stored.get_string());
     const auto table_locks = TRY(decode_fields<std::vector<TableLockCondition>>(encoded));
-    if (basis_) basis_->note_prepared(table_locks, prepared_at);
+    auto other_locks = TRY(decode_fields<std::vector<NamedLock>>(TRY(stored.get_string())));
+    if (basis_) basis_->note_prepared(table_locks, std::move(other_locks), prepared_at);
     return replay_writes(stored.rest());
 }
 

@@ -102,6 +102,20 @@ def test_write_skew_fails(cluster):
     equal(cluster.sql("SELECT n FROM account WHERE id IN (1, 2) ORDER BY id"), [(1,), (0,)])
 
 
+def test_locks_of_honest_leaders_are_not_rejected(cluster):
+    retry(cluster, "CREATE TABLE IF NOT EXISTS card (owner int REFERENCES account)")
+    cursors = [node.connect().cursor() for node in cluster.nodes[2:]]
+    insert, update = "INSERT INTO card VALUES (5)", "UPDATE account SET n = n + 1 WHERE id = 5"
+    for statements in (update, insert, insert), (insert, insert, update):
+        for cursor, statement in zip(cursors, statements):
+            cursor.execute(f"BEGIN; SELECT pg_advisory_xact_lock_shared(5); {statement}")
+        for cursor in cursors:
+            cursor.execute("COMMIT")
+    cluster.fails("23503", "DELETE FROM account WHERE id = 5")
+    equal(cluster.sql("SELECT n, (SELECT count(*) FROM card) FROM account WHERE id = 5"), [(2, 4)])
+    retry(cluster, "DROP TABLE IF EXISTS card")
+
+
 def test_temporary_tables(cluster):
     check_temporary_tables(cluster.nodes[4])
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "cluster/commands/command.h"
+#include "cluster/commands/lock_condition.h"
 #include "cluster/state/commit_decision.h"
 #include "security/digest.h"
 #include "security/ed25519.h"
@@ -41,10 +42,15 @@ struct CommitConditions {
     std::vector<TableLockCondition> locks;
     Timestamp snapshot;  ///< the snapshot at which the ranges in `reads` were read
     std::vector<ReadCondition> reads;
+    std::vector<LockCondition> held_locks{};  ///< the locks on objects other than tables
+    /// True for COMMIT PREPARED, which must stay possible after the traces for `held_locks` have been evicted.
+    bool commits_prepared = false;
 
     /// Returns false if the ticket's slot or a lock mode is out of range, or a read range is empty.
     bool valid() const;
-    void fields(auto& archive) { archive(ticket, locks, snapshot, reads); }
+    void fields(auto& archive) {
+        archive(ticket, locks, snapshot, reads, held_locks, commits_prepared);
+    }
 };
 
 /// The gateway's statement that it has requested a commit for a role.

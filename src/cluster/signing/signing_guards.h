@@ -26,6 +26,8 @@ class SigningGuards {
         kTickets,     ///< a commit without a valid CommitTicket is rejected
         kVersions,    ///< a write must name the newest version of its row
         kTableLocks,  ///< no holder of a conflicting table lock may have committed
+        /// No holder of a conflicting row lock, object lock or advisory lock may have committed
+        kHeldLocks,
         kReads,       ///< the reads of a serializable transaction must be unchanged
         kTimestamps,  ///< commit timestamps must rise
         kReadQuorum,  ///< a quorum must confirm that each read snapshot is current

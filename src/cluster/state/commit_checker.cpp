@@ -141,7 +141,11 @@ Result<CommitVerdict> CommitChecker::check(const CommitConditions& conditions,
         if (guards_.on(SigningGuards::kReads) && !TRY(holds(read, conditions.snapshot)))
             return CommitVerdict::kReadChanged;
     }
-    return CommitVerdict::kCommitted;
+    if (!guards_.on(SigningGuards::kHeldLocks)) return CommitVerdict::kCommitted;
+    return traces_.check(conditions, [&](std::string_view key) -> Result<std::optional<Timestamp>> {
+        if (TRY(forbidden_keys(store_)).contains(key)) return std::optional<Timestamp>();
+        return std::optional(TRY(newest_version(key)));
+    });
 }
 
 Result<bool> CommitChecker::is_in_order(Timestamp commit) {
@@ -169,17 +173,15 @@ Result<bool> CommitChecker::versions_hold(std::string_view writes) {
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
         if (foreign.contains(write.key)) return false;
-        if (!write.replaces) continue;
-        Timestamp newest;
-        if (const auto found = versions_.find(write.key); found != versions_.end()) {
-            newest = found->second;
-        } else {
-            const MvccStore::Version stored = TRY(store_.latest(write.key, row_));
-            if (stored.found && !stored.deleted) newest = stored.commit;
-        }
-        if (newest != *write.replaces) return false;
+        if (write.replaces && TRY(newest_version(write.key)) != *write.replaces) return false;
     }
     return true;
+}
+
+Result<Timestamp> CommitChecker::newest_version(std::string_view key) {
+    if (const auto found = versions_.find(key); found != versions_.end()) return found->second;
+    const MvccStore::Version stored = TRY(store_.latest(key, row_));
+    return stored.found && !stored.deleted ? stored.commit : Timestamp();
 }
 
 Status CommitChecker::commit(const CommitConditions& conditions, const Content& content) {
@@ -194,6 +196,7 @@ Status CommitChecker::commit(const CommitConditions& conditions, const Content& 
         for (const Timestamp holder : last) append_little(value, holder.value);
         context_.put_state(state_names::table_locks(lock.table), value);
     }
+    TRY(traces_.record(conditions, content.commit));
     // An entry with parts is the last of its batch.
     if (content.parts.staged.parts.empty()) {
         TRY(for_each_write(content.writes, [&](WriteEffect effect, std::string_view key, auto) {

@@ -7,6 +7,7 @@
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/commit_parts.h"
 #include "cluster/signing/signing_member.h"
+#include "cluster/state/lock_traces.h"
 
 namespace aerolith {
 
@@ -58,6 +59,8 @@ class CommitChecker {
     Result<bool> is_in_order(Timestamp commit);
     Result<bool> holds(const ReadCondition& read, Timestamp snapshot);
     Result<bool> versions_hold(std::string_view writes);
+    /// Returns the commit timestamp of the row at `key`, or 0 if there is none.
+    Result<Timestamp> newest_version(std::string_view key);
     Status commit(const CommitConditions& conditions, const Content& content);
     Result<std::uint64_t*> slot(const std::string& name);
     Result<LastHolders*> last_holders(std::uint32_t table);
@@ -69,6 +72,7 @@ class CommitChecker {
     // The state as the batch has left it so far; the store does not have it yet.
     std::map<std::string, std::uint64_t> slots_;
     std::map<std::uint32_t, LastHolders> tables_;
+    LockTraces traces_{context_};
     // By row key: the newest commit timestamp, or 0 if the row was deleted
     boost::unordered_flat_map<std::string_view, Timestamp> versions_;
     std::optional<Timestamp> closed_;

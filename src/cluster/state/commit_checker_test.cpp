@@ -78,6 +78,13 @@ CommitConditions holding(std::uint8_t mode, std::uint16_t conflicts, std::uint64
     return {{}, {{7, mode, conflicts, {since}}}, {}, {}};
 }
 
+CommitConditions holding_row(std::uint8_t mode, std::uint16_t conflicts, std::uint64_t since,
+                             std::string row_key = {}) {
+    CommitConditions conditions;
+    conditions.held_locks.push_back({{}, mode, conflicts, {since}, false, std::move(row_key)});
+    return conditions;
+}
+
 CommitConditions having_read(std::uint64_t rows, std::uint64_t snapshot) {
     return {{}, {}, {snapshot}, {{"read", "reae", rows}}};
 }
@@ -120,6 +127,14 @@ TEST_CASE("checked commits: verdicts depend on neither batches nor garbage colle
     log.add(kReadChanged, 45, kInsert, "f", 0, having_read(2, 41));
     log.add(kCommitted, 46, kInsert, "read3", 0);
     log.add(kReadChanged, 47, kInsert, "f", 0, having_read(2, 41));
+
+    log.add(kCommitted, 50, kInsert, "g", 0, holding_row(1, 1 << 4, 46));
+    log.add(kLockConflict, 51, kInsert, "h", 0, holding_row(4, 0x1e, 46));
+    log.add(kCommitted, 52, kInsert, "h", 0, holding_row(1, 1 << 4, 46));
+    log.add(kLockConflict, 53, kInsert, "i", 0, holding_row(0, 0, 50, "h"));
+    log.add(kCommitted, 54, WriteEffect::kDelete, "h", 52, holding_row(0, 0, 52, "h"));
+    log.add(kCommitted, 55, kInsert, "i", 0, holding_row(0, 0, 50, "h"));
+    log.add(kLockUnverifiable, 56, kInsert, "j", 0, holding_row(200, 0, 55));
 
     for (std::size_t at_once = 1; at_once <= log.entries.size(); ++at_once) {
         CHECK(log.verdicts(at_once, false) == log.rejected);

@@ -24,7 +24,7 @@ struct CommitTicket {
 /// The outcome of checking a CheckedCommit on the replicas. Only kCommitted changes rows.
 enum class CommitVerdict : std::uint8_t {
     kCommitted,
-    kAbandoned,  ///< the entry has no transaction and only invalidates its CommitTicket
+    kAbandoned,   ///< the entry has no transaction and only invalidates its CommitTicket
     kTicketUsed,  ///< an earlier entry has already used the same CommitTicket
     /// The commit timestamp is not above every earlier commit and closed timestamp
     kTimestampTooLow,
@@ -34,6 +34,11 @@ enum class CommitVerdict : std::uint8_t {
     kNotSigned,        ///< the gateway that the entry names has not signed it, so the leader is faulty
     /// The gateway has been removed from the cluster, which the leader may not have known yet
     kGatewayRemoved,
+    /// The holder of a conflicting lock has committed since the system group's leader granted a LockCondition's lock
+    kLockConflict,
+    kGroupLockConflict,  ///< like kLockConflict, for a lock that the leader of a commit group has granted
+    /// A LockCondition is malformed, or older than the traces that are kept. That is no fault of a leader.
+    kLockUnverifiable,
 };
 
 /// Returns whether an entry with this verdict leaves its CommitTicket invalid.

@@ -80,4 +80,8 @@ std::string table_locks(std::uint32_t table) {
     return with_big_endian(kTableLocksPrefix, table);
 }
 
+std::string lock_traces(std::uint32_t bucket) {
+    return with_big_endian(kLockTracesPrefix, bucket);
+}
+
 }  // namespace aerolith::state_names

@@ -30,6 +30,7 @@ namespace aerolith::state_names {
 //   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
 //   commit slot floor                   -> index(u64) of the last SetReplication; no slot counts as lower
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
+//   lock traces bucket(u32)             -> see LockTraces
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
 //   active commit groups                -> see GroupDirectory
 //   repair group(u64)                   -> see GroupRepair
@@ -67,6 +68,7 @@ inline constexpr std::string_view kSnapshotHorizon = "snapshot horizon";
 inline constexpr std::string_view kCommitSlotPrefix = "commit slot ";
 inline constexpr std::string_view kCommitSlotFloor = "commit slot floor";
 inline constexpr std::string_view kTableLocksPrefix = "table locks ";
+inline constexpr std::string_view kLockTracesPrefix = "lock traces ";
 inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 
 std::string applied(std::uint64_t group);
@@ -88,5 +90,6 @@ std::string labels(std::uint64_t node);
 std::string dropped_index(Timestamp commit, std::uint32_t index_id);
 std::string commit_slot(std::uint64_t node, std::uint32_t slot);
 std::string table_locks(std::uint32_t table);
+std::string lock_traces(std::uint32_t bucket);
 
 }  // namespace aerolith::state_names

@@ -55,9 +55,12 @@ template <RelationLockMode mode, LockDuration duration, WaitPolicy policy>
 Result<Value> advisory_lock(SessionContext& session, const LockArguments& arguments) {
     const LockTag tag = tag_of(session, arguments);
     TRY(check_advisory_limit(session, tag, static_cast<std::uint8_t>(mode)));
-    LockOutcome outcome = TRY(session.storage().transactions().lock_manager().acquire_advisory(
-        session.process().slot->locks(), tag, static_cast<std::uint8_t>(mode), duration, policy,
-        session.cancel_token()));
+    const LockOutcome outcome =
+        TRY(duration == LockDuration::kTransaction
+                ? session.transaction().lock_object(tag.lock_class, tag.high, tag.low, mode, policy)
+                : session.storage().transactions().lock_manager().acquire_advisory(
+                      session.process().slot->locks(), tag, static_cast<std::uint8_t>(mode),
+                      duration, policy, session.cancel_token()));
     if (policy == WaitPolicy::kBlock) return void_value();
     return Value::boolean(outcome != LockOutcome::kNotAvailable);
 }

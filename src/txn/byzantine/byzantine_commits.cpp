@@ -24,9 +24,20 @@ const char* offence_behind(CommitVerdict verdict) {
             return "it granted conflicting table locks";
         case CommitVerdict::kReadChanged:
             return "it did not validate a serializable transaction";
+        case CommitVerdict::kLockConflict:
+            return "it granted conflicting locks";
         default:
             return nullptr;
     }
+}
+
+Error error_of_verdict(CommitVerdict verdict) {
+    if (verdict == CommitVerdict::kLockConflict || verdict == CommitVerdict::kGroupLockConflict)
+        return rejected_commit().detail(std::string(kLockConflictDetail));
+    if (verdict == CommitVerdict::kLockUnverifiable)
+        return rejected_commit().detail(
+            "The transaction has held a lock for so long that the replicas cannot check it.");
+    return rejected_commit();
 }
 
 }  // namespace
@@ -219,7 +230,7 @@ Status ByzantineCommits::conclude(Pending& commit) {
         replica_.depose(decision.term, offence);
     if (decision.verdict == CommitVerdict::kAbandoned && commit.failure)
         return std::move(*commit.failure);
-    return rejected_commit();
+    return error_of_verdict(decision.verdict);
 }
 
 Result<Timestamp> ByzantineCommits::snapshot(CancelToken& cancel) {

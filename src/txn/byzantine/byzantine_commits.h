@@ -9,6 +9,10 @@
 
 namespace aerolith {
 
+/// The detail of the error, 40001, for a commit that a conflict with one of its LockConditions has failed.
+inline constexpr std::string_view kLockConflictDetail =
+    "A leader has granted a conflicting lock to another transaction.";
+
 /// Implements snapshots and commits for this node's sessions in byzantine mode. The leader still orders commits, but
 /// its replies are not trusted: a quorum confirms each snapshot, and the outcome of a commit is read from the confirmed
 /// log. A leader whose reply proves false is deposed. See "Transactions in byzantine mode" in

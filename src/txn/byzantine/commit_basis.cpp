@@ -3,6 +3,7 @@
 #include "cluster/state/commit_checker.h"
 #include "txn/commit/read_spans.h"
 #include "txn/locks/lock_conflicts.h"
+#include "txn/locks/lock_manager.h"
 #include "txn/rows/committed_rows.h"
 
 namespace aerolith {
@@ -44,8 +45,8 @@ Status CommitBasis::spill(SpillSpace& space, const Pause& pause) {
     return rows_.merge_if_due(pause);
 }
 
-void CommitBasis::add_note(bool is_table) {
-    notes_.push_back({position_++, is_table});
+void CommitBasis::add_note(Note::Kind kind) {
+    notes_.push_back({position_++, kind});
 }
 
 void CommitBasis::note_table(Oid table, RelationLockMode mode, Timestamp since) {
@@ -55,12 +56,26 @@ void CommitBasis::note_table(Oid table, RelationLockMode mode, Timestamp since) 
     };
     if (std::ranges::any_of(tables_, is_same)) return;
     tables_.push_back({table, number, lock_conflicts(LockClass::kRelation, number), since});
-    add_note(true);
+    add_note(Note::kTable);
+}
+
+void CommitBasis::note_lock(NamedLock lock) {
+    if (!locks_.accepts(lock.name)) return;
+    locks_.add(std::move(lock));
+    add_note(Note::kLock);
+}
+
+Status CommitBasis::note_row_lock(std::string_view key, RowLockMode mode, Timestamp since) {
+    const LockName name(LockManager::row_tag(key), static_cast<std::uint8_t>(mode));
+    if (!locks_.accepts(name)) return {};
+    const bool is_absent = TRY(version_of(key)) == Timestamp();
+    note_lock({name, since, std::string(key), is_absent});
+    return {};
 }
 
 void CommitBasis::note_new_span(KeySpan span) {
     new_spans_.push_back(std::move(span));
-    add_note(false);
+    add_note(Note::kNewSpan);
 }
 
 Status CommitBasis::check_tables(MvccStore& store) const {
@@ -91,20 +106,27 @@ void CommitBasis::pass_barrier(Oid table, Timestamp began) {
 
 // The commit of the PREPARE record counts as a holder of these locks. A lock that conflicts with one of them is
 // therefore dated from that commit, up to which it has already been checked.
-void CommitBasis::note_prepared(const std::vector<TableLockCondition>& locks,
-                                Timestamp prepared_at) {
+void CommitBasis::note_prepared(const std::vector<TableLockCondition>& tables,
+                                std::vector<NamedLock> others, Timestamp prepared_at) {
     std::map<Oid, LockMask> held;
-    for (const TableLockCondition& lock : locks) held[lock.table] |= lock_bit(lock.mode);
-    for (const TableLockCondition& lock : locks) {
+    for (const TableLockCondition& lock : tables) held[lock.table] |= lock_bit(lock.mode);
+    for (const TableLockCondition& lock : tables) {
         note_table(lock.table, static_cast<RelationLockMode>(lock.mode),
                    (lock.conflicts & held[lock.table]) != 0 ? prepared_at : lock.since);
     }
+    for (NamedLock& lock : others) {
+        lock.since = prepared_at;
+        note_lock(std::move(lock));
+    }
+    commits_prepared_ = true;
 }
 
 void CommitBasis::undo_after(std::size_t position) {
     for (; !notes_.empty() && notes_.back().position >= position; notes_.pop_back()) {
-        if (notes_.back().is_table)
+        if (notes_.back().kind == Note::kTable)
             tables_.pop_back();
+        else if (notes_.back().kind == Note::kLock)
+            locks_.remove_last();
         else
             new_spans_.pop_back();
     }
@@ -122,9 +144,12 @@ Result<std::optional<Timestamp>> CommitBasis::replaced_by(WriteEffect effect,
     return version_of(key);
 }
 
-Result<CommitConditions> CommitBasis::conditions(const ReadSpans* reads, Timestamp snapshot,
-                                                 CommittedRows& rows, CancelToken& cancel) const {
+Result<CommitConditions> CommitBasis::conditions(const WriteSet* writes, const ReadSpans* reads,
+                                                 Timestamp snapshot, CommittedRows& rows,
+                                                 CancelToken& cancel) const {
     CommitConditions conditions{{}, tables_, snapshot, {}};
+    conditions.held_locks = TRY(locks_.conditions(writes, rows.groups() != nullptr));
+    conditions.commits_prepared = commits_prepared_;
     if (!reads) return conditions;
     std::uint64_t left = kMaxCheckedRows;
     for (KeySpan span : reads->spans()) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cluster/commands/checked_commit.h"
+#include "txn/byzantine/named_locks.h"
 #include "txn/locks/lock_modes.h"
 #include "txn/writes/write_set.h"
 
@@ -16,7 +17,7 @@ class CancelToken;
 class ReadSpans;
 
 /// The state that a transaction in byzantine mode assumes to be unchanged at its commit: the version of each row when
-/// the transaction locked it, and the newest commit when it locked each table. An honest leader's locks keep both valid
+/// the transaction locked it, and the newest commit when it took each lock. An honest leader's locks keep both valid
 /// until the commit, where every replica checks them (CommitChecker). Not thread-safe.
 class CommitBasis {
   public:
@@ -30,6 +31,11 @@ class CommitBasis {
     /// Records a table lock, acquired when `since` was the newest commit. Only the first call per table and mode has an
     /// effect.
     void note_table(Oid table, RelationLockMode mode, Timestamp since);
+    /// Records a lock on anything but a table, if NamedLocks accepts it. The transaction must make the reads that rely
+    /// on the lock at NamedLock::since or later.
+    void note_lock(NamedLock lock);
+    /// Like note_lock(), for a row. Call note_row() first, unless `mode` is FOR KEY SHARE.
+    Status note_row_lock(std::string_view key, RowLockMode mode, Timestamp since);
     /// Exempts inserts into `span`, which no other transaction can see yet, from the check that the key is unused. A
     /// resumed job may fill such a span a second time.
     void note_new_span(KeySpan span);
@@ -47,8 +53,11 @@ class CommitBasis {
 
     /// Returns the table locks, for the record of a prepared transaction.
     const std::vector<TableLockCondition>& tables() const { return tables_; }
-    /// Takes over the table locks of a transaction that was prepared at `prepared_at`.
-    void note_prepared(const std::vector<TableLockCondition>& locks, Timestamp prepared_at);
+    /// Returns the other locks, for the same record.
+    const std::vector<NamedLock>& named_locks() const { return locks_.all(); }
+    /// Takes over the locks of a transaction that was prepared at `prepared_at`.
+    void note_prepared(const std::vector<TableLockCondition>& tables, std::vector<NamedLock> others,
+                       Timestamp prepared_at);
 
     /// Returns a marker to pass to undo_after().
     std::size_t position() const { return position_; }
@@ -63,24 +72,28 @@ class CommitBasis {
     Result<std::optional<Timestamp>> replaced_by(WriteEffect effect, std::string_view key) const;
     /// Returns the conditions that replicas check at the commit, with CommitConditions::ticket left unset. `reads` is
     /// the read set of a serializable transaction after ReadSpans::settle(), or nullptr at other isolation levels.
-    /// Fails if a scan of `rows` fails.
-    Result<CommitConditions> conditions(const ReadSpans* reads, Timestamp snapshot,
-                                        CommittedRows& rows, CancelToken& cancel) const;
+    /// `writes` is nullptr if there are none. Fails if a scan of `rows` fails.
+    Result<CommitConditions> conditions(const WriteSet* writes, const ReadSpans* reads,
+                                        Timestamp snapshot, CommittedRows& rows,
+                                        CancelToken& cancel) const;
 
   private:
-    /// An undo record for one call of note_table() or note_new_span().
+    /// An undo record for one call of note_table(), note_lock() or note_new_span().
     struct Note {
+        enum Kind : std::uint8_t { kTable, kLock, kNewSpan };
         std::size_t position;
-        bool is_table;
+        Kind kind;
     };
     Result<std::optional<Timestamp>> version_of(std::string_view key) const;
-    void add_note(bool is_table);
+    void add_note(Note::Kind kind);
 
     std::size_t position_ = 0;
     std::vector<Note> notes_;
     WriteSet rows_;  // maps each key to its version (u64 LE)
     std::vector<TableLockCondition> tables_;
+    NamedLocks locks_;
     std::vector<KeySpan> new_spans_;
+    bool commits_prepared_ = false;
 };
 
 }  // namespace aerolith

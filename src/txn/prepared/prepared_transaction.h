@@ -45,7 +45,8 @@ struct QuotaCharge {
 ///   head   index 3: "h" id 00                  -> format(u8) and the fields
 ///   groups index 3: "g" id 00                  -> the commit groups that keep its locks, if any
 ///   writes index 3: "w" id 00 number(u32 BE)   -> a piece of: table locks(u32 size, fields of
-///                                                 TableLockCondition) and its WriteTransaction
+///                                                 TableLockCondition), other locks(u32 size, fields of
+///                                                 NamedLock) and its WriteTransaction
 struct PreparedTransaction {
     struct Sequence {
         Oid oid = kInvalidOid;

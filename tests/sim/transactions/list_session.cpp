@@ -68,6 +68,7 @@ void ListSession::run() {
         if (world_.uses_all_requests) use_other_requests();
         if (world_.has_commit_groups && random_.below(2) == 0) (void)scan_twice();
         if (world_.uses_point_statements && random_.below(30) == 0) (void)grant();
+        if (world_.has_foreign_key && random_.below(2) == 0) (void)use_foreign_key();
         transact();
         sleep_up_to(world_.max_pause_millis);
     }
@@ -250,7 +251,7 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     const auto [snapshot, where] = TRY(begin_statement(transaction, key, true));
     pause();
     // The lock of a key that is never written, as in a foreign key check
-    const bool locks_parent = world_.has_commit_groups && world_.locks_parents && key < 2;
+    const bool locks_parent = world_.has_commit_groups && key < 2;
     const std::string locked = locks_parent ? ListWorld::key_of(ListWorld::kKeys + 1 + key) : where;
     if (world_.uses_all_requests && random_.below(4) == 0)
         (void)transaction.lock_ahead(
@@ -292,6 +293,7 @@ Result<std::map<history::Key, history::List>> ListSession::read_all() {
     auto lists = [&]() -> Result<std::map<history::Key, history::List>> {
         auto transaction = node_.transactions().begin(*slot);
         const Snapshot snapshot = TRY(transaction->begin_statement());
+        if (world_.has_foreign_key) TRY(read_family(*transaction, snapshot));
         return read_lists(*transaction, snapshot);
     }();
     node_.close_session(std::move(slot));

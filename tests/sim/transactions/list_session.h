@@ -36,9 +36,10 @@ struct ListWorld {
     bool uses_all_requests = false;
     /// Sessions also scan, write system keys, and guard some lists with other keys' locks.
     bool has_commit_groups = false;
-    bool locks_parents =
-        true;  ///< false exempts the lists from that, because a liar can break such locks
-               /// Sessions also run point statements, and change the catalog without a table lock.
+    /// Sessions also insert children of a parent row, and change that row.
+    bool has_foreign_key = false;
+    bool has_liar = false;
+    /// Sessions also run point statements, and change the catalog without a table lock.
     bool uses_point_statements = false;
     bool is_serializable = false;  ///< sessions use no lower isolation level
     bool holds_locks = false;      ///< sessions lock one list each, some for a long time
@@ -63,7 +64,7 @@ class ListSession {
     /// Runs transactions until the node stops or ListWorld::quiet is set. Call it on one of the node's
     /// fibers.
     void run();
-    /// Returns all lists as read on the node. Call it on a fiber.
+    /// Returns all lists as read on the node, and checks the foreign key. Call it on a fiber.
     Result<std::map<history::Key, history::List>> read_all();
     /// Extends ListWorld::archive once, and then while the node leads the system group and other sessions run. Adds the
     /// restored state after each commit to the history, as a snapshot read. Call it on one fiber at a time.
@@ -96,6 +97,17 @@ class ListSession {
     Result<ArchivedCommits> read_backup(Transaction& transaction, const Snapshot& snapshot);
     Result<ArchivedCommits> read_window(Timestamp to);
     void record_restore(history::Instant begun, history::Instant ended);
+
+    // list_session_parents.cpp
+    struct Family {
+        std::string parent;  ///< empty if there is none
+        std::map<std::string, std::string> children;
+    };
+    /// Reports a failure if a child does not match the parent.
+    Result<Family> read_family(Transaction& transaction, const Snapshot& snapshot);
+    Status add_child(Transaction& transaction, RowLockMode mode);
+    Status change_parent(Transaction& transaction, RowLockMode mode);
+    Status use_foreign_key();
 
     // list_session_points.cpp
     /// Like begin_statement(), for a point statement. Returns nullopt if the node's leases do not permit one.

@@ -17,10 +17,13 @@ constexpr GroupFault kGroupFaults[] = {
     {"grant tables", {}, LeaderLie::kGrantTables, SigningGuards::kTableLocks},
     {"skip validation", {}, LeaderLie::kSkipValidation, SigningGuards::kReads},
     {"late commit", {}, LeaderLie::kLateCommit},
+    {"grant unwritten rows", GroupLie::kGrantRows, {}, SigningGuards::kHeldLocks},
 };
 
+// The last fault only repeats a lie for another guard.
 LyingGroupsStory::LyingGroupsStory(std::uint64_t seed)
-    : LyingGroupsStory(seed, kGroupFaults[seed % std::size(kGroupFaults)], Run::kWithAllFaults) {}
+    : LyingGroupsStory(seed, kGroupFaults[seed % (std::size(kGroupFaults) - 1)],
+                       Run::kWithAllFaults) {}
 
 // The founder is honest: it is a quorum of its own for a while.
 LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, Run run)
@@ -38,7 +41,8 @@ LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, 
     adds_group_later_ = false;  // in byzantine mode, further nodes add no group
     network_.faults.delay_millis = 2 + random_.below(5);  // a commit has many more steps
     if (run != Run::kWithAllFaults || seed % 3 == 2) network_.faults.spike_millis = 0;
-    world_.locks_parents = liar_node_ == 0;
+    world_.has_liar = liar_node_ != 0;
+    world_.has_foreign_key = liar_node_ == 0 || fault.in_groups == GroupLie::kGrantRows;
     world_.uses_point_statements = false;
     if (fault.in_system_group == LeaderLie::kGrantTables) world_.uses_all_requests = true;
     if (fault.in_system_group == LeaderLie::kLateCommit ||

@@ -35,6 +35,10 @@ LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGua
     set_replication({ReplicationMode::kByzantine});
     world_.uses_all_requests = true;
     world_.splits = false;
+    world_.has_liar = liar_node_ != 0;
+    world_.has_foreign_key = lie == LeaderLie::kNone || lie == LeaderLie::kGrantRows ||
+                             lie == LeaderLie::kStaleGrant || lie == LeaderLie::kDropPrepared ||
+                             lie == LeaderLie::kFrameLeader;
     if (needs_unstaged_commits(lie) || random_.below(2) == 0) part_bytes_ = 2'000;
     if (lie == LeaderLie::kDropStaged) part_bytes_ = 40 + random_.below(40);
 }

@@ -105,6 +105,7 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kVersions, "versions", LeaderLie::kDropPrepared, 1},
     {SigningGuards::kTableLocks, "table locks", LeaderLie::kGrantTables, 1},
     {SigningGuards::kTableLocks, "table locks", LeaderLie::kSkipWait, 1},
+    {SigningGuards::kHeldLocks, "held locks", LeaderLie::kGrantRows, 1},
     {SigningGuards::kReads, "reads", LeaderLie::kSkipValidation, 10},
     {SigningGuards::kTimestamps, "timestamps", LeaderLie::kLowTimestamp, 1},
     {SigningGuards::kReadQuorum, "read quorum", LeaderLie::kStaleSnapshot, 1},

@@ -122,6 +122,7 @@ void TransactionStory::check_content() {
         if (!is_believed(id)) continue;
         const auto lists = read_lists(id);
         if (!lists.ok()) return fail(fmt::format("node {}: {}", id, lists.error().message()));
+        if (!world_.failure.empty()) return fail(world_.failure);
         if (first == 0) first = id, seen.final_lists = *lists;
         if (*lists != seen.final_lists)
             return fail(fmt::format("nodes {} and {} show different lists", first, id));
