@@ -12,8 +12,7 @@ void SimNetwork::send(RaftNode from, RaftNode to, std::string message) {
 
 void SimNetwork::carry(RaftNode from, RaftNode to, std::string message) {
     const std::int64_t now = scheduler_.clock().monotonic_nanos();
-    std::int64_t arrival =
-        now + static_cast<std::int64_t>(1 + random_.below(faults.delay_millis * 1000)) * 1000;
+    std::int64_t arrival = now + faults.delay_nanos(random_, faults.delay_millis);
     if (!faults.reorder) {
         std::int64_t& last = last_arrival_[{from, to}];
         last = arrival = std::max(arrival, last);

@@ -14,6 +14,13 @@ struct NetworkFaults {
     bool reorder = false;
     /// The maximum of the occasional longer delays of calls (SimPeers). The longer they are, the rarer. 0 for none.
     std::uint32_t spike_millis = 0;
+    bool is_delay_fixed = false;  ///< every message takes the maximum delay
+
+    /// Returns the delay of a message, which is at most `max_millis`.
+    std::int64_t delay_nanos(Random& random, std::uint64_t max_millis) const {
+        const std::uint64_t max = max_millis * 1000;
+        return static_cast<std::int64_t>(is_delay_fixed ? max : 1 + random.below(max)) * 1000;
+    }
 };
 
 /// A simulated network that delays, drops and duplicates messages.

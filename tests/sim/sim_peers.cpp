@@ -31,13 +31,29 @@ struct SimPeers::Call {
 
 class SimPeers::Side final : public PeerNetwork {
   public:
-    Side(SimPeers& peers, RaftNode self) : peers_(peers), self_(self) {}
+    Side(SimPeers& peers, RaftNode self, bool overlaps_calls)
+        : peers_(peers), self_(self), overlaps_calls_(overlaps_calls) {}
     void send(RaftNode to, PeerService service, std::string message) override {
         peers_.send({self_, to}, service, std::move(message));
     }
     Result<std::string> call(RaftNode to, PeerService service, std::string request,
                              Deadline deadline, CancelToken* cancel) override {
-        return peers_.call({self_, to}, service, std::move(request), deadline, cancel);
+        const auto sent = peers_.begin_call({self_, to}, service, std::move(request));
+        return peers_.await_call({self_, to}, sent, deadline, cancel);
+    }
+    std::vector<Result<std::string>> call_all(PeerService service, std::vector<Request> requests,
+                                              Deadline deadline, CancelToken* cancel) override {
+        if (!overlaps_calls_)
+            return PeerNetwork::call_all(service, std::move(requests), deadline, cancel);
+        std::vector<std::shared_ptr<Call>> sent;
+        for (Request& request : requests)
+            sent.push_back(
+                peers_.begin_call({self_, request.to}, service, std::move(request.body)));
+        std::vector<Result<std::string>> responses;
+        for (std::size_t i = 0; i < sent.size(); ++i)
+            responses.push_back(
+                peers_.await_call({self_, requests[i].to}, sent[i], deadline, cancel));
+        return responses;
     }
     void give_up(RaftNode peer, PeerService) override { peers_.give_up({self_, peer}); }
     bool connected(RaftNode peer) const override {
@@ -50,6 +66,7 @@ class SimPeers::Side final : public PeerNetwork {
   private:
     SimPeers& peers_;
     const RaftNode self_;
+    const bool overlaps_calls_;
 };
 
 SimPeers::SimPeers(SimScheduler& scheduler, Random& random, const SimNetwork& links, RaftNode nodes)
@@ -66,8 +83,8 @@ SimPeers::SimPeers(SimScheduler& scheduler, Random& random, const SimNetwork& li
 
 SimPeers::~SimPeers() = default;
 
-std::unique_ptr<PeerNetwork> SimPeers::network_of(RaftNode node) {
-    return std::make_unique<Side>(*this, node);
+std::unique_ptr<PeerNetwork> SimPeers::network_of(RaftNode node, bool overlaps_calls) {
+    return std::make_unique<Side>(*this, node, overlaps_calls);
 }
 
 void SimPeers::start(RaftNode node, Handlers handlers) {
@@ -136,8 +153,7 @@ void SimPeers::carry(const Pair& pair, std::int64_t& last, std::function<void()>
     const NetworkFaults& faults = links_.faults;
     const bool is_spike = faults.spike_millis > 0 && random_.below(faults.spike_millis / 4) == 0;
     const std::uint64_t millis = is_spike ? faults.spike_millis : faults.delay_millis;
-    const std::int64_t delay = static_cast<std::int64_t>(1 + random_.below(millis * 1000)) * 1000;
-    last = std::max(last + 1, now + delay);
+    last = std::max(last + 1, now + faults.delay_nanos(random_, millis));
     const std::uint64_t epoch = connections_[pair].epoch;
     scheduler_.schedule_after(std::chrono::nanoseconds(last - now),
                               [this, pair, epoch, arrive = std::move(arrive)]() mutable {
@@ -187,15 +203,23 @@ void SimPeers::answer(const Pair& pair, PeerService service, const std::shared_p
     });
 }
 
-Result<std::string> SimPeers::call(const Pair& pair, PeerService service, std::string request,
-                                   Deadline deadline, CancelToken* cancel) {
+std::shared_ptr<SimPeers::Call> SimPeers::begin_call(const Pair& pair, PeerService service,
+                                                     std::string request) {
     Connection& connection = connections_[pair];
-    if (!connection.up) return gone("is not connected");
+    if (!connection.up) return nullptr;
     auto call = std::make_shared<Call>();
     connection.calls.push_back(call);
     carry(pair, connection.last_arrival, [this, pair, service, call, request = std::move(request)] {
         answer(pair, service, call, request);
     });
+    return call;
+}
+
+Result<std::string> SimPeers::await_call(const Pair& pair, const std::shared_ptr<Call>& call,
+                                         Deadline deadline, CancelToken* cancel) {
+    if (!call) return gone("is not connected");
+    if (call->finished) return std::move(call->result);
+    Connection& connection = connections_[pair];
     WaitResult waited = wait(call->answered, deadline, cancel);
     if (waited == WaitResult::kCancelled) {
         carry(pair, connection.last_arrival,

@@ -24,8 +24,9 @@ class SimPeers {
     /// Returns the number of requests from peers that the node is still serving.
     int at_work(RaftNode node) const { return at_work_[node]; }
 
-    /// Returns the node's interface to the network.
-    std::unique_ptr<PeerNetwork> network_of(RaftNode node);
+    /// Returns the node's interface to the network. With `overlaps_calls`, its call_all() sends all requests before it
+    /// waits, as the server does. Otherwise it makes one call after another, an order on which scripted races rely.
+    std::unique_ptr<PeerNetwork> network_of(RaftNode node, bool overlaps_calls);
 
     struct Message {
         enum class Kind : std::uint8_t { kOneWay, kRequest, kReply };
@@ -64,8 +65,10 @@ class SimPeers {
     bool is_responsive(const Pair& pair) const;
 
     void send(const Pair& pair, PeerService service, std::string message);
-    Result<std::string> call(const Pair& pair, PeerService service, std::string request,
-                             Deadline deadline, CancelToken* cancel);
+    /// Returns nullptr if the nodes are not connected.
+    std::shared_ptr<Call> begin_call(const Pair& pair, PeerService service, std::string request);
+    Result<std::string> await_call(const Pair& pair, const std::shared_ptr<Call>& call,
+                                   Deadline deadline, CancelToken* cancel);
     void give_up(const Pair& pair);
     void fail(Connection& connection, const char* why);
 

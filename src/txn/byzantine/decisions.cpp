@@ -17,11 +17,13 @@ TableLockCondition no_abort_deleted(GroupId group, Timestamp since) {
     return {decisions_table_number(group), 0, 1u << kAbortDeletionMode, since};
 }
 
-Status lock_decision_row(CommitGroups& groups, LockOwner& owner, std::string_view key,
-                         CancelToken& cancel) {
-    TRY(groups.host().locks.acquire(owner, LockManager::row_tag(key),
-                                    static_cast<std::uint8_t>(RowLockMode::kUpdate),
-                                    WaitPolicy::kBlock, cancel));
+Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
+                          const std::vector<std::string>& keys, CancelToken& cancel) {
+    std::vector<LockManager::Wanted> rows;
+    for (const std::string& key : keys)
+        rows.push_back(
+            {LockManager::row_tag(key), static_cast<std::uint8_t>(RowLockMode::kUpdate)});
+    TRY(groups.host().locks.acquire_all(owner, rows, cancel));
     return {};
 }
 
@@ -32,7 +34,7 @@ static Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex 
     const std::string key = decision_key(group, index);
     SystemLockOwner owner(host.locks);
     owner.lock_timeout = kGroupWaitSlice;
-    TRY(lock_decision_row(groups, owner, key, cancel));
+    TRY(lock_decision_rows(groups, owner, {key}, cancel));
     if (TRY(read_group_decision(host.store, group, index)).kind !=
             GroupDecision::Kind::kUndecided ||
         host.system.visible() == Timestamp() || host.store.replacements() != replacements)
@@ -91,7 +93,7 @@ Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& ca
 
     const std::string key = deleted_decisions_key(group);
     SystemLockOwner owner(host.locks);
-    TRY(lock_decision_row(groups, owner, key, cancel));
+    TRY(lock_decision_rows(groups, owner, {key}, cancel));
     RowBuffer row;
     const Timestamp replaced = TRY(host.store.latest(key, row)).commit;
     if (TRY(last_deleted_decision(host.store, group)) != deleted) return {};

@@ -10,9 +10,9 @@ class LockOwner;
 
 // Writes, applies and deletes the rows of cluster/state/group_decisions.h.
 
-/// Locks a row of the system group, so that honest nodes never race for a decision.
-Status lock_decision_row(CommitGroups& groups, LockOwner& owner, std::string_view key,
-                         CancelToken& cancel);
+/// Locks rows of the system group with one request, so that honest nodes never race for a decision.
+Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
+                          const std::vector<std::string>& keys, CancelToken& cancel);
 /// Returns the condition that no abort in the group that was decided after `since` is deleted. Without it, a delayed
 /// commit could insert its decision after all.
 TableLockCondition no_abort_deleted(GroupId group, Timestamp since);

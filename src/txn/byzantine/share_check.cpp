@@ -1,5 +1,6 @@
 #include "txn/byzantine/share_check.h"
 
+#include "cluster/state/group_decisions.h"
 #include "txn/gateway/member_state.h"
 #include "txn/local_rows/span_versions.h"
 
@@ -14,7 +15,7 @@ class ShareCheck {
     ShareCheck(CommitGroups& groups, GroupId group, const CheckShare& request)
         : groups_(groups), store_(groups.host().store), group_(group), request_(request) {}
 
-    Result<CheckShare::Answer> run(bool& awaits_large_commit) {
+    Result<CheckShare::Answer> run(bool& awaits_large_commit, bool reports_younger) {
         const MemberState state = TRY(MemberState::read(groups_, group_));
         const auto found = state.shares.find(request_.id.name());
         if (found == state.shares.end() || found->second.index > state.applied_before)
@@ -29,6 +30,9 @@ class ShareCheck {
         if (request_.step == 0 && guards(SigningGuards::kReads)) own_.reads = share.reads;
         for (const auto& [name, other] : state.shares) {
             if (other.index >= share.index || !TRY(conflicts_with(name, other))) continue;
+            if (const auto id = reports_younger ? TRY(undecided_id(name, other)) : std::nullopt;
+                id && request_.id < *id)
+                return CheckShare::Answer{State::kAwaitsYounger, 0, {}, *id};
             awaits_large_commit = !other.parts.empty() &&
                                   groups_.host().system.current().leader != 0 &&
                                   groups_.host().find(group_)->leadership().leader != 0;
@@ -59,6 +63,18 @@ class ShareCheck {
         };
         return logged.ok() && logged->id == request_.id &&
                std::ranges::equal(logged->share.parts, share.parts, {}, name_of_part);
+    }
+
+    /// Returns the ID of a prepared commit, or nullopt if the commit is decided.
+    Result<std::optional<CommitId>> undecided_id(const std::string& name,
+                                                 const CheckedShare& share) {
+        std::string value;
+        if (TRY(read_group_decision(store_, group_, share.index)).kind !=
+                GroupDecision::Kind::kUndecided ||
+            !TRY(store_.get_state(
+                state_names::group_record(group_, checked_records::kPrepare + name), value)))
+            return std::optional<CommitId>();
+        return std::optional(TRY(decode_fields<PendingCommit>(value)).id);
     }
 
     Status load_writes(PendingCommit& commit, const std::string& record) {
@@ -118,7 +134,11 @@ class ShareCheck {
 Result<CheckShare::Answer> check_share(CommitGroups& groups, GroupId group,
                                        const CheckShare& request, CancelToken& cancel) {
     bool awaits_large_commit = false;
-    const auto check = [&] { return ShareCheck(groups, group, request).run(awaits_large_commit); };
+    // Most waits are in no cycle, and end sooner than an abort would.
+    const Deadline report_at = Deadline::after(kGroupWaitSlice / 5);
+    const auto check = [&] {
+        return ShareCheck(groups, group, request).run(awaits_large_commit, report_at.passed());
+    };
     Result<CheckShare::Answer> answer =
         await_member(groups, group, cancel, [&] { return read_member_rows(groups, group, check); });
     if (!answer.ok() && awaits_large_commit)

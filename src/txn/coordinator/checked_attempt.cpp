@@ -31,15 +31,20 @@ Result<bool> CheckedAttempt::prepare(const std::map<GroupId, RequestGroupVote>& 
     return is_prepared;
 }
 
-// In ascending order, the waits for conflicting commits form no cycle.
 Result<bool> CheckedAttempt::prepare_all(const std::map<GroupId, RequestGroupVote>& shares) {
-    for (const auto& [group, share] : shares)
-        if (!TRY(prepare_in(group, share))) return false;
-    return lock_decisions();
+    for (const auto& [group, share] : shares) TRY(add_share(group, share));
+    for (Deadline deadline = host_.system.next_leader_deadline();; host_.system.pause()) {
+        TRY(cancel_.check());
+        std::set<GroupId> accepted;
+        if (!TRY(request_votes(accepted))) return false;
+        TRY(check_with_members(std::move(accepted), deadline));
+        if (open_.empty()) return lock_decisions();
+        if (deadline.passed() || host_.system.stopped())
+            return GroupClient::unavailable(open_.begin()->first);
+    }
 }
 
-Result<bool> CheckedAttempt::prepare_in(GroupId group, RequestGroupVote share) {
-    using Kind = GroupVote::Kind;
+Status CheckedAttempt::add_share(GroupId group, const RequestGroupVote& share) {
     std::vector<std::string> parts;
     for (const std::uint32_t number : share.share->parts)
         parts.push_back(writes_.digest_of_part(number));
@@ -48,57 +53,87 @@ Result<bool> CheckedAttempt::prepare_in(GroupId group, RequestGroupVote share) {
     AssignedGroups assigned = writes_.assigned_groups(group);
     TRY(assigned.add_writes(host_.map, share.share->writes));
     for (const KeySpan& span : share.reads) assigned.add_span(host_.map, span);
-    std::map<GroupId, PrepareShare> request;
-    request[group].vote = std::move(share);
+    assigned_[group] = std::move(assigned);
+    open_.emplace(group, OpenShare{share, std::move(check)});
     asked_.insert(group);
-    for (Deadline deadline = host_.system.next_leader_deadline();
-         !deadline.passed() && !host_.system.stopped(); host_.system.pause()) {
-        TRY(cancel_.check());
-        request[group].vote.held = locks_.held_in(group);
-        const GroupVote vote = TRY(groups_.client().ask_all(request, cancel_)).at(group);
-        awaits_large_commit_ = vote.awaits_large_commit;
-        if (vote.kind == Kind::kMoved) return false;
+    return {};
+}
+
+Result<bool> CheckedAttempt::request_votes(std::set<GroupId>& accepted) {
+    using Kind = GroupVote::Kind;
+    std::map<GroupId, PrepareShare> requests;
+    for (const auto& [group, share] : open_) {
+        RequestGroupVote& request = requests[group].vote = share.vote;
+        request.held = locks_.held_in(group);
+        // GroupClient calls this node last, and for one group at a time.
+        if (const auto own = open_.size() > 1 ? groups_.leader(group) : nullptr)
+            (void)own->vote(request, Deadline{0}, cancel_);
+    }
+    const auto votes = TRY(groups_.client().ask_all(std::move(requests), cancel_));
+    for (const auto& [group, vote] : votes) {
+        bool& was_accepted = open_.at(group).was_accepted;
+        if (vote.kind == Kind::kMoved) {
+            has_given_way_ = was_accepted || vote.awaits_large_commit;
+            return false;
+        }
         if (vote.kind == Kind::kRefused)
             return rejected_share(group, "The group has discarded the staged writes.");
         if (vote.kind == Kind::kLocksMissing) TRY(locks_.relock(group));
-        if (vote.kind == Kind::kAccepted &&
-            TRY(check_with_members(group, check, parts.size(), assigned, deadline)))
-            return true;
-    }
-    return GroupClient::unavailable(group);
-}
-
-Result<bool> CheckedAttempt::check_with_members(GroupId group, CheckShare& check, std::size_t parts,
-                                                const AssignedGroups& assigned,
-                                                Deadline& deadline) {
-    using State = CheckShare::Answer::State;
-    for (; check.step <= parts; ++check.step) {
-        TRY(cancel_.check());
-        const Result<CheckShare::Answer> answer =
-            groups_.quorum().ask(group, check, cancel_, assigned);
-        if (!answer.ok()) return false;
-        deadline = host_.system.next_leader_deadline();
-        if (answer->state == State::kAwaitsLargeCommit) return false;
-        if (answer->state == State::kReadChanged) return no_serial_order();
-        if (answer->state == State::kRowChanged)
-            return rejected_share(group, "Another transaction has changed a written row.");
-        if (answer->state != State::kValid ||
-            prepared_.try_emplace(group, *answer).first->second.index != answer->index)
-            return rejected_share(group, "The group's leader has logged a different transaction.");
+        if (vote.kind != Kind::kAccepted) continue;
+        was_accepted = true;
+        accepted.insert(group);
     }
     return true;
 }
 
+Status CheckedAttempt::check_with_members(std::set<GroupId> groups, Deadline& deadline) {
+    using State = CheckShare::Answer::State;
+    while (!groups.empty()) {
+        TRY(cancel_.check());
+        std::map<GroupId, CheckShare> checks;
+        for (const GroupId group : std::exchange(groups, {})) checks[group] = open_.at(group).check;
+        std::map<GroupId, FinishCommit> aborts;
+        for (const auto& [group, answer] : groups_.quorum().ask_all(checks, assigned_, cancel_)) {
+            if (answer.state == State::kAwaitsYounger) {
+                aborts[group] = {{answer.younger, std::nullopt}};
+                continue;
+            }
+            deadline = host_.system.next_leader_deadline();
+            if (answer.state != State::kAwaitsLargeCommit && TRY(complete_step(group, answer)))
+                groups.insert(group);
+        }
+        // If this fails, the next check reports the same commits.
+        (void)groups_.client().call_all(aborts, cancel_);
+    }
+    return {};
+}
+
+Result<bool> CheckedAttempt::complete_step(GroupId group, const CheckShare::Answer& answer) {
+    using State = CheckShare::Answer::State;
+    if (answer.state == State::kReadChanged) return no_serial_order();
+    if (answer.state == State::kRowChanged)
+        return rejected_share(group, "Another transaction has changed a written row.");
+    if (answer.state != State::kValid ||
+        prepared_.try_emplace(group, answer).first->second.index != answer.index)
+        return rejected_share(group, "The group's leader has logged a different transaction.");
+    OpenShare& share = open_.at(group);
+    if (++share.check.step <= share.vote.share->parts.size()) return true;
+    open_.erase(group);
+    return false;
+}
+
 Result<bool> CheckedAttempt::lock_decisions() {
-    for (const auto& [group, share] : prepared_)
-        TRY(lock_decision_row(groups_, owner_, decision_key(group, share.index), cancel_));
+    std::vector<std::string> keys;
+    for (const auto& [group, share] : prepared_) keys.push_back(decision_key(group, share.index));
+    TRY(lock_decision_rows(groups_, owner_, keys, cancel_));
     undecided_at_ = host_.system.visible();
     for (const auto& [group, share] : prepared_) {
         const GroupDecision decision = TRY(read_group_decision(host_.store, group, share.index));
         if (decision.kind == GroupDecision::Kind::kCommitted)
             return Error(SqlState::kTransactionResolutionUnknown,
                          "another node has committed a part of the transaction");
-        if (decision.kind != GroupDecision::Kind::kUndecided) return false;
+        has_given_way_ = decision.kind != GroupDecision::Kind::kUndecided;
+        if (has_given_way_) return false;
     }
     return true;
 }
@@ -155,7 +190,12 @@ void CheckedAttempt::finish(std::optional<Timestamp> commit) {
     else if (owner_.position() > lock_position_)
         host_.locks.release_after(owner_, lock_position_);
     std::map<GroupId, FinishCommit> requests;
-    for (const GroupId group : asked_) requests[group] = {outcome};
+    for (const GroupId group : asked_) {
+        requests[group] = {outcome};
+        // As in request_votes(), the groups that this node leads start first.
+        if (const auto own = commit && asked_.size() > 1 ? groups_.leader(group) : nullptr)
+            (void)settle_checked_commit(groups_, *own, id_, false, cancel_);
+    }
     // The client of a large transaction should find its rows unlocked.
     while (!requests.empty() && !cancel_.is_cancelled() && !host_.system.stopped())
         for (const auto& [group, is_done] : groups_.client().call_all(requests, cancel_))

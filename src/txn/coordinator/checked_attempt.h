@@ -6,7 +6,8 @@
 
 namespace aerolith {
 
-/// One attempt of a gateway to commit in byzantine mode; see docs/internals/byzantine-groups.md. Not thread-safe.
+/// One attempt of a gateway to commit in byzantine mode; see docs/internals/byzantine-groups.md. Each step runs in all
+/// groups at once. Wound-wait (Rosenkrantz et al. 1978) on the CommitId prevents deadlocks. Not thread-safe.
 class CheckedAttempt {
   public:
     CheckedAttempt(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
@@ -26,16 +27,27 @@ class CheckedAttempt {
     /// Commits the request and the decisions in the system group. Fails like ByzantineCommits::commit().
     /// REQUIRES: prepare() has returned true.
     Status commit();
-    /// Returns GroupVote::awaits_large_commit of the vote that has aborted the attempt.
-    bool awaits_large_commit() const { return awaits_large_commit_; }
+    /// Returns whether the attempt was aborted although its groups are available and own its keys.
+    bool has_given_way() const { return has_given_way_; }
 
   private:
+    /// A share that the members have yet to confirm.
+    struct OpenShare {
+        const RequestGroupVote& vote;
+        CheckShare check;  ///< the next step
+        bool was_accepted = false;
+    };
+
     Result<bool> prepare_all(const std::map<GroupId, RequestGroupVote>& shares);
-    Result<bool> prepare_in(GroupId group, RequestGroupVote share);
-    /// Runs the remaining steps of `check`, and extends `deadline` on progress. Returns false if they must be continued.
-    Result<bool> check_with_members(GroupId group, CheckShare& check, std::size_t parts,
-                                    const AssignedGroups& assigned, Deadline& deadline);
-    /// Returns false if recovery has aborted a share.
+    Status add_share(GroupId group, const RequestGroupVote& share);
+    /// Asks the leaders of the open shares once. Adds the groups that have logged theirs to `accepted`. Returns false
+    /// if the attempt is aborted.
+    Result<bool> request_votes(std::set<GroupId>& accepted);
+    /// Runs the remaining checks of each group until one of them has to wait. Extends `deadline` on progress.
+    Status check_with_members(std::set<GroupId> groups, Deadline& deadline);
+    /// Records the result of a step of CheckShare. Returns whether the share has another step.
+    Result<bool> complete_step(GroupId group, const CheckShare::Answer& answer);
+    /// Returns false if an older commit or recovery has aborted a share.
     Result<bool> lock_decisions();
     Status add_decisions();
     void finish(std::optional<Timestamp> commit);
@@ -50,9 +62,11 @@ class CheckedAttempt {
     CancelToken& cancel_;
     const std::size_t lock_position_ = owner_.position();
     std::set<GroupId> asked_;
+    std::map<GroupId, OpenShare> open_;
+    std::map<GroupId, AssignedGroups> assigned_;
     std::map<GroupId, CheckShare::Answer> prepared_;
     Timestamp undecided_at_;
-    bool awaits_large_commit_ = false;
+    bool has_given_way_ = false;
 };
 
 /// Removes the ranges of commit groups from the read conditions, and returns them.

@@ -57,13 +57,20 @@ class CommitCoordinator {
                     if (!keeping_locks_.contains(group)) locks_.hand_over(group);
                 return outcome;
             }
-            if (std::exchange(awaits_large_commit_, false)) {
+            if (std::exchange(has_given_way_, false)) {
                 deadline = host_.system.next_leader_deadline();
-                id_.began = host_.system.visible();
+                renew_lifetime();
             }
             TRY(groups_.routes().reroute(deadline, cancel_));
             TRY(split_again());
         }
+    }
+
+    // In byzantine mode, the age is also the priority. It stays as high as the deletion of old votes allows.
+    void renew_lifetime() {
+        const Timestamp now = host_.system.visible();
+        id_.began =
+            host_.byzantine ? std::max(id_.began, timestamp_after(now, -kCommitLifetime / 2)) : now;
     }
 
     Status attempt() {
@@ -118,7 +125,7 @@ class CommitCoordinator {
     Status attempt_checked() {
         CheckedAttempt checked(groups_, locks_, owner_, writes_, id_, request_);
         has_moved_ = !TRY(checked.prepare(open_));
-        awaits_large_commit_ = checked.awaits_large_commit();
+        has_given_way_ = checked.has_given_way();
         if (has_moved_) return no_leader_error();
         for (const auto& [group, request] : open_) accepted_.push_back(group);
         record_prepared_groups();
@@ -365,7 +372,7 @@ class CommitCoordinator {
             voted_.insert(open_.extract(group));
             if (vote->kind == GroupVote::Kind::kMoved) keeping_locks_.insert(group);
             time_.raise(vote->time);
-            if (vote->awaits_large_commit) awaits_large_commit_ = true;
+            if (vote->awaits_large_commit) has_given_way_ = true;
             if (!vote->is_refusal())
                 accepted_.push_back(group);
             else if (!refusal || refusal->kind == GroupVote::Kind::kMoved)
@@ -430,8 +437,8 @@ class CommitCoordinator {
     CancelToken& cancel_;
     WriteSplitter writes_{groups_, locks_.id(), cancel_};
     CommitId id_;
-    SpanSet reads_;  // which the commit groups check in byzantine mode
-    bool awaits_large_commit_ = false;
+    SpanSet reads_;               // which the commit groups check in byzantine mode
+    bool has_given_way_ = false;  // the attempt was aborted in favour of another commit
     bool has_system_share_ = false;
     std::string certification_;                 // for RequestGroupVote
     std::map<GroupId, RequestGroupVote> open_;  // the groups that have not voted

@@ -34,60 +34,89 @@ Result<std::set<RaftNode>> MemberQuorum::planned_members(GroupId group) const {
     return std::set(all.begin(), all.end());
 }
 
+void MemberQuorum::call(std::span<Poll> polls, CancelToken& cancel) {
+    std::vector<PeerNetwork::Request> requests;
+    for (const Poll& poll : polls)
+        for (const RaftNode node : poll.next) requests.push_back({node, poll.request});
+    std::vector<Result<std::string>> replies =
+        groups_.client().call_nodes(std::move(requests), cancel);
+    auto reply = replies.begin();
+    for (Poll& poll : polls) {
+        for (const RaftNode node : std::exchange(poll.next, {})) {
+            if (reply->ok()) poll.replies[node] = std::move(**reply);
+            ++reply;
+        }
+    }
+}
+
 std::map<RaftNode, std::string> MemberQuorum::call(const std::set<RaftNode>& nodes,
                                                    const std::string& request,
                                                    CancelToken& cancel) {
-    std::vector<PeerNetwork::Request> requests;
-    for (const RaftNode node : nodes) requests.push_back({node, request});
-    std::map<RaftNode, std::string> replies;
-    auto node = nodes.begin();
-    for (Result<std::string>& reply : groups_.client().call_nodes(std::move(requests), cancel)) {
-        if (reply.ok()) replies[*node] = std::move(*reply);
-        ++node;
-    }
-    return replies;
+    Poll poll{.group = kSystemGroup, .request = request, .next = nodes};
+    call({&poll, 1}, cancel);
+    return std::move(poll.replies);
 }
 
-Result<std::string> MemberQuorum::agree(GroupId group, const std::string& request,
-                                        const AssignedGroups& assigned, const Align& align,
-                                        CancelToken& cancel) {
+RaftNode MemberQuorum::trusted_node(GroupId group) const {
     const CommitGroupsHost& host = groups_.host();
+    if (host.disabled != GroupGuard::kMatchingReplies) return host.system.self();
     const std::shared_ptr<RaftReplica> replica = host.find(group);
-    if (!replica) return GroupClient::unavailable(group);
-    const RaftNode trusted = host.disabled == GroupGuard::kMatchingReplies
-                                 ? replica->leadership().leader
-                                 : host.system.self();
-    std::map<RaftNode, std::string> replies = call({trusted}, request, cancel);
-    if (!replies.empty()) return std::move(replies[trusted]);
+    return replica ? replica->leadership().leader : 0;
+}
 
-    std::set<RaftNode> others = TRY(planned_members(group));
-    std::size_t needed = tolerated_member_faults(others) + 1;
-    for (const GroupId each : assigned.groups)
-        if (each != group && each != kSystemGroup)
-            needed = std::max(needed, tolerated_member_faults(TRY(planned_members(each))) + 1);
+Status MemberQuorum::choose_members(Poll& poll) {
+    const CommitGroupsHost& host = groups_.host();
+    const std::shared_ptr<RaftReplica> replica = host.find(poll.group);
+    if (!replica) return GroupClient::unavailable(poll.group);
+    poll.later = TRY(planned_members(poll.group));
+    poll.needed = tolerated_member_faults(poll.later) + 1;
+    for (const GroupId each : poll.assigned->groups)
+        if (each != poll.group && each != kSystemGroup)
+            poll.needed =
+                std::max(poll.needed, tolerated_member_faults(TRY(planned_members(each))) + 1);
     for (const RaftMember& member : replica->status().configuration)
-        if (member.role == RaftRole::kVoter) others.insert(member.id);
+        if (member.role == RaftRole::kVoter) poll.later.insert(member.id);
     std::unique_lock lock(mutex_);
-    const std::set<RaftNode> first = last_agreed_[group];
+    poll.next = last_agreed_[poll.group];
     lock.unlock();
-    std::erase_if(others, [&](RaftNode node) {
-        return node == trusted || first.contains(node) || !host.network.connected(node);
+    std::erase_if(poll.later, [&, trusted = trusted_node(poll.group)](RaftNode node) {
+        return node == trusted || poll.next.contains(node) || !host.network.connected(node);
     });
-    for (const std::set<RaftNode>& nodes : {first, others}) {
-        TRY(cancel.check());
-        replies.merge(call(nodes, request, cancel));
-        if (align) align(replies);
-        std::map<std::string_view, std::set<RaftNode>> senders;
-        for (const auto& [node, reply] : replies) {
-            std::set<RaftNode>& agreeing = senders[reply];
-            agreeing.insert(node);
-            if (agreeing.size() < needed) continue;
-            lock.lock();
-            last_agreed_[group] = agreeing;
-            return reply;
-        }
+    return {};
+}
+
+void MemberQuorum::count_replies(Poll& poll, const Align& align) {
+    if (align) align(poll.replies);
+    std::map<std::string_view, std::set<RaftNode>> senders;
+    for (const auto& [node, reply] : poll.replies) {
+        std::set<RaftNode>& agreeing = senders[reply];
+        agreeing.insert(node);
+        if (agreeing.size() < poll.needed) continue;
+        poll.answer = reply;
+        const std::lock_guard lock(mutex_);
+        last_agreed_[poll.group] = agreeing;
+        return;
     }
-    return GroupClient::unavailable(group);
+    poll.next = std::exchange(poll.later, {});
+}
+
+Status MemberQuorum::agree(std::span<Poll> polls, const Align& align, CancelToken& cancel) {
+    for (Poll& poll : polls) poll.next = {trusted_node(poll.group)};
+    call(polls, cancel);
+    for (Poll& poll : polls) {
+        if (poll.replies.empty())
+            TRY(choose_members(poll));
+        else
+            poll.answer = std::move(poll.replies.begin()->second);
+    }
+    const auto is_open = [](const Poll& poll) { return !poll.answer; };
+    for (int round = 0; round < 2 && std::ranges::any_of(polls, is_open); ++round) {
+        TRY(cancel.check());
+        call(polls, cancel);
+        for (Poll& poll : polls)
+            if (is_open(poll)) count_replies(poll, align);
+    }
+    return {};
 }
 
 Result<bool> MemberQuorum::do_members_confirm(GroupId group, const ConfirmResolved& request,

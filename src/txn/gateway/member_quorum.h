@@ -1,7 +1,9 @@
 #pragma once
 
 #include <mutex>
+#include <span>
 
+#include "txn/gateway/group_client.h"
 #include "txn/protocol/checked_messages.h"
 
 namespace aerolith {
@@ -35,8 +37,30 @@ class MemberQuorum {
     Result<typename Request::Answer> ask(GroupId group, const Request& request, CancelToken& cancel,
                                          const AssignedGroups& assigned = {},
                                          const Align& align = {}) {
-        return decode_fields<typename Request::Answer>(TRY(
-            agree(group, encode_fields(Request::kKind, group, request), assigned, align, cancel)));
+        Poll poll{group, encode_fields(Request::kKind, group, request), &assigned};
+        TRY(agree({&poll, 1}, align, cancel));
+        if (!poll.answer) return GroupClient::unavailable(group);
+        return decode_fields<typename Request::Answer>(*poll.answer);
+    }
+
+    /// Like ask() for each request, with all groups in parallel. Omits the groups for which that fails. REQUIRES:
+    /// `assigned` has an element for each request.
+    template <class Request>
+    std::map<GroupId, typename Request::Answer> ask_all(
+        const std::map<GroupId, Request>& requests,
+        const std::map<GroupId, AssignedGroups>& assigned, CancelToken& cancel) {
+        std::vector<Poll> polls;
+        for (const auto& [group, request] : requests)
+            polls.push_back(
+                {group, encode_fields(Request::kKind, group, request), &assigned.at(group)});
+        (void)agree(polls, {}, cancel);
+        std::map<GroupId, typename Request::Answer> answers;
+        for (const Poll& poll : polls) {
+            if (!poll.answer) continue;
+            auto answer = decode_fields<typename Request::Answer>(*poll.answer);
+            if (answer.ok()) answers.emplace(poll.group, std::move(*answer));
+        }
+        return answers;
     }
 
     /// Returns whether the request succeeds at all planned members; with `tolerates_faults`, at all but f of them.
@@ -46,10 +70,25 @@ class MemberQuorum {
     Result<Timestamp> common_horizon(GroupId group, CancelToken& cancel);
 
   private:
-    Result<std::string> agree(GroupId group, const std::string& request,
-                              const AssignedGroups& assigned, const Align& align,
-                              CancelToken& cancel);
+    /// One request to the members of a group.
+    struct Poll {
+        GroupId group;
+        std::string request;
+        const AssignedGroups* assigned = nullptr;
+        std::set<RaftNode> next{}, later{};  ///< the nodes to ask in the next two rounds
+        std::size_t needed = 0;              ///< the number of matching replies
+        std::map<RaftNode, std::string> replies{};
+        std::optional<std::string> answer{};
+    };
+
+    /// Sets Poll::answer where enough nodes agree, in at most three rounds.
+    Status agree(std::span<Poll> polls, const Align& align, CancelToken& cancel);
+    RaftNode trusted_node(GroupId group) const;
+    Status choose_members(Poll& poll);
+    void count_replies(Poll& poll, const Align& align);
     Result<std::set<RaftNode>> planned_members(GroupId group) const;
+    /// Sends the requests to the nodes of Poll::next, which it clears, and adds the successful replies.
+    void call(std::span<Poll> polls, CancelToken& cancel);
     /// Returns the replies of the nodes at which the request succeeds.
     std::map<RaftNode, std::string> call(const std::set<RaftNode>& nodes,
                                          const std::string& request, CancelToken& cancel);

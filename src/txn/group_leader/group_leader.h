@@ -51,8 +51,10 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<GroupVote> serve(const RequestGroupVote& request, CancelToken& cancel) {
         return vote(request, Deadline::after(kGroupWaitSlice), cancel);
     }
-    /// Starts to decide the vote, and waits for it until `deadline`.
-    Result<GroupVote> vote(const RequestGroupVote& request, Deadline deadline, CancelToken& cancel);
+    /// Starts to decide the vote, and waits for it until `deadline`. If `younger` is not null, it receives the ID of a
+    /// younger prepared commit that blocks the request, and the call returns kUndecided at once.
+    Result<GroupVote> vote(const RequestGroupVote& request, Deadline deadline, CancelToken& cancel,
+                           std::optional<CommitId>* younger = nullptr);
     /// Logs the outcome of a prepared commit. Does not block.
     void resolve(const ResolveCommit& outcome);
     /// Logs the outcomes of the announced commits whose table files this node has written. Call it periodically.

@@ -9,7 +9,7 @@ namespace aerolith {
 
 /// Returns whether `commit` must not wait long for `other`, which may be waiting for it in another group. A large
 /// commit also conflicts with keys that it does not write, so small and younger commits give way to it, and retry.
-/// Recovery ends the rare cycles among small commits.
+/// Recovery ends the rare cycles among small commits; in byzantine mode, the older commit aborts the younger one.
 static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
     return other.is_large() && (!commit.is_large() || other.id < commit.id ||
                                 other.phase >= PendingCommit::Phase::kApplying);
@@ -29,7 +29,7 @@ PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
 }
 
 Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline deadline,
-                                    CancelToken& cancel) {
+                                    CancelToken& cancel, std::optional<CommitId>* younger) {
     DEBUG_ASSERT(first_index_ != 0);
     using Kind = GroupVote::Kind;
     if (request.share && request.share->participants.empty()) return FieldReader::corrupt();
@@ -87,6 +87,11 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             if (deadline.passed() || !await_condition(lock, has_no_recall, cancel))
                 return undecided;
         } else if (const PendingCommitPtr other = find_conflict(*commit)) {
+            if (younger && commit->id < other->id &&
+                other->phase == PendingCommit::Phase::kPrepared) {
+                *younger = other->id;
+                return undecided;
+            }
             const bool yields = gives_way(*commit, *other);
             if (yields && patience.passed()) {
                 refuse(std::exchange(commit, nullptr), Kind::kMoved, other->is_slow());

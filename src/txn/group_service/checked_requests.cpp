@@ -15,7 +15,11 @@ static Result<GroupVote> prepare_checked_share(CommitGroups& groups, GroupId gro
         earlier && earlier->id.attempt < id.attempt)
         (void)settle_checked_commit(groups, *leader, earlier->id, true,
                                     cancel);  // otherwise the vote stays undecided
-    return leader->serve(request.vote, cancel);
+    std::optional<CommitId> younger;
+    Result<GroupVote> vote =
+        leader->vote(request.vote, Deadline::after(kGroupWaitSlice), cancel, &younger);
+    if (younger) (void)settle_checked_commit(groups, *leader, *younger, true, cancel);
+    return vote;
 }
 
 static Result<bool> finish_checked_commit(CommitGroups& groups, GroupId group,

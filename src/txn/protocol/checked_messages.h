@@ -6,7 +6,8 @@ namespace aerolith {
 
 // The requests of PeerService::kGroups that only byzantine mode uses; see docs/internals/byzantine-groups.md.
 
-/// Asks a group's leader to log a `Prepare`. The answer is only a hint; see CheckShare.
+/// Asks a group's leader to log a `Prepare`. The leader aborts a younger attempt that blocks it, which is one with a
+/// higher CommitId. The answer is only a hint; see CheckShare.
 struct PrepareShare {
     static constexpr GroupMessage kKind = GroupMessage::kPrepareShare;
     using Answer = GroupVote;
@@ -32,12 +33,15 @@ struct CheckShare {
             kAltered,
             kRowChanged,
             kReadChanged,
-            kAwaitsLargeCommit
+            kAwaitsLargeCommit,
+            kAwaitsYounger
         };
         State state = State::kValid;
         RaftIndex index = 0;  ///< of the `Prepare`
         HandoverClock clock;
-        void fields(auto& archive) { archive(state, index, clock); }
+        CommitId
+            younger{};  ///< for kAwaitsYounger: the undecided attempt that the gateway must abort
+        void fields(auto& archive) { archive(state, index, clock, younger); }
     };
 };
 

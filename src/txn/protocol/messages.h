@@ -189,7 +189,7 @@ struct AcquireRowsAnswer {
     void fields(auto& archive) { archive(locked); }
 };
 
-/// Locks tables, blocking on each. Acquires either all locks or none.
+/// Locks tables, or in byzantine mode also rows, blocking on each. Acquires either all locks or none.
 using AcquireAllRequest = AcquireManyRequest<LeaderRequest::kAcquireAll>;
 struct AcquireAllAnswer {
     /// The newest commit when all locks were held; 0 if the leader has no lease.

@@ -90,10 +90,11 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRowsRequest& request,
 }
 
 std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, CancelToken& cancel) {
-    auto is_relation = [](const LockName& lock) {
-        return lock.valid() && lock.lock_class == LockClass::kRelation;
+    auto is_allowed = [this](const LockName& lock) {
+        return lock.valid() && (lock.lock_class == LockClass::kRelation ||
+                                (lock.lock_class == LockClass::kRow && parts_.byzantine));
     };
-    if (!std::ranges::all_of(request.locks, is_relation)) return failure(FieldReader::corrupt());
+    if (!std::ranges::all_of(request.locks, is_allowed)) return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         const std::size_t before = session.owner.position();
         std::uint64_t number = request.number;

@@ -14,6 +14,9 @@ bool run_scale_scenarios();
 bool run_recovery_scenarios();
 /// Checks that row locks outlast the crash of a leader, and that a slow commit neither fails nor delays SKIP LOCKED.
 bool run_lock_scenarios();
+/// Checks in byzantine mode that a commit in four groups takes no more rounds than in one, and that commits which
+/// reach two groups in opposite orders do not deadlock.
+bool run_parallel_scenarios();
 /// Repairs a group that has lost two of its three nodes. In even seeds, the survivor has missed the last changes.
 bool run_repair_scenarios(std::uint64_t seeds);
 /// Gives each node of two clusters the same load, and compares their busiest nodes apart from the oracle.

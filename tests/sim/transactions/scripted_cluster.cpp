@@ -5,13 +5,13 @@
 namespace aerolith::sim {
 
 ScriptedCluster::ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32_t groups,
-                                 GroupGuard disabled, std::optional<ReplicationMode> mode)
+                                 GroupGuard disabled, ReplicationMode mode)
     : ReplicaStory(seed),
       layout_{groups},
       disabled_(disabled),
       peers_(scheduler_, random_, network_, nodes) {
     set_count(nodes);
-    if (mode) set_replication({*mode});
+    set_replication({mode});
     scheduler_.waiting_services = {"gateway", "leader", "rows", "groups"};
     // Otherwise the heartbeats of a large cluster would saturate the one simulated processor.
     if (nodes > 9) scheduler_.max_task_nanos = 20'000 / nodes;
@@ -42,6 +42,7 @@ ScriptedCluster::~ScriptedCluster() {
 std::unique_ptr<ReplicaNode> ScriptedCluster::make_node(RaftNode id) {
     auto made = std::make_unique<TransactionNode>(id, clock_, scheduler_, random_, network_, peers_,
                                                   fetch_for(id), [](TransactionNode&) {});
+    made->replication = replication();
     made->commit_groups = layout_.count;
     made->disabled_guard = disabled_;
     made->shard_writes = 0;  // the shards stay in their groups
@@ -101,6 +102,12 @@ void ScriptedCluster::run_until(std::string_view what, const std::function<bool(
         if (millis >= kMaxMillis) return fail(fmt::format("timed out waiting for {}", what));
         run_for(kStepMillis);
     }
+}
+
+void ScriptedCluster::fix_delay(std::uint64_t millis) {
+    network_.faults.delay_millis = millis;
+    network_.faults.is_delay_fixed = true;
+    scheduler_.max_task_nanos = 1000;
 }
 
 void ScriptedCluster::move_leader(GroupId group, RaftNode to) {

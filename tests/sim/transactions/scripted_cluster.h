@@ -19,10 +19,9 @@ class ScriptedCluster final : public ReplicaStory {
     using Task = std::shared_ptr<std::optional<Status>>;
 
     /// Starts the nodes, and gives each commit group a shard of kTable. Node 1 leads the system group.
-    /// Without a `mode`, the seed chooses one.
     ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32_t groups,
                     GroupGuard disabled = GroupGuard::kNone,
-                    std::optional<ReplicationMode> mode = {});
+                    ReplicationMode mode = ReplicationMode::kCrash);
     ~ScriptedCluster() override;
 
     using ReplicaStory::fail, ReplicaStory::failure, ReplicaStory::leader, ReplicaStory::run_for;
@@ -44,6 +43,8 @@ class ScriptedCluster final : public ReplicaStory {
     }
     /// Ends the node for good.
     void lose(RaftNode id) { node(id).crash(); }
+    /// Makes every message take exactly this long, and computation almost no time.
+    void fix_delay(std::uint64_t millis);
     void move_leader(GroupId group, RaftNode to);
     /// Waits until a leader of the commit group serves requests.
     void await_leader(GroupId group);

@@ -13,7 +13,7 @@
 namespace aerolith::sim {
 
 void TransactionNode::wire(Runtime& runtime) {
-    network_ = peers_.network_of(id());
+    network_ = peers_.network_of(id(), replication.mode == ReplicationMode::kByzantine);
     // At every other node, all but the smallest transactions spill their writes and locks.
     spill_ = std::make_unique<SpillSpace>(runtime.disk, "/spill", id() % 2 ? 64u << 20 : 1u << 10);
     (void)spill_->prepare();
