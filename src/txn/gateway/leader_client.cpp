@@ -182,12 +182,22 @@ Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel, boo
 }
 
 Status LeaderClient::reach(const OracleTime& time, CancelToken& cancel) {
-    // There is no oracle in byzantine mode, and the sender may be faulty.
-    if (byzantine_)
-        return time.timestamp <= visible() ? Status()
-                                           : quorum_->catch_up(next_leader_deadline(), cancel);
+    if (byzantine_) return reach_reported_commit(time.timestamp, cancel);
     TRY(await_visible(time.system, cancel, true));
     raise_reached(time);
+    return {};
+}
+
+// The sender may be faulty. A waiter for its timestamp could stay registered for ever, so each waits for the next
+// commit.
+Status LeaderClient::reach_reported_commit(Timestamp commit, CancelToken& cancel) {
+    const Deadline late = Deadline::after(kCommitIsLate);
+    for (Timestamp seen = applied(); seen < commit; seen = applied()) {
+        auto advanced = std::make_shared<Event>();
+        replica_.when_visible(Timestamp{seen.value + 1}, [advanced] { advanced->set(); });
+        if (late.passed() || wait(*advanced, late, &cancel) != WaitResult::kReady)
+            return quorum_->catch_up(next_leader_deadline(), cancel);
+    }
     return {};
 }
 

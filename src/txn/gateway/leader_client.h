@@ -125,6 +125,8 @@ class LeaderClient {
     const LeaderTimeouts& timeouts() const { return timeout_; }
 
   private:
+    /// Implements reach() in byzantine mode. Asks a quorum only if the commit does not arrive soon.
+    Status reach_reported_commit(Timestamp commit, CancelToken& cancel);
     void wake_all();
     void raise_reached(const OracleTime& time);
 
