@@ -83,7 +83,7 @@ def can_disable_polling(binary):
 class Cluster:
     """The processes of `aerolith demo`, or a standalone node. Nodes are numbered from 1."""
 
-    def __init__(self, binary, size, folder, port=None):
+    def __init__(self, binary, size, folder, port=None, is_byzantine=False):
         self.nodes, self.folder, self.port = range(1, size + 1), folder, port or random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
         self.has_reference_tables = b"replicas=all" in Path(binary).read_bytes()  # a baseline may lack them
@@ -92,6 +92,9 @@ class Cluster:
         if can_disable_polling(binary):
             flags = ["--"] * (size > 1) + ["--digest-interval=0", "--timeout-scale=5",
                                            "-c", "aerolith.disabled_fast_paths=polling"]
+        if is_byzantine:  # By default, all nodes would be members of one commit group.
+            command.append("--replication=byzantine")
+            flags.append(f"--commit-groups={size // 4}")
         with open(folder / "log", "w") as log:
             self.demo = subprocess.Popen([binary, *command, f"--data-dir={folder}/data", f"--port={self.port}", *flags],
                                          stdout=log, stderr=log)
@@ -234,10 +237,10 @@ def measure_statement(cluster, layout, text):
     return frames[node - 1]
 
 
-def measure(build, binary, size, options, loads, statements):
+def measure(build, binary, size, options, loads, statements, is_byzantine=False):
     """Adds the figures of one cluster to loads[title][build, size] and statements[title][build, size]."""
     with tempfile.TemporaryDirectory(prefix="aerolith-bench.") as folder, \
-            contextlib.closing(Cluster(binary, size, Path(folder))) as cluster:
+            contextlib.closing(Cluster(binary, size, Path(folder), is_byzantine=is_byzantine)) as cluster:
         cluster.connect()
         for layout in options.layouts:
             print(f"measuring {build}, {size} nodes, {layout} tables", file=sys.stderr)

@@ -39,7 +39,7 @@ void add_demo_command(CLI::App& app, int& exit_code) {
         app.add_subcommand("demo", "Run a cluster of several nodes on this machine");
     command->footer(kDemoFooter);
     command->add_option("--nodes", options->nodes, "Number of nodes")
-        ->check(CLI::Range(1, 9))
+        ->check(CLI::Range(1, 12))
         ->capture_default_str();
     command->add_option("--data-dir", options->directory,
                         "Directory for the data of all nodes (default: a new directory in /tmp)");

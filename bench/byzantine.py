@@ -1,0 +1,38 @@
+"""Compares byzantine mode with crash mode on four nodes, and twelve nodes with four in byzantine mode.
+
+The loads and the figures are those of scale_out.py. The twelve nodes have commit groups of four members.
+"""
+import argparse
+import subprocess
+
+from scale_out import measure, print_loads
+
+LAYOUT, ORDERS, UPDATES = "sharded", "TPC-C new-order", "update"
+CLUSTERS = {("crash", 4): [ORDERS], ("byzantine", 4): [ORDERS, UPDATES], ("byzantine", 12): [UPDATES]}
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("binary")
+    parser.add_argument("--short", action="store_true", help="run one short round instead of five long ones")
+    parser.add_argument("--clients", type=int, help="clients per node (default: 16, or 8 with --short)")
+    options = parser.parse_args()
+    options.clients = options.clients or (8 if options.short else 16)
+    options.layouts = [LAYOUT]
+    print(subprocess.check_output([options.binary, "version"], text=True).splitlines()[0])
+    print(f"{options.clients} clients per node")
+    loads = {}
+    for (mode, size), names in CLUSTERS.items():
+        options.loads = names
+        measure(mode, options.binary, size, options, loads, {}, is_byzantine=mode == "byzantine")
+    print_loads(loads)
+    total = {cluster: figures[1] for cluster, figures in loads[f"{LAYOUT}, {ORDERS}"].items()}
+    busiest = {cluster: figures[0] for cluster, figures in loads[f"{LAYOUT}, {UPDATES}"].items()}
+    print(f"\n{ORDERS} on four nodes, CPU time in byzantine mode over crash mode: "
+          f"{total['byzantine', 4] / total['crash', 4]:.2f}x")
+    print(f"projected updates in byzantine mode, twelve nodes over four: "
+          f"{busiest['byzantine', 4] / busiest['byzantine', 12]:.2f}x")
+
+
+if __name__ == "__main__":
+    main()
