@@ -6,6 +6,7 @@
 #include "cluster/replica/raft_storage.h"
 #include "cluster/state/group_entry_checker.h"
 #include "cluster/state/state_machine.h"
+#include "txn/group_leader/leader_records.h"
 
 namespace aerolith {
 namespace {
@@ -35,7 +36,8 @@ Status apply_commit_groups(const std::map<std::uint64_t, RecoveredLog>& logs, Mv
         TRY(machine.load());
         for (LogRecord entry : entries_after(machine.applied(), group, log.persisted)) {
             const GroupEntryVerdict verdict =
-                TRY(check_group_entry(store, entry, mode ? mode->changes : 0));
+                TRY(check_group_entry(store, entry, mode ? mode->changes : 0,
+                                      are_valid_leader_records));
             if (!verdict.is_final()) break;
             entry.data = verdict.entry;
             TRY(machine.apply({&entry, 1}));

@@ -24,21 +24,31 @@ static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) 
     return !has_next();
 }
 
+Result<std::optional<std::vector<SpanVersions::Version>>> SpanVersions::read_chunks(
+    MvccStore& store, std::uint64_t group, std::size_t max_bytes) const {
+    std::optional<std::vector<Version>> result;
+    const std::string prefix = state_names::group_record(group, chunk_prefix);
+    std::string encoded, chunk;
+    for (const std::string& name : chunks) {
+        if (!TRY(store.get_state(prefix + name, chunk)) || chunk.size() > max_bytes - encoded.size())
+            return result;
+        encoded += chunk;
+    }
+    if (auto decoded = decode_fields<std::vector<Version>>(encoded); decoded.ok())
+        result = std::move(*decoded);
+    return result;
+}
+
 /// Returns the versions that earlier entries have logged in chunks, and erases the chunks.
 static Result<SpanVersions> take_staged_versions(const SpanVersions& staged,
                                                  ApplyContext& context) {
-    const std::string prefix = state_names::group_record(context.group(), staged.chunk_prefix);
-    std::string encoded, chunk;
-    for (const std::string& name : staged.chunks) {
-        if (!TRY(context.batch().get_state(prefix + name, chunk)))
-            return error(SqlState::kDataCorrupted,
-                         "cannot apply entry {} of commit group {}: the adopted rows are missing",
-                         context.index(), context.group());
-        encoded += chunk;
-    }
-    context.erase_states(prefix);
-    return SpanVersions{staged.keys,
-                        TRY(decode_fields<std::vector<SpanVersions::Version>>(encoded))};
+    auto versions = TRY(staged.read_chunks(context.batch().store(), context.group()));
+    if (!versions)
+        return error(SqlState::kDataCorrupted,
+                     "cannot apply entry {} of commit group {}: the adopted rows are missing",
+                     context.index(), context.group());
+    context.erase_states(state_names::group_record(context.group(), staged.chunk_prefix));
+    return SpanVersions{staged.keys, std::move(*versions)};
 }
 
 Status ChangeOwnership::apply(ApplyContext& context) const {

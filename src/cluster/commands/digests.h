@@ -8,7 +8,7 @@
 namespace aerolith {
 
 /// Starts a digest round: every node computes checksums of its rows as of this log entry, so that the replicas can be
-/// compared. `plan` is an encoded DigestPlan (digests/digest_plan.h). Also erases earlier rounds that are no longer
+/// compared. `plan` is an encoded DigestPlan (digest_plan.h). Also erases earlier rounds that are no longer
 /// needed. The entry must be the last of its apply batch.
 ///   body = round_count(u32) round_index(u64)* node_count(u32) node(u64)* plan [ timestamp(u64), with commit groups ]
 struct TakeDigests {

@@ -47,7 +47,7 @@ struct LoggedParts {
 };
 
 /// One step of a commit in the log of a commit group: a vote, rows, or both. See also check_group_entry(). The system
-/// group logs it only to stage parts.
+/// group logs it only to stage parts, and for its CheckedEpoch.
 /// Body: the fields in order.
 struct GroupCommit {
     static constexpr CommandKind kId = CommandKind::kGroupCommit;

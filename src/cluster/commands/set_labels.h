@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/commands/command.h"
+#include "cluster/membership/node_labels.h"
 #include "cluster/state/state_names.h"
 
 namespace aerolith {
@@ -12,6 +13,8 @@ struct SetLabels {
     std::uint64_t node = 0;
     std::string_view labels;
 
+    /// Returns whether read_labels() can parse the labels.
+    bool valid() const { return parse_labels(labels).ok(); }
     void fields(auto& archive) { archive(node, labels); }
     Status apply(ApplyContext& context) const {
         context.put_state(state_names::labels(node), labels);

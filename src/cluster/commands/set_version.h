@@ -11,6 +11,8 @@ struct SetVersion {
 
     std::uint32_t version = 0;
 
+    /// Returns whether this binary is too old for the version.
+    bool is_too_new() const;
     void fields(auto& archive) { archive(version); }
     Status apply(ApplyContext& context) const {
         context.put_state(state_names::kVersion, encode_fields(version));

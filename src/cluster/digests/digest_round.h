@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 
-#include "cluster/digests/digest_plan.h"
+#include "cluster/commands/digest_plan.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/signing/replication_mode.h"
 

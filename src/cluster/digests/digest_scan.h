@@ -3,7 +3,7 @@
 #include <memory>
 #include <optional>
 
-#include "cluster/digests/digest_plan.h"
+#include "cluster/commands/digest_plan.h"
 #include "cluster/shards/span_set.h"
 #include "common/assert.h"
 #include "security/set_hash.h"

@@ -18,6 +18,8 @@ struct ReplicationModeChange {
     /// The number of mode changes in the cluster's history, including this one.
     std::uint32_t changes = 0;
     bool in_force = false;
+    /// Returns the number of mode changes that have come into force.
+    std::uint32_t changes_in_force() const { return in_force ? changes : changes - 1; }
     bool operator==(const ReplicationModeChange&) const = default;
     void fields(auto& archive) { archive(mode, changes, in_force); }
 };

@@ -12,7 +12,7 @@ class RaftProposals {
   public:
     void add(RaftIndex index, RaftTerm term, Replica::OnApplied done);
     /// Reports that the entry at `index` was applied. Completes the matching proposal, and fails those that can no
-    /// longer commit after an entry of `term`. `is_rejected` marks a CheckedCommit whose conditions did not hold.
+    /// longer commit after an entry of `term`. `is_rejected` marks an entry that failed its checks or conditions.
     void applied(RaftIndex index, RaftTerm term, bool is_rejected = false);
     /// Fails all proposals up to index `last` with `error`, because their outcome can no longer be learned.
     void give_up(RaftIndex last, const Error& error);

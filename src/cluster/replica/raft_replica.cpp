@@ -266,6 +266,7 @@ void RaftReplica::take_inbox() {
         if (is_quiet && inbox.requests.empty()) inbox_.late.swap(inbox.late);
     }
     for (Proposal& proposal : inbox.proposals) waiting_.push_back(std::move(proposal));
+    for (auto& [from, frame] : admission_.release(*core_)) take_frame(from, std::move(frame));
     for (auto& [from, frame] : inbox.late) take_frame(from, std::move(frame));
     for (auto& [from, frame] : inbox.frames) take_frame(from, std::move(frame));
     for (const std::function<void()>& request : inbox.requests) request();
@@ -295,6 +296,7 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         if (is_dormant()) return;  // it must not be promoted before it has the rows
     }
     for (RaftMessage& message : frame.messages) {
+        if (message.from == from && admission_.hold(frame, message, *core_)) break;
         if (message.from != from || too_early_to_vote(message) ||
             deposed_.blocks(message, runtime_.clock) || !gate_.admit(message))
             continue;
@@ -461,6 +463,8 @@ void RaftReplica::apply_committed() {
                 enqueue([this, rejection] { dispute_timestamp(rejection); });
             if (rejection.verdict == CommitVerdict::kNotSigned)
                 depose(rejection.term, "it logged a commit that its gateway has not signed");
+            if (rejection.verdict == CommitVerdict::kRejectedEntry)
+                depose(rejection.term, "it logged an entry that the members rejected");
         }
     }
 }

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "cluster/replica/append_admission.h"
 #include "cluster/replica/append_pacing.h"
 #include "cluster/replica/commit_announcer.h"
 #include "cluster/replica/deposed_leader.h"
@@ -20,6 +21,7 @@
 #include "cluster/replica/stored_replica.h"
 #include "cluster/replica/thrifty_appends.h"
 #include "cluster/signing/signing_gate.h"
+#include "cluster/state/group_entry_checker.h"
 #include "cluster/state/state_machine.h"
 #include "common/assert.h"
 #include "common/process_memory.h"
@@ -54,6 +56,7 @@ struct RaftReplicaOptions {
     std::chrono::microseconds log_poll{50};
     RaftGuards guards;
     SigningOptions signing;
+    LeaderRecordCheck check_leader_records = nullptr;  ///< see check_group_entry()
     /// Called on an unrecoverable error. If it returns, the replica stays inactive.
     std::function<void(const Error&)> on_fatal = stop_node;
     /// Bytes of entries to retain in memory and on disk for lagging followers.
@@ -394,6 +397,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     EvidenceExchange evidence_{options_.raft.group, gate_};
     DeposedLeader deposed_;
     RaftLease lease_;
+    AppendAdmission admission_{options_.signing, gate_, store_, runtime_.clock};
     AppendPacing pacing_;
     ThriftyAppends thrifty_;
     IdleHeartbeats idle_heartbeats_{options_.raft.heartbeat};

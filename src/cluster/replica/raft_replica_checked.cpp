@@ -26,7 +26,7 @@ void RaftReplica::apply_checked_entries() {
         if (index <= machine_.applied().index) continue;
         LogRecord record{record_kind(entry.kind), group(), index, entry.term, *entry.data};
         const Result<GroupEntryVerdict> verdict =
-            check_group_entry(store_, record, mode_changes(), guards());
+            check_group_entry(store_, record, mode_changes(), options_.check_leader_records, guards());
         if (!verdict.ok()) stop_node(verdict.error());
         if (verdict->kind == Kind::kNeedsSnapshot) {
             recovery_.raise_min_index(index);
@@ -43,8 +43,6 @@ void RaftReplica::apply_checked_entries() {
         applied_index_.store(index);
         if (verdict->kind == Kind::kRejected)
             depose(entry.term, "it logged an entry that the members rejected");
-        else if (entry.kind == RaftEntryKind::kCommand)
-            evidence_.note_applied(*entry.data);
         proposals_.applied(index, entry.term, verdict->kind == Kind::kRejected);
     }
     committed_.erase(committed_.begin(), committed_.begin() + static_cast<std::ptrdiff_t>(done));

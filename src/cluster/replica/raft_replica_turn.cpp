@@ -127,6 +127,7 @@ std::int64_t RaftReplica::next_turn() const {
     if (gate_.signs() && !is_dormant()) due = std::min(due, evidence_.next_gossip());
     due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
+    due = std::min(due, admission_.due());
     if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty() || awaits_files_ ||
         (must_check_entries() && certified_entries() > 0))
         due = std::min(due, now + kAgainNanos);

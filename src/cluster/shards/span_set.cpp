@@ -10,6 +10,13 @@ std::vector<SpanField>::const_iterator SpanSet::first_ending_after(std::string_v
                                         [&](const KeySpan& span) { return span.end <= key; });
 }
 
+bool SpanSet::is_ordered() const {
+    for (std::size_t i = 0; i < spans_.size(); ++i)
+        if (spans_[i].start >= spans_[i].end || (i > 0 && spans_[i - 1].end >= spans_[i].start))
+            return false;
+    return true;
+}
+
 void SpanSet::add(KeySpan span) {
     if (span.start >= span.end) return;
     if (empty() || spans_.back().end < span.start) return spans_.push_back({std::move(span)});

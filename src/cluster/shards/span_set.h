@@ -29,9 +29,16 @@ class SpanSet {
     bool empty() const { return spans_.empty(); }
     auto begin() const { return spans_.begin(); }
     auto end() const { return spans_.end(); }
-    void fields(auto& archive) { archive(spans_); }
+    /// Decoding fails unless the spans are as iteration yields them.
+    template <class Archive>
+    void fields(Archive& archive) {
+        archive(spans_);
+        if constexpr (Archive::kReads)
+            if (!is_ordered()) archive.fail();
+    }
 
   private:
+    bool is_ordered() const;
     std::vector<SpanField>::const_iterator first_ending_after(std::string_view key) const;
 
     std::vector<SpanField> spans_;

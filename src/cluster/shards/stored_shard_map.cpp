@@ -75,6 +75,10 @@ Status ShardMapChange::apply(ApplyContext& context) const {
     return {};
 }
 
+std::vector<Shard> StoredShardMap::after(const ShardMapChange& change) const {
+    return with_change(shards_, change);
+}
+
 // One iterator sees one version of all records.
 Status StoredShardMap::refresh(MvccStore& store) {
     const auto records = store.iterate_state(state_names::kShardPrefix);

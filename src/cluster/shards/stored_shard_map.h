@@ -27,6 +27,8 @@ class StoredShardMap {
     /// the stored shards do not partition the keys.
     Status refresh(MvccStore& store);
     const std::vector<Shard>& shards() const { return shards_; }
+    /// Returns shards() with the change, which need not partition the keys.
+    std::vector<Shard> after(const ShardMapChange& change) const;
 
   private:
     std::vector<Shard> shards_ = ShardMap::initial();

@@ -33,6 +33,8 @@ class SigningGuards {
         kReadQuorum,  ///< a quorum must confirm that each read snapshot is current
         /// A read at a past timestamp requires that the log has closed that timestamp (TimestampAdvance)
         kClosedPast,
+        kValidEntries,  ///< an invalid entry of a checked log has no effect
+        kAdmission,     ///< a follower appends an entry only once may_append() allows it
         kCount
     };
 

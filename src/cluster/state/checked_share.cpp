@@ -38,13 +38,6 @@ Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uin
     return std::optional<std::string>(TRY(ByteReader(value).get_string()));
 }
 
-Result<std::optional<std::uint64_t>> read_checked_epoch(MvccStore& store, std::uint64_t group) {
-    std::string value;
-    if (!TRY(store.get_state(state_names::group_record(group, checked_records::kEpoch), value)))
-        return std::optional<std::uint64_t>();
-    return std::optional(TRY(ByteReader(value).get<std::uint64_t>()));
-}
-
 Result<std::optional<SpanSet>> spans_of_writes(std::string_view writes, const SpanSet& owned) {
     std::map<std::string_view, std::pair<std::string_view, std::string_view>> bounds;
     for (ByteReader reader(writes); !reader.at_end();) {

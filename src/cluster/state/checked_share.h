@@ -1,13 +1,12 @@
 #pragma once
 
 #include "cluster/shards/group_ownership.h"
+#include "cluster/state/checked_epoch.h"
 
 namespace aerolith {
 
 /// The first bytes of the names of the state_names::group_record() values that check_group_entry() protects.
 namespace checked_records {
-/// Exists while the group's entries are checked. The value is Replication::changes (u64 LE) when the checks began.
-inline constexpr char kEpoch[] = "B";
 /// For each prepared commit, a record that begins with its writes (see LoggedWrites), and a CheckedShare.
 inline constexpr char kPrepare[] = "p", kShare[] = "c";
 /// Lists the names of the prepared commits. A scan for them would visit the tombstones of all recent ones.
@@ -15,6 +14,13 @@ inline constexpr char kShareNames[] = "C";
 /// For each staged part, a summary that each member computes. The records of LoggedParts are protected too.
 inline constexpr char kPartSummary[] = "w";
 }  // namespace checked_records
+
+/// The value of checked_records::kPartSummary.
+struct StagedPartSummary {
+    std::string digest;  ///< LoggedWrites::hash()
+    SpanSet spans;       ///< see spans_of_writes()
+    void fields(auto& archive) { archive(digest, spans); }
+};
 
 /// The members' record of a `Prepare` in byzantine mode. It does not change until the system group has decided the commit.
 struct CheckedShare {
@@ -41,8 +47,6 @@ Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group)
 /// Returns the writes in a record of the kind kPrepare or LoggedParts::kWritesRecord, or nullopt if the record does not exist.
 Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uint64_t group,
                                                       std::string_view record);
-/// Returns the value of checked_records::kEpoch, or nullopt if the group's entries are not checked.
-Result<std::optional<std::uint64_t>> read_checked_epoch(MvccStore& store, std::uint64_t group);
 
 /// Returns the `owned` keys from the first to the last written key of each index, or nullopt if a written key is not owned.
 Result<std::optional<SpanSet>> spans_of_writes(std::string_view writes, const SpanSet& owned);

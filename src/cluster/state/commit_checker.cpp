@@ -4,6 +4,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/commit_author.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 
@@ -161,6 +162,7 @@ Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot)
     std::uint64_t count = 0;
     const auto rows = store_.engine().iterate(Family::kRows, read.start, read.end);
     for (rows->seek(read.start); rows->valid(); rows->next()) {
+        if (is_journal_key(rows->key())) continue;
         const VersionHead head = TRY(read_version_head(rows->value()));
         if (!head.deleted && (head.timestamp > snapshot || ++count > read.rows)) return false;
     }
@@ -173,12 +175,14 @@ Result<bool> CommitChecker::versions_hold(std::string_view writes) {
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
         if (foreign.contains(write.key)) return false;
-        if (write.replaces && TRY(newest_version(write.key)) != *write.replaces) return false;
+        if (!write.replaces || is_journal_key(write.key)) continue;
+        if (TRY(newest_version(write.key)) != *write.replaces) return false;
     }
     return true;
 }
 
 Result<Timestamp> CommitChecker::newest_version(std::string_view key) {
+    if (is_journal_key(key)) return Timestamp();
     if (const auto found = versions_.find(key); found != versions_.end()) return found->second;
     const MvccStore::Version stored = TRY(store_.latest(key, row_));
     return stored.found && !stored.deleted ? stored.commit : Timestamp();
@@ -201,6 +205,8 @@ Status CommitChecker::commit(const CommitConditions& conditions, const Content& 
     if (content.parts.staged.parts.empty()) {
         TRY(for_each_write(content.writes, [&](WriteEffect effect, std::string_view key, auto) {
             const bool deletes = effect == WriteEffect::kDelete || effect == WriteEffect::kMove;
+            if (is_unstamped_ledger_head(key))
+                key = context_.keep(with_big_endian(key, content.commit.value));
             versions_[key] = deletes ? Timestamp() : content.commit;
             return Status();
         }));

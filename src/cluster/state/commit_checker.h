@@ -24,8 +24,8 @@ Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
 /// writes the rows of those that pass. See "Transactions in byzantine mode" in docs/internals/signing.md.
 ///
 /// Every replica must reach the same verdict. The checks therefore use only the newest version of
-/// live rows, which garbage collection never touches, and skip rows that not all nodes store.
-/// Not thread-safe.
+/// live rows, which garbage collection never touches, and skip rows that not all nodes store, and
+/// the journals, which each node discards at its own time. Not thread-safe.
 class CommitChecker {
   public:
     /// `signing` must outlive this object. REQUIRES: the batch of `context` has no other kind of entry.

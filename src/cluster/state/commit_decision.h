@@ -39,6 +39,9 @@ enum class CommitVerdict : std::uint8_t {
     kGroupLockConflict,  ///< like kLockConflict, for a lock that the leader of a commit group has granted
     /// A LockCondition is malformed, or older than the traces that are kept. That is no fault of a leader.
     kLockUnverifiable,
+    // For entries of any kind, which have no origin and use no ticket
+    kIgnoredEntry,   ///< SystemEntryVerdict::kIgnored
+    kRejectedEntry,  ///< SystemEntryVerdict::kRejected
 };
 
 /// Returns whether an entry with this verdict leaves its CommitTicket invalid.

@@ -1,6 +1,9 @@
 #include "cluster/state/group_decisions.h"
 
 #include "cluster/commands/command.h"
+#include "cluster/state/applied_state.h"
+#include "cluster/state/commit_checker.h"
+#include "cluster/state/snapshot_transfer.h"
 
 namespace aerolith {
 
@@ -24,6 +27,15 @@ std::string handover_mark_key(std::uint64_t group, std::uint64_t count) {
 
 std::uint64_t number_of_decision_key(std::string_view key) {
     return load_big<std::uint64_t>(key.data() + key.size() - sizeof(std::uint64_t));
+}
+
+Result<Timestamp> decided_through(MvccStore& store) {
+    std::string applied;
+    if (TRY(is_installing_snapshot(store)) ||
+        !TRY(store.get_state(state_names::applied(kSystemGroup), applied)))
+        return Timestamp();
+    const Timestamp commit = TRY(decode_applied(applied)).commit;
+    return std::max(commit, TRY(closed_timestamp(store)));
 }
 
 // Readers call this last, to detect a concurrent deletion. The row cache could still lack that.

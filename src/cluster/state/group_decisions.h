@@ -29,6 +29,9 @@ struct GroupDecision {
 /// Returns the stored outcome of the `Prepare` at `index`. Its commit may not be visible yet.
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
                                           std::uint64_t index);
+/// Returns the newest timestamp that the system group has used or closed, so that no further decision is at or below it.
+/// Returns 0 while the node installs a snapshot.
+Result<Timestamp> decided_through(MvccStore& store);
 /// Returns the log index up to which the group's decisions are deleted, or 0.
 Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group);
 /// Returns a log index at or after every `Prepare` of the group that is decided at `at`. REQUIRES: `at` is visible.

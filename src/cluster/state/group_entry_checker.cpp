@@ -3,37 +3,38 @@
 #include "cluster/commands/change_ownership.h"
 #include "cluster/commands/command.h"
 #include "cluster/commands/group_commit.h"
-#include "cluster/commands/set_evidence.h"
-#include "cluster/state/applied_state.h"
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
+#include "cluster/state/ownership_checker.h"
 #include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
+#include "cluster/state/write_rules.h"
 
 namespace aerolith {
 namespace {
-
-/// The value of checked_records::kPartSummary.
-struct StagedPartSummary {
-    std::string digest;
-    SpanSet spans;
-    void fields(auto& archive) { archive(digest, spans); }
-};
 
 class GroupEntryChecker {
   public:
     using Kind = GroupEntryVerdict::Kind;
 
     GroupEntryChecker(MvccStore& store, const LogRecord& entry, std::uint64_t mode_changes,
-                      SigningGuards guards)
-        : store_(store), entry_(entry), mode_changes_(mode_changes), guards_(guards) {}
+                      LeaderRecordCheck check_leader_records, SigningGuards guards)
+        : store_(store),
+          entry_(entry),
+          mode_changes_(mode_changes),
+          check_leader_records_(check_leader_records),
+          guards_(guards) {}
 
     Result<GroupEntryVerdict> run() {
         const Kind kind = TRY(check());
-        if (kind != Kind::kAccepted) return GroupEntryVerdict{kind};
-        if (added_.empty()) return GroupEntryVerdict{kind, std::string(entry_.data)};
+        if (kind != Kind::kAccepted || entry_.kind == LogRecordKind::kBarrier)
+            return GroupEntryVerdict{kind};
         std::ranges::move(added_, std::back_inserter(command_.records));
-        return GroupEntryVerdict{kind, encode_entry(command_)};
+        if (check_leader_records_ && guards_.on(SigningGuards::kValidEntries) &&
+            !check_leader_records_(command_, entry_.index, shares_))
+            return GroupEntryVerdict{Kind::kRejected};
+        return GroupEntryVerdict{
+            kind, added_.empty() ? std::string(entry_.data) : encode_entry(command_)};
     }
 
   private:
@@ -50,25 +51,21 @@ class GroupEntryChecker {
         if (!kind.ok()) return Kind::kRejected;
         shares_ = TRY(read_checked_shares(store_, entry_.group));
         if (*kind == ChangeOwnership::kId) return check_ownership(reader);
-        if (*kind == SetEvidence::kId) return accept_if(decode_body<SetEvidence>(reader).ok());
         if (*kind != GroupCommit::kId) return Kind::kRejected;
         Result<GroupCommit> command = decode_body<GroupCommit>(reader);
         if (!command.ok()) return Kind::kRejected;
         command_ = std::move(*command);
-        if (begins_entry_checks(entry_.data) || entry_.data == checked_epoch_entry(std::nullopt))
-            return check_epoch();
+        if (const std::optional<CheckedEpoch> next = epoch_of_entry(entry_.data))
+            return check_epoch(next->changes);
         return check_records();
     }
 
-    Result<Kind> check_epoch() {
+    Result<Kind> check_epoch(std::uint64_t next) {
         const std::string prefix =
             state_names::group_record(entry_.group, checked_records::kPrepare);
         const auto prepared = store_.iterate_state(prefix);
         prepared->seek(prefix);
         TRY(prepared->status());
-        const std::string& value = command_.records.front().value;
-        const std::uint64_t next =
-            value.empty() ? *epoch_ + 1 : load_little<std::uint64_t>(value.data());
         if (prepared->valid() || (epoch_ && next <= *epoch_)) return Kind::kRejected;
         return mode_changes_ < next ? Kind::kTooEarly : Kind::kAccepted;
     }
@@ -117,7 +114,7 @@ class GroupEntryChecker {
         added_.push_back({checked_records::kPartSummary + part, {}});
         if (record.value.empty()) return true;
         const Result<std::string_view> writes = ByteReader(record.value).get_string();
-        if (!writes.ok()) return false;
+        if (!writes.ok() || !are_valid_writes(*writes)) return false;
         const auto spans =
             spans_of_writes(*writes, TRY(GroupOwnership::read(store_, entry_.group)).owned);
         if (!spans.ok() || !*spans) return false;
@@ -131,7 +128,8 @@ class GroupEntryChecker {
         const Result<std::string_view> writes = ByteReader(prepare.value).get_string();
         ByteReader reader(description.value);
         const Result<CheckedShare> proposed = decode_body<CheckedShare>(reader);
-        if (!writes.ok() || !proposed.ok() || shares_.contains(name)) return Kind::kRejected;
+        if (!writes.ok() || !are_valid_writes(*writes) || !proposed.ok() || shares_.contains(name))
+            return Kind::kRejected;
         CheckedShare share{proposed->parts, proposed->reads, entry_.index};
         std::vector<std::string> digests;
         for (const std::string& part : share.parts) {
@@ -183,11 +181,7 @@ class GroupEntryChecker {
     /// The flags specify for which of the two outcomes the entry is correct.
     Result<Kind> check_outcome(const CheckedShare& share, bool fits_commit, bool fits_abort) {
         const std::uint64_t replacements = store_.replacements();
-        std::string system;
-        if (TRY(is_installing_snapshot(store_)) ||
-            !TRY(store_.get_state(state_names::applied(kSystemGroup), system)) ||
-            TRY(decode_applied(system)).commit < command_.commit)
-            return Kind::kTooEarly;
+        if (TRY(decided_through(store_)) < command_.commit) return Kind::kTooEarly;
         const GroupDecision decision = TRY(read_group_decision(store_, entry_.group, share.index));
         if (TRY(is_installing_snapshot(store_)) || store_.replacements() != replacements)
             return Kind::kTooEarly;
@@ -202,7 +196,9 @@ class GroupEntryChecker {
     /// The keys of prepared commits must not move.
     Result<Kind> check_ownership(ByteReader& reader) {
         const Result<ChangeOwnership> change = decode_body<ChangeOwnership>(reader);
-        if (!change.ok()) return Kind::kRejected;
+        if (!change.ok() || (guards_.on(SigningGuards::kValidEntries) &&
+                             !TRY(is_valid_ownership_change(store_, entry_.group, *change))))
+            return Kind::kRejected;
         for (const auto& [name, share] : shares_)
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))
                 return Kind::kRejected;
@@ -248,6 +244,7 @@ class GroupEntryChecker {
     MvccStore& store_;
     const LogRecord& entry_;
     const std::uint64_t mode_changes_;
+    const LeaderRecordCheck check_leader_records_;
     const SigningGuards guards_;
     std::optional<std::uint64_t> epoch_;
     CheckedShares shares_;
@@ -258,25 +255,10 @@ class GroupEntryChecker {
 }  // namespace
 
 Result<GroupEntryVerdict> check_group_entry(MvccStore& store, const LogRecord& entry,
-                                            std::uint64_t mode_changes, SigningGuards guards) {
-    return GroupEntryChecker(store, entry, mode_changes, guards).run();
-}
-
-std::string checked_epoch_entry(std::optional<std::uint64_t> epoch) {
-    GroupCommit entry;
-    entry.records.push_back(
-        {checked_records::kEpoch, epoch ? ByteWriter().put(*epoch).take() : std::string()});
-    return encode_entry(entry);
-}
-
-bool begins_entry_checks(std::string_view entry) {
-    static const std::size_t kBytes = checked_epoch_entry(0).size();
-    if (entry.size() != kBytes) return false;
-    ByteReader reader(entry.substr(sizeof(CommandKind)));
-    const Result<GroupCommit> command = decode_body<GroupCommit>(reader);
-    if (!command.ok() || command->records.empty()) return false;
-    const Result<std::uint64_t> epoch = ByteReader(command->records[0].value).get<std::uint64_t>();
-    return epoch.ok() && entry == checked_epoch_entry(*epoch);
+                                            std::uint64_t mode_changes,
+                                            LeaderRecordCheck check_leader_records,
+                                            SigningGuards guards) {
+    return GroupEntryChecker(store, entry, mode_changes, check_leader_records, guards).run();
 }
 
 }  // namespace aerolith

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+
 #include "cluster/signing/signing_guards.h"
 #include "storage/log/log_store.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -20,15 +22,22 @@ struct GroupEntryVerdict {
     bool is_final() const { return kind == Kind::kAccepted || kind == Kind::kRejected; }
 };
 
-/// Checks the next entry of a commit group's log; see docs/internals/byzantine-groups.md. All replicas reach the same
-/// final verdict, because it depends only on the group's records and on decisions, which never change. `mode_changes` is
-/// this node's Replication::changes. REQUIRES: all earlier entries are applied.
-Result<GroupEntryVerdict> check_group_entry(MvccStore& store, const LogRecord& entry,
-                                            std::uint64_t mode_changes, SigningGuards guards = {});
+struct CheckedShare;
+struct GroupCommit;
 
-/// Returns the entry that sets checked_records::kEpoch, or erases it for nullopt.
-std::string checked_epoch_entry(std::optional<std::uint64_t> epoch);
-/// Returns whether `entry` is a checked_epoch_entry() that sets the record.
-bool begins_entry_checks(std::string_view entry);
+/// Checks the records of an entry that only the group's leaders read, and whose formats belong to the `txn` layer. `entry`
+/// includes the records that the members add, and `shares` are the prepared commits after it. All replicas must use the same
+/// function.
+using LeaderRecordCheck = bool (*)(const GroupCommit& entry, std::uint64_t index,
+                                   const std::map<std::string, CheckedShare>& shares);
+
+/// Checks the next entry of a commit group's log; see docs/internals/byzantine-groups.md. All replicas reach the same
+/// final verdict, because it depends only on the group's records and on decisions, which never change. An error means that
+/// the store has failed. `mode_changes` is this node's Replication::changes. `check_leader_records` is nullptr only in tests
+/// without transactions. REQUIRES: all earlier entries are applied.
+Result<GroupEntryVerdict> check_group_entry(MvccStore& store, const LogRecord& entry,
+                                            std::uint64_t mode_changes,
+                                            LeaderRecordCheck check_leader_records,
+                                            SigningGuards guards = {});
 
 }  // namespace aerolith

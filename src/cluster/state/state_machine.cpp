@@ -6,19 +6,21 @@
 #include "cluster/commands/set_group_placement.h"
 #include "cluster/placement/system_voters.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/state/checked_epoch.h"
 #include "cluster/state/commit_checker.h"
 #include "cluster/state/origin_registry.h"
 #include "cluster/state/state_names.h"
+#include "cluster/state/system_entry_checker.h"
 #include "common/assert.h"
 
 namespace aerolith {
 
 namespace {
 
-/// Later entries depend on the placement of commit groups, and on read_newest_purge().
+/// Later entries depend on the placement of commit groups, on read_newest_purge(), and on whether the log is checked.
 bool is_read_by_later_entries(std::string_view entry) {
     return is_entry_of(CommandKind::kSetGroupPlacement, entry) ||
-           is_entry_of(CommandKind::kDropIndex, entry);
+           is_entry_of(CommandKind::kDropIndex, entry) || epoch_of_entry(entry);
 }
 
 /// These entries must end their batch, because the store is inspected as of exactly their index.
@@ -54,6 +56,11 @@ bool reads_own_batch(const LogRecord& first, const LogRecord& entry) {
     if (entry.kind != LogRecordKind::kEntry) return false;
     return is_entry_of(CommandKind::kChangeOwnership, entry.data) ||
            required_applied_index(entry.data) >= first.index;
+}
+
+/// check_system_entry() does not see them either.
+bool needs_no_check(const LogRecord& entry) {
+    return is_checked(entry) && is_accepted_in_any_state(entry.data);
 }
 
 void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {
@@ -93,6 +100,7 @@ Result<AppliedState> StateMachine::durable() const {
 Status StateMachine::load() {
     const AppliedState before = applied_;
     applied_ = TRY(read(false));
+    epoch_ = TRY(read_checked_epoch(store_, group_));
     ingester_.discard_all();
     if (origins_) TRY(report_skipped_entries(before, applied_, store_, *origins_));
     show(applied_.commit, nullptr);
@@ -136,14 +144,34 @@ bool StateMachine::awaits_files() {
 
 Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& head_of) {
     while (!entries.empty()) {
+        const bool checks =
+            epoch_ && group_ == kSystemGroup && signing_.guards.on(SigningGuards::kValidEntries);
+        if (checks && TRY(skip_if_invalid(entries[0], head_of))) {
+            entries = entries.subspan(1);
+            continue;
+        }
         std::size_t count = 1;
         while (!is_large(entries[0]) && count < entries.size() && !is_large(entries[count]) &&
                may_share_batch(entries[count - 1], entries[count]) &&
-               !reads_own_batch(entries[0], entries[count]))
+               !reads_own_batch(entries[0], entries[count]) &&
+               (!checks || needs_no_check(entries[count])))
             ++count;
         entries = entries.subspan(TRY(apply_batch(entries.first(count), head_of)));
     }
     return {};
+}
+
+Result<bool> StateMachine::skip_if_invalid(const LogRecord& entry, const HeadOf& head_of) {
+    const SystemEntryVerdict verdict =
+        TRY(check_system_entry(store_, entry, *epoch_, on_progress_));
+    if (verdict == SystemEntryVerdict::kAccepted) return false;
+    const LogRecord empty{entry.kind, entry.group, entry.index, entry.term, {}};
+    TRY(apply_batch({&empty, 1}, head_of));
+    rejections_.push_back({{}, {}, entry.index, entry.term,
+                           verdict == SystemEntryVerdict::kIgnored
+                               ? CommitVerdict::kIgnoredEntry
+                               : CommitVerdict::kRejectedEntry});
+    return true;
 }
 
 Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries,
@@ -154,6 +182,7 @@ Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries
     has_applied_ = true;
     std::unique_lock exclusive(store_.apply_mutex());
     ApplyBatch batch(store_, entries.size() > 1);
+    if (epoch_) batch.allow_any_keys();
     ApplyContext context(group_, batch);
     context.set_commit_before(applied_.commit);
     context.set_ingester(ingester_);
@@ -200,6 +229,10 @@ Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries
     TRY(batch.commit());
     exclusive.unlock();
     applied_ = std::move(next);
+    if (const LogRecord& last = entries[count - 1]; last.kind == LogRecordKind::kEntry) {
+        if (const std::optional<CheckedEpoch> epoch = epoch_of_entry(last.data))
+            epoch_ = epoch->is_checked ? std::optional(epoch->changes) : std::nullopt;
+    }
     const bool somebody_waits = origins_ && !context.origins().empty();
     if (somebody_waits) origins_->placed(context.origins());
     show(applied_.commit, &context.catalog_keys());
@@ -227,7 +260,7 @@ void StateMachine::report_digests(const ApplyContext& context) {
 }
 
 /// Initializes each group that appears in the shard map for the first time. It starts with the current members of the
-/// system group, and with the same initial state on all of them.
+/// system group, and with the same initial state on all of them. In a checked log, its first leader is checked too.
 Status StateMachine::begin_groups(const std::set<std::uint64_t>& groups, const LogRecord& entry,
                                   const RaftConfiguration& members, ApplyBatch& batch) {
     for (const std::uint64_t group : groups) {
@@ -236,6 +269,9 @@ Status StateMachine::begin_groups(const std::set<std::uint64_t>& groups, const L
         if (group == group_ || TRY(store_.get_state(name, known))) continue;
         const RaftConfiguration roles = TRY(first_configuration(entry.data, group, members));
         batch.put_state(name, encode_applied(first_state(group, roles, entry.index)));
+        if (epoch_)
+            batch.put_state(state_names::group_record(group, CheckedEpoch::kRecord),
+                            encode_fields(CheckedEpoch{*epoch_}));
     }
     return {};
 }

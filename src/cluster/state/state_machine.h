@@ -52,7 +52,8 @@ class StateMachine {
 
     /// Returns the hash chain head at a log index. Used only in signed groups.
     using HeadOf = std::function<Digest(RaftIndex)>;
-    /// Applies the entries. REQUIRES: they are consecutive and directly follow the applied index.
+    /// Applies the entries. In the system group's checked log, skips those that check_system_entry() does not accept.
+    /// REQUIRES: they are consecutive and directly follow the applied index.
     Status apply(std::span<const LogRecord> entries, const HeadOf& head_of = {});
     /// Like apply(), for committed entries that cannot be rejected. Retries while the disk is full. Any other error
     /// stops the node, which recovers by replaying the log at its restart.
@@ -64,7 +65,7 @@ class StateMachine {
     /// Returns whether the last call of prepare_files() would still return false.
     bool awaits_files();
 
-    /// Returns, in log order, the CheckedCommit entries that were rejected since the last call.
+    /// Returns, in log order, the entries that have failed their checks or conditions since the last call.
     std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
     /// Calls `then` once every commit at or below `timestamp` is visible. Runs it immediately or on the applying thread.
@@ -108,6 +109,8 @@ class StateMachine {
 
   private:
     Result<AppliedState> read(bool durable) const;
+    /// Applies the entry without its effects unless check_system_entry() accepts it. Returns whether it has done so.
+    Result<bool> skip_if_invalid(const LogRecord& entry, const HeadOf& head_of);
     /// Applies the entries, or those up to the first that creates a clone. Returns their number.
     Result<std::size_t> apply_batch(std::span<const LogRecord> entries, const HeadOf& head_of);
     Status begin_groups(const std::set<std::uint64_t>& groups, const LogRecord& entry,
@@ -124,6 +127,7 @@ class StateMachine {
     std::string
         awaited_files_;  // the first part of the entry for which prepare_files() has returned false
     AppliedState applied_;
+    std::optional<std::uint64_t> epoch_;  // read_checked_epoch() at the applied index
     std::vector<CommitDecision> rejections_;
     bool has_applied_ = false;  // whether any entry has been applied since construction
     OriginRegistry* origins_ = nullptr;

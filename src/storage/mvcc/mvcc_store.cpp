@@ -407,7 +407,7 @@ void ApplyBatch::erase_span(const KeySpan& span) {
 }
 
 Status ApplyBatch::commit() {
-    DEBUG_ASSERT(has_prefix_free_keys(changes_));
+    DEBUG_ASSERT(allows_any_keys_ || has_prefix_free_keys(changes_));
     put_gathered();
     std::optional<StateCache::Change> change;
     if (std::exchange(changes_cached_state_, false)) change.emplace(*store_.states_);

@@ -76,6 +76,8 @@ class ApplyBatch {
     Status ingest(const StagedCommit& staged, Timestamp commit);
     /// Adds a new version of `key` at timestamp `commit`, and moves the version that it supersedes to the history.
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit);
+    /// Turns off the assertion that the keys are prefix-free, because a Byzantine node may have chosen them.
+    void allow_any_keys() { allows_any_keys_ = true; }
     /// Returns whether the batch has a WriteEffect::kShare. Its rows cannot be written again before commit().
     bool has_shares() const { return !shared_.empty(); }
     void put_state(std::string_view name, std::string_view value) {
@@ -145,6 +147,7 @@ class ApplyBatch {
     std::string history_key_;
     Timestamp garbage_expiry_{UINT64_MAX};  // timestamp of this batch's oldest garbage
     bool changes_cached_state_ = false;
+    bool allows_any_keys_ = false;
 };
 
 /// Stores row versions by commit timestamp. A read at a timestamp is repeatable if all commits at or below it have been

@@ -58,6 +58,7 @@ Result<std::uint32_t> ByzantineCommits::take_slot() {
 }
 
 Status ByzantineCommits::commit(LockOwner& session, CommitRequest request) {
+    TRY(entry_checks_.await(*request.cancel));
     TRY(await_own_key(*request.cancel));
     const std::uint32_t slot = TRY(take_slot());
     Status result = commit_in_slot(GatewayLocks::session_of(session), request, slot);
@@ -239,6 +240,7 @@ Result<Timestamp> ByzantineCommits::snapshot(CancelToken& cancel) {
     // After a change of mode, certificates cover the earlier commits only once there is a leader.
     TRY(client_.leader(deadline, cancel));
     TRY(quorum_.catch_up(deadline, cancel));
+    TRY(entry_checks_.await(cancel));
     if (locks_.groups() && replica_.mode_changes() > 0) TRY(pass_oracle_timestamps(cancel));
     return visible();
 }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "cluster/signing/signing_guards.h"
+#include "txn/byzantine/entry_checks.h"
 #include "txn/gateway/gateway_commits.h"
 #include "txn/gateway/read_quorum.h"
 
@@ -87,6 +88,7 @@ class ByzantineCommits final : public CommitManager {
     RaftReplica& replica_;
     MvccStore& store_;
     ReadQuorum& quorum_;
+    EntryChecks entry_checks_{client_, quorum_, replica_, store_};
     std::atomic<std::uint64_t> commits_{0};
     std::mutex slots_mutex_;
     std::vector<std::uint32_t> free_slots_;

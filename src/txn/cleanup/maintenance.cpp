@@ -48,7 +48,9 @@ Status Maintenance::checkpoint() {
 Status Maintenance::remove_dropped_indexes() {
     for (const auto& [index, dropped_at] : TRY(read_dropped_indexes(store_))) {
         if (dropped_at > store_.gc_horizon().target_of(index)) continue;
-        TRY(replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index})));
+        Status purged = replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index}));
+        // A checked log ignores the entry if another caller has purged the index meanwhile.
+        if (!purged.ok() && purged.error().state() != SqlState::kSerializationFailure) return purged;
         TRY(erase_retention(index));
     }
     return {};

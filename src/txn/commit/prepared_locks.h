@@ -28,7 +28,8 @@ class PreparedLocks {
 
     /// Restores the locks of all stored prepared transactions.
     /// REQUIRES: all committed entries have been applied, and no lock has been acquired yet.
-    Status recover(MvccStore& store, UserRowLocks user_rows = UserRowLocks::kKeep);
+    Status recover(MvccStore& store, UserRowLocks user_rows = UserRowLocks::kKeep,
+                   MalformedPrepared malformed = MalformedPrepared::kFail);
     /// Takes over the locks of a transaction that is being prepared. Returns 53200 if there are too many prepared
     /// transactions. REQUIRES: the transaction holds its locks until this returns.
     Status keep(const PreparedHold& prepared);

@@ -3,6 +3,7 @@
 #include "common/mutex_held.h"
 #include "storage/mvcc/clone_store.h"
 #include "txn/group_leader/group_leader.h"
+#include "txn/group_leader/leader_records.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
@@ -79,7 +80,9 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (!owns(*commit)) {
             refuse(std::exchange(commit, nullptr), Kind::kMoved);
-        } else if (std::ranges::any_of(commit->clones, cannot_share)) {
+        } else if (std::ranges::any_of(commit->clones, cannot_share) ||
+                   (is_checked_ && mode_change_ == ModeChange::kNone &&
+                    !may_prepare_checked(*commit, ownership_.owned))) {
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (awaits_move(*commit) || mode_change_ != ModeChange::kNone) {
             return undecided;

@@ -1,4 +1,5 @@
 // The parts of large transactions at a group's leader.
+#include "cluster/state/write_rules.h"
 #include "common/mutex_held.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/protocol/leader_errors.h"
@@ -7,6 +8,8 @@ namespace aerolith {
 
 Result<StageWrites::Answer> GroupLeader::serve(const StageWrites& request, CancelToken& cancel) {
     using Answer = StageWrites::Answer;
+    if (replica_->replication() == ReplicationMode::kByzantine && !are_valid_writes(request.writes))
+        return FieldReader::corrupt();
     GroupOwnership seen = ownership();
     SpanSet journal;
     if (!is_checked_) journal.add(journal_keys(group()));

@@ -109,10 +109,7 @@ Result<bool> GroupLeader::is_intact(RaftNode gateway, const ReportLocks::Claim& 
         if (vote && vote->kind != GroupVote::Kind::kMoved) return false;
     }
     // Only a Byzantine gateway fails these checks.
-    const auto is_valid = [&](const KeyLock& each) {
-        return each.mode >= RowLockMode::kKeyShare && each.mode <= RowLockMode::kUpdate &&
-               ownership_.owned.contains(each.key);
-    };
+    const auto is_valid = [&](const KeyLock& each) { return ownership_.owned.contains(each.key); };
     return claim.holder.id.node == gateway && !claim.holder.awaited &&
            std::ranges::all_of(claim.holder.locks, is_valid);
 }

@@ -17,7 +17,11 @@ struct KeyLockRanges {
         std::string first, last;
         RowLockMode mode = RowLockMode::kUpdate;  ///< the strongest
         std::uint64_t position = 0;               ///< of the oldest lock
-        void fields(auto& archive) { archive(first, last, mode, position); }
+        void fields(auto& archive) {
+            archive(first, last);
+            row_lock_mode_field(archive, mode);
+            archive(position);
+        }
     };
     std::uint64_t count = 0;    ///< the number of locks
     std::vector<Range> ranges;  ///< ascending

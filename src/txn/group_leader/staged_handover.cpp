@@ -6,7 +6,7 @@ namespace aerolith {
 
 // A chunk's record is named by its hash, because each attempt of a handover can export less history.
 std::string handover_chunk_prefix(GroupId from) {
-    return "G" + encode_fields(from);
+    return SpanVersions::kChunkRecord + encode_fields(from);
 }
 
 Result<bool> GroupLeader::serve(const StageHandover& request, CancelToken& cancel) {

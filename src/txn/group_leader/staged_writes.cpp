@@ -27,7 +27,10 @@ Status StagedWrites::load(MvccStore& store, GroupId group) {
     const std::string prefix = state_names::group_record(group, LoggedParts::kHeadRecord);
     const auto records = store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
-        StagedPart part = TRY(decode_fields<StagedPart>(records->value()));
+        Result<StagedPart> decoded = decode_fields<StagedPart>(records->value());
+        // The system group's leader only erases inherited parts, so its replicas do not check their descriptions.
+        if (!decoded.ok() && group == kSystemGroup) continue;
+        StagedPart part = TRY(std::move(decoded));
         part.is_logged = true;
         add(std::make_shared<StagedPart>(std::move(part)));
     }

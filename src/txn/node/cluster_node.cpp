@@ -6,6 +6,7 @@
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
+#include "txn/group_leader/leader_records.h"
 #include "txn/group_service/group_digests.h"
 #include "txn/group_service/group_service.h"
 #include "txn/group_service/receipts.h"
@@ -139,6 +140,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     replica.founder = configuration_.founder;
     replica.log_poll = options_.log_poll;
     replica.signing = {configuration_.replication, configuration_.cluster, signatures_, {}};
+    replica.check_leader_records = are_valid_leader_records;
     replica.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
         if (!options_.report) return;
         options_.report(Severity::kWarning,

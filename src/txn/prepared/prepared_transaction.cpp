@@ -62,7 +62,8 @@ std::string PreparedTransaction::piece_key(std::uint32_t number) const {
 
 /// Calls `each` with every prepared transaction and the number of its row locks in commit groups.
 template <class Each>
-static Status for_each_prepared(MvccStore& store, const Each& each) {
+static Status for_each_prepared(MvccStore& store, const Each& each,
+                                MalformedPrepared malformed = MalformedPrepared::kFail) {
     const std::unique_ptr<ScanCursor> cursor =
         store.scan(PreparedTransaction::head_keys(), Timestamp{UINT64_MAX}, Direction::kForward);
     KeyValueBatch batch;
@@ -70,18 +71,22 @@ static Status for_each_prepared(MvccStore& store, const Each& each) {
         TRY(cursor->next(batch, 64));
         for (std::size_t i = 0; i < batch.size(); ++i) {
             std::uint64_t group_locks = 0;
-            PreparedTransaction prepared = TRY(decode_prepared_head(batch.value(i), group_locks));
-            each(std::move(prepared), group_locks);
+            Result<PreparedTransaction> prepared = decode_prepared_head(batch.value(i), group_locks);
+            if (malformed == MalformedPrepared::kSkip && !(prepared.ok() && prepared->hold.valid()))
+                continue;
+            each(TRY(std::move(prepared)), group_locks);
         }
     } while (batch.size() > 0);
     return {};
 }
 
-Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store) {
+Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store,
+                                                                    MalformedPrepared malformed) {
     std::vector<PreparedTransaction> result;
-    TRY(for_each_prepared(store, [&](PreparedTransaction prepared, std::uint64_t) {
+    const auto add = [&](PreparedTransaction prepared, std::uint64_t) {
         result.push_back(std::move(prepared));
-    }));
+    };
+    TRY(for_each_prepared(store, add, malformed));
     return result;
 }
 

@@ -72,7 +72,11 @@ struct PreparedTransaction {
     std::string piece_key(std::uint32_t number) const;
 };
 
+/// Whether a malformed header row causes XX001. In byzantine mode, a faulty gateway can write one like any other row.
+enum class MalformedPrepared : std::uint8_t { kFail, kSkip };
+
 /// Returns the prepared transactions in this node's store, ordered by id.
-Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store);
+Result<std::vector<PreparedTransaction>> read_prepared_transactions(
+    MvccStore& store, MalformedPrepared malformed = MalformedPrepared::kFail);
 
 }  // namespace aerolith

@@ -84,6 +84,10 @@ struct CommitId {
         if (attempt > 0) append_big(bytes, attempt);
         return bytes;
     }
+    /// Returns the bytes of a name() that identify the transaction.
+    static std::string_view transaction_in(std::string_view name) {
+        return name.substr(std::min(name.size(), sizeof(std::uint32_t)), 2 * sizeof(std::uint64_t));
+    }
 };
 
 /// Returns how long an attempt may collect votes before it is withdrawn, which breaks cycles among pending commits. The
@@ -94,11 +98,23 @@ inline std::chrono::milliseconds attempt_timeout(const CommitId& id,
                                                kCommitLifetime / 2);
 }
 
+/// Encodes or decodes the mode of a row lock. Decoding fails for an unknown mode.
+template <class Archive>
+void row_lock_mode_field(Archive& archive, RowLockMode& mode) {
+    archive(mode);
+    if constexpr (Archive::kReads)
+        if (mode < RowLockMode::kKeyShare || mode > RowLockMode::kUpdate) archive.fail();
+}
+
 struct KeyLock {
     std::string key;
     RowLockMode mode = RowLockMode::kUpdate;
     Timestamp granted;  ///< set if an earlier leader has granted the lock
-    void fields(auto& archive) { archive(key, mode, granted); }
+    void fields(auto& archive) {
+        archive(key);
+        row_lock_mode_field(archive, mode);
+        archive(granted);
+    }
 };
 
 /// Identifies a period in which one leader has kept a transaction's locks. A delayed request can acquire the same locks

@@ -3,6 +3,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/state/commit_checker.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/byzantine/entry_checks.h"
 #include "txn/gateway/catalog_lease.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
@@ -25,8 +26,9 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
     if (!ignores_mark) recovered = std::max(recovered, TRY(closed_timestamp(parts.store)));
     std::shared_ptr<LeaderTerm> begun(new LeaderTerm(term, parts, recovered));
     const bool uses_groups = begun->uses_commit_groups();
+    begun->lacks_first_entries_ = TRY(due_system_epoch(parts.store, parts.byzantine)) ||
+                                  (uses_groups && TRY(stored_commit_groups(parts.store)) == 0);
     if (uses_groups) {
-        begun->lacks_groups_ = TRY(stored_commit_groups(parts.store)) == 0;
         begun->table_leases_.cover_catalog(parts.clock, parts.skips_grace_period
                                                             ? std::chrono::milliseconds(0)
                                                             : CatalogLease::kGracePeriod);
@@ -39,7 +41,8 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
         begun->replica_.propose(encode_entry(inherited.erase(inherited.all().begin()->first)), {},
                                 [](const Status&) {});
     TRY(begun->prepared_.recover(parts.store,
-                                 uses_groups ? UserRowLocks::kEscalate : UserRowLocks::kKeep));
+                                 uses_groups ? UserRowLocks::kEscalate : UserRowLocks::kKeep,
+                                 parts.byzantine ? MalformedPrepared::kSkip : MalformedPrepared::kFail));
     if (begun->tracks_xids()) {
         // A transaction that committed this long ago can still be registered as running.
         const Timestamp complete_from = timestamp_after(recovered, -kCommitLifetime);
@@ -91,8 +94,8 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     if (!read.ok()) return failure(read.error());
     if constexpr (!std::is_same_v<Request, RegisterRequest>) {
         if (!is_registered(from, request.head.incarnation)) return stale();
-        if (const Status created = create_commit_groups(cancel); !created.ok())
-            return failure(created.error());
+        if (const Status logged = log_first_entries(cancel); !logged.ok())
+            return failure(logged.error());
     }
     // Lock requests wait until registration ends. So do commits, because they release locks: a node that registers late
     // must not find a lock free that was held in the meantime.
@@ -217,7 +220,7 @@ void LeaderTerm::maintain_shards() {
     // The records must be read before they are collected.
     if (CancelToken never; xids_.is_used())
         (void)read_committed_xids(xids_.newest_snapshot(), Deadline{0}, never);
-    if (CancelToken never; create_commit_groups(never).ok()) {
+    if (CancelToken never; log_first_entries(never).ok()) {
         merge_dropped_shards();
         if (uses_commit_groups()) maintain_commit_groups(now);
     }

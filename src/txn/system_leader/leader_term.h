@@ -156,8 +156,9 @@ class LeaderTerm {
 
     /// Returns false only in tests of the system group alone.
     bool uses_commit_groups() const { return parts_.commit_groups > 0; }
-    /// Creates the first commit groups of a new cluster. Does nothing once they exist.
-    Status create_commit_groups(CancelToken& cancel);
+    /// Logs the entries that must precede all requests, unless they exist: the start or end of the checks of byzantine mode,
+    /// and the first commit groups of a new cluster.
+    Status log_first_entries(CancelToken& cancel);
 
     /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
     /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
@@ -231,7 +232,7 @@ class LeaderTerm {
     LeaderSessions sessions_;
     RegistrationGate gate_;
     std::atomic<bool> ended_{false};
-    std::atomic<bool> lacks_groups_{false};  // until create_commit_groups() has succeeded
+    std::atomic<bool> lacks_first_entries_{false};  // until log_first_entries() has succeeded
     std::atomic<bool> has_fenced_{false};
     FiberMutex registering_;
     FiberMutex reading_xids_;

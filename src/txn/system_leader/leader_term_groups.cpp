@@ -7,6 +7,7 @@
 #include "runtime/jobs.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "txn/byzantine/entry_checks.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/committed_rules.h"
 #include "txn/placement/group_health.h"
@@ -53,17 +54,19 @@ static SetGroupPlacement first_groups_entry(GroupPlacement placement, std::uint3
         placement.directory, {}, ShardMapChange::between(before, spread.ok() ? *spread : shards)};
 }
 
-Status LeaderTerm::create_commit_groups(CancelToken& cancel) {
-    if (!lacks_groups_) return {};
+Status LeaderTerm::log_first_entries(CancelToken& cancel) {
+    if (!lacks_first_entries_) return {};
     TRY(changing_map_.lock(cancel));
     const std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
     TRY(check_last_change());
-    if (TRY(stored_commit_groups(parts_.store)) == 0) {
+    if (const auto epoch = TRY(due_system_epoch(parts_.store, parts_.byzantine)))
+        TRY(propose_change(checked_epoch_entry(*epoch)));
+    if (uses_commit_groups() && TRY(stored_commit_groups(parts_.store)) == 0) {
         GroupPlacement placement = TRY(read_group_placement(parts_.store, parts_.map));
         TRY(propose_change(
             encode_entry(first_groups_entry(std::move(placement), parts_.commit_groups))));
     }
-    lacks_groups_ = false;
+    lacks_first_entries_ = false;
     return {};
 }
 

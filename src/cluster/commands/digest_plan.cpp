@@ -1,4 +1,4 @@
-#include "cluster/digests/digest_plan.h"
+#include "cluster/commands/digest_plan.h"
 
 #include <algorithm>
 

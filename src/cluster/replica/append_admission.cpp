@@ -1,0 +1,98 @@
+#include "cluster/replica/append_admission.h"
+
+#include "cluster/replica/append_rules.h"
+
+namespace aerolith {
+
+bool AppendAdmission::hold(RaftFrame& frame, const RaftMessage& message, const RaftCore& core) {
+    // Further frames are dropped, and the leader retransmits their entries.
+    constexpr std::size_t kMaxFrames = 256, kMaxBytes = 16u << 20;
+    if (!gate_.is_byzantine_mode() || !options_.guards.on(SigningGuards::kAdmission) ||
+        !std::holds_alternative<AppendEntries>(message.body))
+        return false;
+    auto found = held_.find(message.from);
+    if (found == held_.end() || found->second.term != message.term) {
+        if (admits(message, core)) return false;
+        found = held_.insert_or_assign(message.from, Held{message.term, clock_.monotonic_nanos()})
+                    .first;
+    }
+    Held& held = found->second;
+    if (held.frames.size() == kMaxFrames || held.bytes >= kMaxBytes) return true;
+    frame.messages.erase(frame.messages.begin(),
+                         frame.messages.begin() + (&message - frame.messages.data()));
+    held.bytes += encode_frame(frame).size();
+    held.frames.push_back(std::move(frame));
+    return true;
+}
+
+std::vector<std::pair<RaftNode, RaftFrame>> AppendAdmission::release(const RaftCore& core) {
+    std::vector<std::pair<RaftNode, RaftFrame>> released;
+    for (auto each = held_.begin(); each != held_.end();) {
+        std::vector<RaftFrame>& frames = each->second.frames;
+        if (!admits(frames.front().messages.front(), core)) {
+            ++each;
+            continue;
+        }
+        for (RaftFrame& frame : frames) released.emplace_back(each->first, std::move(frame));
+        each = held_.erase(each);
+    }
+    return released;
+}
+
+// Most waits are for a commit of the system group that this node is about to apply.
+std::int64_t AppendAdmission::due() const {
+    constexpr std::int64_t kMinPauseNanos = 100'000, kMaxPauseNanos = 50'000'000;
+    std::int64_t due = INT64_MAX;
+    for (const auto& [sender, held] : held_) {
+        const std::int64_t now = clock_.monotonic_nanos();
+        due = std::min(due, now + std::clamp(now - held.since, kMinPauseNanos, kMaxPauseNanos));
+    }
+    return due;
+}
+
+bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
+    const auto& append = std::get<AppendEntries>(message.body);
+    const HashChain& chain = gate_.chain();
+    // The leader must receive the rejection of a message that does not continue this log.
+    const bool continues = append.prev_index < chain.base_index() ||
+                           chain.term_at(append.prev_index) == append.prev_term;
+    if (append.entries.empty() || !continues || !is_voter(gate_.log().members(), message.to))
+        return true;
+    // The message's copies of confirmed entries are not appended, and may be forged.
+    const RaftIndex confirmed = gate_.certificates().confirmed_index();
+    const std::function<const RaftEntry*(RaftIndex)> earlier = [&](RaftIndex index) {
+        return index > std::max(append.prev_index, confirmed)
+                   ? &append.entries[index - append.prev_index - 1]
+                   : core.entry(index);
+    };
+    RaftIndex index = append.prev_index;
+    for (const RaftEntry& entry : append.entries) {
+        if (++index <= confirmed) continue;
+        OfferedEntry offer{message.group, index, entry, earlier, store_, clock_.wall_micros(),
+                           options_.replication.changes};
+        if (may_append(offer)) continue;
+        if (const RaftEntry* own = core.entry(index); own && *own == entry) continue;
+        if (message.term < core.status().term) return true;  // the core rejects it
+        verify_certificates();
+        const auto [term, certified_index] = certified_;
+        offer.was_certified = index <= certified_index && entry.term <= term;
+        // Within a term, a leader cannot get a quorum for a second log.
+        if (!offer.was_certified || (term != message.term && !may_append(offer))) return false;
+    }
+    return true;
+}
+
+// The group may have changed since this node's last configuration, so one honest signer has to suffice.
+void AppendAdmission::verify_certificates() {
+    const ReplicationMode mode = options_.replication.mode;
+    const AttestationVerifier verifier{mode, gate_.context(), *options_.signatures};
+    const RaftConfiguration& members = gate_.log().members();
+    for (const auto& [sender, certificate] : gate_.certificates().unmatched()) {
+        if (certificate.rank() > certified_ &&
+            verifier.count_signers(certificate, AttestationKind::kAck, members) >
+                max_faulty_voters(mode, count_voters(members)))
+            certified_ = certificate.rank();
+    }
+}
+
+}  // namespace aerolith

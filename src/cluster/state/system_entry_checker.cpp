@@ -1,0 +1,247 @@
+#include "cluster/state/system_entry_checker.h"
+
+#include "cluster/commands/checked_commit.h"
+#include "cluster/commands/digest_plan.h"
+#include "cluster/commands/list.h"
+#include "cluster/placement/placement_check.h"
+#include "cluster/rpc/node_address.h"
+#include "cluster/signing/evidence.h"
+#include "cluster/state/checked_epoch.h"
+#include "cluster/state/group_decisions.h"
+#include "cluster/state/write_rules.h"
+#include "storage/cache/index_summary.h"
+
+namespace aerolith {
+namespace {
+
+/// Checks one entry. A rule is an overload of check(), and a line in the table of run().
+class SystemEntryChecker {
+  public:
+    using Verdict = SystemEntryVerdict;
+
+    SystemEntryChecker(MvccStore& store, std::string_view entry, std::uint64_t epoch,
+                       const std::function<void()>& on_progress)
+        : store_(store), entry_(entry), epoch_(epoch), on_progress_(on_progress) {}
+
+    /// Rejects the kinds without a rule, which would change rows without the checks of a CheckedCommit.
+    Result<Verdict> run() {
+        struct Rule {
+            CommandKind kind;
+            Result<Verdict> (SystemEntryChecker::*check)();
+        };
+        static constexpr Rule kRules[] = {
+            {CheckedCommit::kId, &SystemEntryChecker::check_commit},
+            {GroupCommit::kId, &SystemEntryChecker::decode_and_check<GroupCommit>},
+            {TimestampAdvance::kId, &SystemEntryChecker::decode_only<TimestampAdvance>},
+            {SequenceAdvance::kId, &SystemEntryChecker::decode_only<SequenceAdvance>},
+            {SequenceDrop::kId, &SystemEntryChecker::decode_only<SequenceDrop>},
+            {DropLocks::kId, &SystemEntryChecker::decode_only<DropLocks>},
+            {SetAdminState::kId, &SystemEntryChecker::decode_only<SetAdminState>},
+            {DropIndex::kId, &SystemEntryChecker::decode_and_check<DropIndex>},
+            {SetMember::kId, &SystemEntryChecker::decode_and_check<SetMember>},
+            {SetLabels::kId, &SystemEntryChecker::decode_and_check<SetLabels>},
+            {SetEvidence::kId, &SystemEntryChecker::decode_and_check<SetEvidence>},
+            {SetVersion::kId, &SystemEntryChecker::decode_and_check<SetVersion>},
+            {SetReplication::kId, &SystemEntryChecker::decode_and_check<SetReplication>},
+            {TakeDigests::kId, &SystemEntryChecker::decode_and_check<TakeDigests>},
+            {SetDigests::kId, &SystemEntryChecker::decode_and_check<SetDigests>},
+            {SetGroupPlacement::kId, &SystemEntryChecker::decode_and_check<SetGroupPlacement>},
+            {SetGroupRepairs::kId, &SystemEntryChecker::decode_and_check<SetGroupRepairs>},
+        };
+        for (const Rule& rule : kRules)
+            if (is_entry_of(rule.kind, entry_)) return (this->*rule.check)();
+        return Verdict::kRejected;
+    }
+
+    /// Returns nullopt unless `entry` is a complete entry of this type.
+    template <class T>
+    static std::optional<T> decode(std::string_view entry) {
+        if (!is_entry_of(T::kId, entry)) return std::nullopt;
+        ByteReader reader(entry.substr(sizeof(CommandKind)));
+        Result<T> command = decode_body<T>(reader);
+        if (!command.ok()) return std::nullopt;
+        return std::move(*command);
+    }
+
+    /// Checks the part of a transaction that is in the entry, and adds its writes to `decisions`.
+    static bool is_valid(const WriteTransaction& transaction, DecisionWrites& decisions) {
+        for (ByteReader ids(transaction.dropped_indexes); !ids.at_end();) {
+            // The keys of the highest id have no upper bound.
+            const auto id = ids.get<std::uint32_t>().value();
+            if (id == UINT32_MAX || id == kJournalIndex || id == index_of_key(kDecisionIndexPrefix))
+                return false;
+        }
+        return are_valid_writes(transaction.writes) &&
+               have_distinct_keys(transaction.writes, transaction.commit) &&
+               decisions.add(transaction.writes);
+    }
+
+  private:
+    static Verdict reject_unless(bool is_valid) {
+        return is_valid ? Verdict::kAccepted : Verdict::kRejected;
+    }
+    static Verdict ignore_unless(bool is_valid) {
+        return is_valid ? Verdict::kAccepted : Verdict::kIgnored;
+    }
+
+    template <class T>
+    Result<Verdict> decode_only() {
+        return reject_unless(decode<T>(entry_).has_value());
+    }
+    template <class T>
+    Result<Verdict> decode_and_check() {
+        const std::optional<T> command = decode<T>(entry_);
+        if (!command) return Verdict::kRejected;
+        return check(*command);
+    }
+
+    // The leader answers for the structure of a commit, and the gateway for its writes and parts.
+    Result<Verdict> check_commit() {
+        const Result<CheckedCommit> command = CheckedCommit::of_entry(entry_);
+        if (!command.ok()) return Verdict::kRejected;
+        if (command->inner.empty()) return Verdict::kAccepted;
+        const std::optional<CommitParts> large = decode<CommitParts>(command->inner);
+        const auto transaction = decode<WriteTransaction>(large ? large->inner : command->inner);
+        if (!transaction || (large && !names_parts_once(large->staged))) return Verdict::kRejected;
+        DecisionWrites decisions;
+        if (!is_valid(*transaction, decisions) ||
+            (large && !TRY(has_valid_parts(large->staged, decisions))))
+            return Verdict::kIgnored;
+        return ignore_unless(TRY(decisions.are_allowed(store_)));
+    }
+
+    static bool names_parts_once(const LoggedParts& staged) {
+        std::set<std::string_view> names;
+        for (const LoggedParts::Part& part : staged.parts) names.insert(part.name);
+        return staged.step == LoggedParts::Step::kWrite && !names.empty() &&
+               names.size() == staged.parts.size();
+    }
+
+    Result<bool> has_valid_parts(const LoggedParts& staged, DecisionWrites& decisions) {
+        std::string value;
+        for (const StoredPart& part : staged.stored(kSystemGroup)) {
+            if (!TRY(store_.get_state(part.name, value))) return false;
+            const Result<std::string_view> writes = part.writes_in(value);
+            if (!writes.ok() || !are_valid_writes(*writes) || !decisions.add(*writes)) return false;
+            if (on_progress_) on_progress_();
+        }
+        return true;
+    }
+
+    Result<Verdict> check(const GroupCommit& command) {
+        if (const std::optional<CheckedEpoch> epoch = epoch_of_entry(entry_)) return check(*epoch);
+        const auto is_of_part = [](const GroupCommit::Record& record) {
+            return record.name.starts_with(LoggedParts::kWritesRecord) ||
+                   record.name.starts_with(LoggedParts::kHeadRecord);
+        };
+        return reject_unless(command.commit == Timestamp() && command.writes.empty() &&
+                             command.erased_prefix.empty() && !command.logged &&
+                             command.staged.step == LoggedParts::Step::kNone &&
+                             command.staged.parts.empty() &&
+                             std::ranges::all_of(command.records, is_of_part));
+    }
+
+    Result<Verdict> check(const CheckedEpoch& next) {
+        if (next.is_checked) return reject_unless(next.changes >= epoch_);
+        const std::optional<ReplicationModeChange> order = TRY(read_mode_change(store_));
+        // An announced change leads away from the mode in force.
+        return reject_unless(order && order->changes_in_force() > epoch_ &&
+                             order->in_force != (order->mode == ReplicationMode::kByzantine));
+    }
+
+    // VACUUM and the background maintenance can purge the same index.
+    Result<Verdict> check(const DropIndex& command) {
+        std::string mark;
+        if (TRY(store_.get_state(state_names::dropped_index(command.dropped_at, command.index_id),
+                                 mark)))
+            return Verdict::kAccepted;
+        return command.dropped_at <= TRY(read_newest_purge(store_)) ? Verdict::kIgnored
+                                                                    : Verdict::kRejected;
+    }
+
+    static Result<Verdict> check(const SetMember& command) {
+        return reject_unless(command.node != 0 &&
+                             (command.address.empty() || parse_node_address(command.address).ok()));
+    }
+
+    static Result<Verdict> check(const SetLabels& command) {
+        return reject_unless(command.valid());
+    }
+
+    static Result<Verdict> check(const SetEvidence& command) {
+        const Result<Evidence> evidence = decode_evidence(command.evidence);
+        return reject_unless(evidence.ok() && evidence->accused() == command.node);
+    }
+
+    // The versions that a binary supports differ between nodes; see may_append().
+    Result<Verdict> check(const SetVersion& command) {
+        std::string stored;
+        if (!TRY(store_.get_state(state_names::kVersion, stored))) return Verdict::kAccepted;
+        return reject_unless(command.version >= TRY(ByteReader(stored).get<std::uint32_t>()));
+    }
+
+    Result<Verdict> check(const SetReplication& command) {
+        const std::optional<ReplicationModeChange> last = TRY(read_mode_change(store_));
+        const std::uint64_t known = std::max<std::uint64_t>(epoch_, last ? last->changes : 0);
+        return reject_unless(command.order.changes > epoch_ && command.order.changes <= known + 1);
+    }
+
+    Result<Verdict> check(const TakeDigests& command) {
+        constexpr std::size_t kMaxErasedRecords = 1u << 20;
+        const Result<DigestPlan> plan = decode_plan(command.plan);
+        if (!plan.ok()) return Verdict::kRejected;
+        if (command.forgotten.size() * command.nodes.size() > kMaxErasedRecords)
+            return Verdict::kIgnored;
+        const auto at = ByteReader(command.plan.substr(encode_plan(*plan).size())).get<std::uint64_t>();
+        if (!at.ok()) return reject_unless(TRY(stored_commit_groups(store_)) == 0);
+        return ignore_unless(Timestamp{*at} <= TRY(decided_through(store_)));
+    }
+
+    static Result<Verdict> check(const SetDigests& command) {
+        const Result<NodeDigests> digests = decode_digests(command.digests);
+        return reject_unless(digests.ok() && digests->index == command.index &&
+                             digests->node == command.node);
+    }
+
+    // The leader relays the keys and labels of a gateway's request.
+    Result<Verdict> check(const SetGroupPlacement& command) {
+        return ignore_unless(TRY(is_valid_placement(store_, command)));
+    }
+
+    // No repair begins in byzantine mode, but the leader continues those from before a change of mode.
+    Result<Verdict> check(const SetGroupRepairs& command) {
+        if (!command.removed.empty()) return Verdict::kRejected;
+        std::set<std::uint64_t> unfinished;
+        for (const GroupRepair& repair : TRY(read_group_repairs(store_)))
+            if (!repair.is_finished) unfinished.insert(repair.group);
+        return ignore_unless(std::ranges::all_of(command.repairs, [&](const GroupRepair& repair) {
+            return unfinished.contains(repair.group);
+        }));
+    }
+
+    MvccStore& store_;
+    const std::string_view entry_;
+    const std::uint64_t epoch_;
+    const std::function<void()>& on_progress_;
+};
+
+}  // namespace
+
+Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
+                                              std::uint64_t epoch,
+                                              const std::function<void()>& on_progress) {
+    if (entry.kind != LogRecordKind::kEntry || entry.data.empty())
+        return SystemEntryVerdict::kAccepted;
+    return SystemEntryChecker(store, entry.data, epoch, on_progress).run();
+}
+
+bool is_accepted_in_any_state(std::string_view entry) {
+    const Result<CheckedCommit> command = CheckedCommit::of_entry(entry);
+    if (!command.ok() || command->inner.empty()) return command.ok();
+    const auto transaction = SystemEntryChecker::decode<WriteTransaction>(command->inner);
+    DecisionWrites decisions;
+    return transaction && SystemEntryChecker::is_valid(*transaction, decisions) &&
+           !decisions.deletes();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <functional>
+
+#include "storage/log/log_store.h"
+#include "storage/mvcc/mvcc_store.h"
+
+namespace aerolith {
+
+/// The result of check_system_entry(). Only an accepted entry has an effect.
+enum class SystemEntryVerdict : std::uint8_t {
+    kAccepted,
+    kIgnored,   ///< an honest leader can log the entry, after a race or for a faulty gateway
+    kRejected,  ///< the entry's leader is faulty
+};
+
+/// Checks the next entry of the system group's checked log; see docs/internals/byzantine-entries.md. The verdict depends
+/// only on the replicated state. An error means that the store has failed, never that the entry is invalid. `epoch` is the
+/// result of read_checked_epoch(). Calls `on_progress`, if set, after each part of a large transaction.
+/// REQUIRES: all earlier entries are applied.
+Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
+                                              std::uint64_t epoch,
+                                              const std::function<void()>& on_progress = {});
+
+/// Returns whether `entry` is a CheckedCommit that check_system_entry() accepts regardless of the state. It can then follow
+/// other commits in a batch.
+bool is_accepted_in_any_state(std::string_view entry);
+
+}  // namespace aerolith
