@@ -33,6 +33,7 @@ std::string ReplicaNode::start() {
     };
     options.signing = {replication, "sim", std::make_shared<SimSignatures>(id_), signing_guards};
     if (signatures) options.signing.signatures = signatures;
+    options.check_leader_records = check_leader_records;
     options.on_deposition = on_deposition;
     groups_options.others = others;
     groups_options.configure = configure;

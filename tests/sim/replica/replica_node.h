@@ -46,6 +46,7 @@ class ReplicaNode {
     SigningGuards signing_guards;
     /// If set, replaces the node's SimSignatures.
     std::shared_ptr<const Signatures> signatures;
+    LeaderRecordCheck check_leader_records = nullptr;
     /// For a Byzantine member, returns the frame to send instead of `frame`.
     std::function<std::string(RaftNode to, std::string frame, const RaftReplica& honest)> twist;
     std::uint32_t commit_groups = 0;

@@ -3,6 +3,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cluster/commands/set_replication.h"
+#include "txn/group_leader/leader_records.h"
+
 namespace aerolith::sim {
 
 constexpr GroupFault kGroupFaults[] = {
@@ -18,6 +21,7 @@ constexpr GroupFault kGroupFaults[] = {
     {"skip validation", {}, LeaderLie::kSkipValidation, SigningGuards::kReads},
     {"late commit", {}, LeaderLie::kLateCommit},
     {"grant unwritten rows", GroupLie::kGrantRows, {}, SigningGuards::kHeldLocks},
+    {"malformed entry", GroupLie::kMalformedEntry, {}, SigningGuards::kValidEntries},
 };
 
 // The last fault only repeats a lie for another guard.
@@ -57,6 +61,7 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     std::unique_ptr<ReplicaNode> made = CommitGroupsStory::make_node(id);
     auto& node = static_cast<TransactionNode&>(*made);
     node.replication = mode_;
+    node.check_leader_records = are_valid_leader_records;
     if (run_ == Run::kOnlyLiesUnguarded && fault_.signing_guard)
         node.signing_guards = SigningGuards::without(*fault_.signing_guard);
     node.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
@@ -106,11 +111,21 @@ void LyingGroupsStory::give_liar_the_lead() {
     }
 }
 
-void LyingGroupsStory::restart_in_other_mode() {
+void LyingGroupsStory::order_other_mode() {
+    const ReplicationMode other = mode_.mode == ReplicationMode::kCrash ? ReplicationMode::kByzantine
+                                                                        : ReplicationMode::kCrash;
+    if (ReplicaNode* system = leader())
+        system->replica().propose(encode_entry(SetReplication{{other, mode_.changes + 1, true}}), {},
+                                  [](const Status&) {});
+}
+
+void LyingGroupsStory::restart_in_ordered_mode() {
+    ReplicaNode* system = leader();
+    const auto order = system ? read_mode_change(system->store()).value() : std::nullopt;
+    if (!order || order->changes <= mode_.changes) return;
     crash_all();
-    mode_.mode = mode_.mode == ReplicationMode::kCrash ? ReplicationMode::kByzantine
-                                                       : ReplicationMode::kCrash;
-    ++mode_.changes;
+    mode_.mode = order->mode;
+    mode_.changes = order->changes;
     set_replication(mode_);
     for (RaftNode id = 1; id <= count(); ++id) node(id).replication = mode_;
     repair();
@@ -124,7 +139,8 @@ void LyingGroupsStory::propose() {
     if (random_.below(15) == 0) repair();
     if (liar_node_ != 0 && random_.below(6) == 0) give_liar_the_lead();
     if (run_ != Run::kWithAllFaults) return;
-    if (liar_node_ == 0 && random_.below(70) == 0) restart_in_other_mode();
+    if (liar_node_ == 0 && random_.below(70) == 0) order_other_mode();
+    restart_in_ordered_mode();
     // The decisions are then deleted even if a member lags.
     if (random_.below(120) == 0) clock_.set_wall_off(wall_offset_ += 8'000'000'000);
 }

@@ -41,7 +41,9 @@ class LyingGroupsStory final : public CommitGroupsStory {
     bool do_groups_tolerate_liar();
     void repair();
     void give_liar_the_lead();
-    void restart_in_other_mode();
+    void order_other_mode();
+    /// Restarts all nodes if the leader has applied a new change of mode.
+    void restart_in_ordered_mode();
 
     const GroupFault fault_;
     const Run run_;

@@ -3,6 +3,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/signing/row_proof.h"
 #include "sim/replica/sim_signatures.h"
+#include "storage/cache/index_summary.h"
 #include "txn/gateway/read_quorum.h"
 #include "txn/protocol/leader_errors.h"
 
@@ -301,6 +302,38 @@ std::string LyingLeader::in_order(std::string entry) {
     return with_timestamp(std::move(entry), last_commit_);
 }
 
+std::string LyingLeader::malformed_entry(const std::string& commit) {
+    switch (random_.below(8)) {
+        case 0:
+            return encode_entry(SetEvidence{1, "no proof"});
+        case 1:
+            return encode_entry(SetLabels{1, "no value"});
+        case 2:
+            return encode_entry(TakeDigests{{}, {}, "?"});
+        case 3:
+            return CheckedCommit{{}, {}, commit}.entry();
+        case 4:
+            return encode_fields(UINT16_MAX, random_.next());
+        default:
+            return commit.substr(0, 1 + random_.below(20));
+    }
+}
+
+void LyingLeader::forge_deletion(const CheckedCommit& commit, RaftTerm term) {
+    const Result<std::string_view> writes = writes_of(commit.inner);
+    std::string key(4, '\0');
+    if (writes.ok() && !writes->empty()) {
+        ByteReader reader(*writes);
+        key = read_write(reader).value().key;
+    }
+    WriteTransactionBuilder deletion({});
+    deletion.add(WriteEffect::kDelete, key, {});
+    replica_->propose(random_.below(2)
+                          ? in_order(deletion.take())
+                          : encode_entry(DropIndex{replica_->visible(), index_of_key(key)}),
+                      {.term = term}, [](auto&) {});
+}
+
 void LyingLeader::propose_later(std::string entry, ProposeOptions options) {
     options.index = nullptr;
     options.term = 0;
@@ -348,13 +381,22 @@ void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::On
     if (!commit.ok() || commit->inner.empty())
         return replica_->propose(std::move(entry), options, std::move(done));
     const Timestamp timestamp = commit_of(entry).value();
-    // The parts of a commit that has failed are dropped, and an entry that names them stops all nodes.
-    const bool has_parts = LoggedParts::step_of(entry) != LoggedParts::Step::kNone;
-    if (!has_parts && tells(LeaderLie::kLateCommit)) {
+    if (tells(LeaderLie::kMalformedEntry))
+        replica_->propose(malformed_entry(entry), {.term = options.term}, [](auto&) {});
+    if (tells(LeaderLie::kForgedEntry)) forge_deletion(*commit, options.term);
+    if (tells(LeaderLie::kHighTimestamp, 8)) {
+        if (random_.below(2) == 0)
+            return replica_->propose(with_timestamp(std::move(entry), {UINT64_MAX}), options,
+                                     std::move(done));
+        replica_->propose(encode_entry(TimestampAdvance{{UINT64_MAX}}), {.term = options.term},
+                          [](auto&) {});
+    }
+    if (tells(LeaderLie::kLateCommit)) {
         propose_later(std::move(entry), options);
         return done(locks_lost_error());
     }
-    if (!has_parts && tells(LeaderLie::kReplay)) propose_later(entry, options);
+    if (tells(LeaderLie::kReplay)) propose_later(entry, options);
+    const bool has_parts = LoggedParts::step_of(entry) != LoggedParts::Step::kNone;
     if (!has_parts && tells(LeaderLie::kForgeCommit)) {
         const std::string deletions = edit_writes(commit->inner, [](WriteList& writes) {
             turn_into_deletions(writes);

@@ -37,15 +37,18 @@ enum class LeaderLie : std::uint8_t {
     kForgeCommit,     ///< deletes the rows of a commit, in the name of its gateway
     kForgeAbandonment,  ///< abandons a commit in the name of its gateway
     kFalseSignature,  ///< as a gateway, sends commits and abandonments with invalid signatures
+    kMalformedEntry,  ///< logs entries that do not decode, or that later readers could not parse
+    kForgedEntry,     ///< deletes committed rows with a plain transaction or a DropIndex
+    kHighTimestamp,   ///< commits at the highest timestamp, or closes it
 };
-inline constexpr std::array<std::string_view, 25> kLeaderLies = {
+inline constexpr std::array<std::string_view, 28> kLeaderLies = {
     "none",          "false success",   "false failure", "late commit",
     "replay",        "drop writes",     "drop staged",   "stale snapshot",
     "false close",   "grant rows",      "grant tables",  "skip wait",
     "stale grant",   "skip validation", "low timestamp", "repeat sequence",
     "drop prepared", "any reply",       "frame leader",  "alter writes",
     "strip conditions", "split commit", "forge commit", "forge abandonment",
-    "false signature"};
+    "false signature", "malformed entry", "forged entry", "high timestamp"};
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {
@@ -91,6 +94,9 @@ class LyingLeader {
     std::string forge(CheckedCommit commit) const;
     /// Returns the entry with a timestamp above all that this leader has logged.
     std::string in_order(std::string entry);
+    std::string malformed_entry(const std::string& commit);
+    /// Logs an entry that deletes the row that the commit is about to write first, or its index.
+    void forge_deletion(const CheckedCommit& commit, RaftTerm term);
     void propose_later(std::string entry, ProposeOptions options);
 
     const LeaderLie lie_;

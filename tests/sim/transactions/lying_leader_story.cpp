@@ -1,6 +1,7 @@
 #include "sim/transactions/lying_leader_story.h"
 
 #include "cluster/commands/write_transaction.h"
+#include "cluster/state/group_decisions.h"
 
 namespace aerolith::sim {
 
@@ -18,8 +19,7 @@ bool may_discredit_honest_leader(LeaderLie lie) {
 /// These lies are told only about commits without parts.
 bool needs_unstaged_commits(LeaderLie lie) {
     using enum LeaderLie;
-    return lie == kLateCommit || lie == kReplay || lie == kAlterWrites || lie == kStripConditions ||
-           lie == kSplitCommit || lie == kForgeCommit;
+    return lie == kAlterWrites || lie == kStripConditions || lie == kSplitCommit || lie == kForgeCommit;
 }
 
 }  // namespace
@@ -136,6 +136,16 @@ void LyingLeaderStory::propose() {
     else if (liar_node_ != 0 && !convicted_ && random_.below(6) == 0)
         give_liar_the_lead();
     check_accused();
+    check_timestamps();
+}
+
+void LyingLeaderStory::check_timestamps() {
+    constexpr std::int64_t kYearMicros = 365 * 86'400'000'000;  // beyond all jumps of the clock
+    for (RaftNode id = 1; id <= count(); ++id) {
+        if (is_believed(id) && node(id).up() &&
+            decided_through(node(id).store()).value().wall_micros() > clock_.wall_micros() + kYearMicros)
+            return fail(fmt::format("node {} has applied a timestamp in the far future", id));
+    }
 }
 
 void LyingLeaderStory::check_accused() {

@@ -38,6 +38,7 @@ class LyingLeaderStory final : public TransactionStory {
     void commit_as_liar();
     void note_deposition(RaftNode by, std::uint64_t group, const Deposition& deposition);
     void check_accused();
+    void check_timestamps();
     void check_depositions();
 
     const RaftNode liar_node_;  // 0: all are honest

@@ -20,6 +20,9 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
         if (outcome.commit) TRY(honest_.groups().host().system.reach(*outcome.commit, cancel));
         forge_outcome(group, outcome.id);
     }
+    if (kind == PrepareShare::kKind && lie_ == GroupLie::kMalformedEntry && honest_.leader(group) &&
+        tells_())
+        honest_.groups().host().find(group)->propose(malformed_entry(group), {}, [](auto&) {});
     // The group's leader sends this request just before the true handover.
     if (kind == ReadHorizon::kKind &&
         from == honest_.groups().host().find(group)->leadership().leader &&
@@ -73,9 +76,39 @@ void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
     entry.records.push_back({checked_records::kPrepare + id.name(), {}});
     entry.commit = drops_writes ? decision.at : Timestamp{commit->time.timestamp.value - 1};
     if (!drops_writes) entry.logged = LoggedWrites{0, LoggedWrites::hash(commit->share.writes)};
-    // Progress under a liar is not promised, and a timestamp in the future would stall the group.
-    entry.commit = std::min(entry.commit, host.system.visible());
     host.find(group)->propose(encode_entry(entry), {}, [](const Status&) {});
+}
+
+std::string LyingMember::malformed_entry(GroupId group) {
+    const CommitGroupsHost& host = honest_.groups().host();
+    ChangeOwnership change{GroupOwnership::read(host.store, group).value()};
+    const std::string name = CommitId{host.system.visible(), {1, 1}}.name();
+    GroupCommit entry;
+    switch (host.runtime.random.below(10)) {
+        case 0:
+            entry.records = {{checked_records::kPrepare + name, encode_fields("")},
+                             {checked_records::kShare + name, encode_fields(CheckedShare())}};
+            return encode_entry(entry);
+        case 1:
+            entry.records = {{GroupLeader::kHoldRecord + name, "?"}};
+            return encode_entry(entry);
+        case 2:
+            entry.records = {
+                {GroupLeader::kLeaderRecord, encode_fields(LeaderIdentity{1, UINT64_MAX})}};
+            return encode_entry(entry);
+        case 3:
+            return checked_epoch_entry({UINT32_MAX, false});
+        case 4:
+            change.next.adopted_at = {UINT64_MAX};
+            return encode_entry(change);
+        case 5:
+            change.erased.add({{}, data_keys().start});
+            return encode_entry(change);
+        default:
+            change.adopted.chunks = {"missing"};
+            change.adopted.chunk_prefix = SpanVersions::kChunkRecord;
+            return encode_entry(change);
+    }
 }
 
 Status LyingMember::forge_handover(GroupId group, CancelToken& cancel) {

@@ -13,6 +13,7 @@ enum class GroupLie : std::uint8_t {
     kFalseRows,      ///< reports that no row exists
     kFalseHandover,  ///< hands over keys without their rows, and confirms every handover
     kGrantRows,      ///< grants row locks that others hold
+    kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
 };
 
 /// Answers the requests of PeerService::kGroups in the place of an otherwise honest node.
@@ -34,6 +35,7 @@ class LyingMember final : public PeerHandler {
     std::optional<std::string> alter_request(GroupMessage kind, GroupId group,
                                              std::string_view body);
     void forge_outcome(GroupId group, const CommitId& id);
+    std::string malformed_entry(GroupId group);
     Status forge_handover(GroupId group, CancelToken& cancel);
 
     GroupService& honest_;

@@ -58,10 +58,12 @@ class CountedLiarStory {
     LyingLeaderStory story_;
 };
 
-/// The replicas reject a replay, but an honest leader may also log a request twice.
+/// The replicas reject a replay, but an honest leader may also log a request twice. A leader whose timestamp no follower
+/// appends loses its term without a complaint.
 bool leads_to_deposition(LeaderLie lie) {
     return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader &&
-           lie != LeaderLie::kFalseSignature;
+           lie != LeaderLie::kFalseSignature &&
+           lie != LeaderLie::kHighTimestamp;
 }
 
 bool leaves_proof(LeaderLie lie) {
@@ -111,6 +113,9 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kTimestamps, "timestamps", LeaderLie::kLowTimestamp, 1},
     {SigningGuards::kReadQuorum, "read quorum", LeaderLie::kStaleSnapshot, 1},
     {SigningGuards::kClosedPast, "closed past", LeaderLie::kFalseClose, 1},
+    {SigningGuards::kValidEntries, "valid entries", LeaderLie::kMalformedEntry, 1},
+    {SigningGuards::kValidEntries, "valid entries", LeaderLie::kForgedEntry, 1},
+    {SigningGuards::kAdmission, "admission", LeaderLie::kHighTimestamp, 1},
 };
 
 /// Runs the story in a child process, because a node that cannot apply its log ends the process.

@@ -1,0 +1,135 @@
+#include "cluster/state/system_entry_checker.h"
+
+#include <doctest/doctest.h>
+
+#include "cluster/commands/checked_commit.h"
+#include "cluster/commands/list.h"
+#include "cluster/replica/append_rules.h"
+#include "cluster/signing/any_signature_for_test.h"
+#include "cluster/state/checked_epoch.h"
+#include "cluster/state/group_decisions.h"
+#include "cluster/state/state_machine.h"
+#include "storage/memory_store.h"
+
+namespace aerolith {
+namespace {
+
+/// The system group's log after the start of its checks.
+struct CheckedSystemLog {
+    MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
+    StateMachine machine{kSystemGroup, store, testing::AnySignature::options()};
+
+    CheckedSystemLog() {
+        REQUIRE(apply(encode_entry(SetMember{2, "host:1", MemberKey()})) == "applied");
+        REQUIRE(apply(checked_epoch_entry({})) == "applied");
+    }
+
+    std::string apply(std::string_view entry) {
+        const LogRecord record{LogRecordKind::kEntry, kSystemGroup, machine.applied().index + 1, 1,
+                               entry};
+        REQUIRE(machine.apply({&record, 1}).ok());
+        const std::vector<CommitDecision> failed = machine.take_rejections();
+        if (failed.empty()) return "applied";
+        if (failed[0].verdict == CommitVerdict::kIgnoredEntry) return "ignored";
+        return failed[0].verdict == CommitVerdict::kRejectedEntry ? "rejected" : "failed";
+    }
+    std::string commit(std::string_view inner) {
+        const auto slot = static_cast<std::uint32_t>(machine.applied().index);
+        return apply(CheckedCommit{{2, slot}, {{slot, 0}, {}, {}, {}}, inner}.entry());
+    }
+    std::string transaction(std::initializer_list<EncodedWrite> writes,
+                            const std::vector<std::uint32_t>& dropped = {}) const {
+        WriteTransactionBuilder builder(dropped);
+        for (const EncodedWrite& write : writes) builder.add(write);
+        std::string entry = builder.take();
+        WriteTransactionBuilder::set_timestamp(entry, {machine.visible().value + 1});
+        return entry;
+    }
+    bool may_append(const std::string& data, std::int64_t wall_micros,
+                    std::uint64_t group = kSystemGroup, const RaftEntry* previous = nullptr) {
+        const RaftEntry entry{1, RaftEntryKind::kCommand, std::make_shared<const std::string>(data)};
+        const std::function<const RaftEntry*(RaftIndex)> earlier = [&](RaftIndex) { return previous; };
+        return aerolith::may_append({group, 9, entry, earlier, store, wall_micros, 0});
+    }
+};
+
+EncodedWrite replacement_of(std::string_view key, std::string_view row = {}) {
+    return {WriteEffect::kReplace, std::nullopt, key, row, {}};
+}
+
+TEST_CASE("checked system log: only a valid checked commit changes rows") {
+    CheckedSystemLog log;
+    const std::string plain = log.transaction({replacement_of("keys")});
+    CHECK(log.apply(plain) == "rejected");
+    CHECK(log.apply(encode_entry(OriginatedCommand{{2, 1}, plain})) == "rejected");
+    CHECK(log.apply(encode_entry(GroupCommit{{}, {1}, writes_of(plain).value()})) == "rejected");
+    CHECK(log.commit(encode_entry(OriginatedCommand{{2, 1}, plain})) == "rejected");
+    CHECK(log.commit(log.transaction({replacement_of("key")})) == "ignored");
+    CHECK(log.commit(log.transaction({replacement_of("keys"), replacement_of("keys")})) == "ignored");
+    CHECK(log.commit(encode_entry(CommitParts{{LoggedParts::Step::kWrite, {{"lost", ""}}}, plain})) ==
+          "ignored");
+    CHECK(log.machine.visible() == Timestamp());
+    CHECK(log.commit(plain) == "applied");
+}
+
+TEST_CASE("checked system log: only a dropped index is purged") {
+    CheckedSystemLog log;
+    const std::string purge = encode_entry(DropIndex{{1}, 20'000});
+    CHECK(log.apply(purge) == "rejected");
+    CHECK(log.commit(log.transaction({}, {20'000})) == "applied");
+    CHECK(log.apply(purge) == "applied");
+    CHECK(log.apply(purge) == "ignored");
+}
+
+TEST_CASE("checked system log: a decision never changes, and its deletion is recorded") {
+    CheckedSystemLog log;
+    const std::string key = decision_key(2, 7), mark = deleted_decisions_key(2);
+    const std::string six = encode_fields(std::uint64_t{6}), seven = encode_fields(std::uint64_t{7});
+    const EncodedWrite deletion{WriteEffect::kDelete, std::nullopt, key, {}, {}};
+    CHECK(log.commit(log.transaction({{WriteEffect::kInsertNew, Timestamp(), key, "c", {}}})) ==
+          "applied");
+    CHECK(log.commit(log.transaction({replacement_of(key)})) == "ignored");
+    CHECK(log.commit(log.transaction({deletion, replacement_of(mark, six)})) == "ignored");
+    CHECK(log.commit(log.transaction({deletion, replacement_of(mark, seven)})) == "applied");
+    CHECK(log.commit(log.transaction({replacement_of(mark, six)})) == "ignored");
+}
+
+TEST_CASE("checked system log: the checks end only after a change of mode") {
+    CheckedSystemLog log;
+    const std::string end = checked_epoch_entry({1, false});
+    CHECK(log.apply(end) == "rejected");
+    CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kCrash, 1, false}})) == "applied");
+    CHECK(log.apply(end) == "rejected");
+    CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kCrash, 1, true}})) == "applied");
+    CHECK(log.apply(end) == "applied");
+    CHECK(log.apply(log.transaction({replacement_of("keys")})) == "applied");
+}
+
+TEST_CASE("append rules: timestamps follow the clock or the log") {
+    constexpr std::int64_t kNow = 1'700'000'000'000'000, kHour = 3'600'000'000;
+    CheckedSystemLog log;
+    const Timestamp now = Timestamp::start_of_millisecond(kNow);
+    const std::string advance = encode_entry(TimestampAdvance{now});
+    const std::string next = encode_entry(TimestampAdvance{{now.value + 1}});
+    const std::string resolve = encode_entry(GroupCommit{{}, now});
+    const RaftEntry previous{1, RaftEntryKind::kCommand, std::make_shared<const std::string>(advance)};
+    CHECK(log.may_append(advance, kNow));
+    CHECK(!log.may_append(next, kNow - kHour));
+    CHECK(log.may_append(next, kNow - kHour, kSystemGroup, &previous));
+    CHECK(!log.may_append(resolve, kNow, kSystemGroup + 1));
+    REQUIRE(log.apply(advance) == "applied");
+    CHECK(log.may_append(next, kNow - kHour));
+    CHECK(log.may_append(resolve, kNow, kSystemGroup + 1));
+    CHECK(!log.may_append(encode_entry(TimestampAdvance{{UINT64_MAX}}), kNow));
+}
+
+TEST_CASE("append rules: the node must know the mode and the version") {
+    CheckedSystemLog log;
+    CHECK(log.may_append(checked_epoch_entry({0, true}), 0));
+    CHECK(!log.may_append(checked_epoch_entry({1, false}), 0));
+    CHECK(log.may_append(encode_entry(SetVersion{1}), 0));
+    CHECK(!log.may_append(encode_entry(SetVersion{UINT32_MAX}), 0));
+}
+
+}  // namespace
+}  // namespace aerolith
