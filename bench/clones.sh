@@ -45,4 +45,6 @@ compare() {  # name, pgbench options: the databases take turns, and the first ro
 }
 compare 'point reads per second' -b select-only -c 2
 compare 'reads of 100 rows per second' -f "$work/range.sql" -c 2
+# A node builds segments for one table at a time, so the first database to get them would seem a hundred times faster.
+for database in source_1 source; do sql ours -c "\\c $database" -c 'ALTER TABLE pgbench_accounts SET (segments = on)'; done
 compare 'full scans per second' -f "$work/scan.sql"
