@@ -29,9 +29,11 @@ void LeaderBalancer::run() {
 RaftNode LeaderBalancer::heir(const RaftReplica& replica, Counts& led) const {
     RaftNode least = 0;
     const RaftNode witness = replica.planned_witness();
+    const std::set<RaftNode> barred = replica.certificate().elections.barred;
     for (const RaftMember& member : replica.status().configuration) {
         const bool can = member.role == RaftRole::kVoter && member.id != replica.self() &&
-                         member.id != witness && connected_(member.id) && may_lead_(member.id);
+                         member.id != witness && connected_(member.id) && may_lead_(member.id) &&
+                         !barred.contains(member.id);
         if (can && (least == 0 || led[member.id] < led[least])) least = member.id;
     }
     return least;
@@ -57,8 +59,12 @@ void LeaderBalancer::even_out(std::int64_t now) {
         const GroupSpec* spec = directory->find(replica->group());
         if (!spec || spec->is_vacant) continue;
         LedGroup& group = groups.emplace_back(LedGroup{replica->group(), status.leader, {}});
+        const std::set<RaftNode> barred = replica->certificate().elections.barred;
         for (const RaftNode voter : voters_of(status.configuration)) {
             if (voter == status.leader || voter == spec->witness || voter == self) continue;
+            const auto last = transfers_.find({replica->group(), voter});
+            if (barred.contains(voter) || (last != transfers_.end() && !last->second.allows(now)))
+                continue;
             if (!is_eligible.contains(voter))
                 is_eligible[voter] = connected_(voter) && may_lead_(voter);
             if (is_eligible[voter]) group.successors.insert(voter);
@@ -75,8 +81,10 @@ void LeaderBalancer::even_out(std::int64_t now) {
     const RaftIndex commit = given->status().commit;
     (void)pause_for(kMaxLag);
     // A connection stays open for seconds after its node is cut off.
-    if (connected_(least) && given->is_in_contact(least))
-        transfer_if_caught_up(*given, least, commit);
+    if (!connected_(least) || !given->is_in_contact(least)) return;
+    if (given->replication() == ReplicationMode::kByzantine)
+        transfers_[{given->group(), least}].spend(now, kReturnNanos, kQuietNanos);
+    transfer_if_caught_up(*given, least, commit);
 }
 
 /// Transfers that fail are retried by the next call.

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "cluster/groups/replica_groups.h"
+#include "cluster/replica/backoff.h"
 
 namespace aerolith {
 
@@ -28,6 +29,8 @@ class LeaderBalancer {
     static constexpr std::int64_t kEveryNanos = 2'000'000'000;
     /// Retry interval of a node that is transferring all its leaderships.
     static constexpr std::int64_t kAgainNanos = 500'000'000;
+    /// In byzantine mode, a node that keeps losing a group's leadership gets it back ever more rarely; see Backoff.
+    static constexpr std::int64_t kReturnNanos = 4'000'000'000, kQuietNanos = 60'000'000'000;
     using Counts = std::map<RaftNode, std::size_t>;
 
     void even_out(std::int64_t now);
@@ -40,6 +43,7 @@ class LeaderBalancer {
     const Test connected_;
     const Test may_lead_;
     Clock& clock_;
+    std::map<std::pair<std::uint64_t, RaftNode>, Backoff> transfers_;  // by group and successor
     std::int64_t next_ = 0;
     std::int64_t gave_away_at_ = INT64_MIN / 2;
 };

@@ -221,10 +221,11 @@ Status ClusterMembership::write_down(RaftNode node, const std::string& address) 
 RaftNode ClusterMembership::successor(const RaftReplica& replica) const {
     RaftNode eligible = 0;
     bool all_are_eligible = true;
+    const std::set<RaftNode> barred = replica.certificate().elections.barred;
     for (const RaftMember& member : replica.status().configuration) {
         if (member.role != RaftRole::kVoter || member.id == replica.self()) continue;
         if (network_.connected(member.id) && may_lead(member.id) &&
-            member.id != replica.planned_witness())
+            member.id != replica.planned_witness() && !barred.contains(member.id))
             eligible = member.id;
         else
             all_are_eligible = false;

@@ -238,11 +238,25 @@ RaftUpdate LibraftCore::tick() {
         const raft_time timer = raft_.election_timer_start;
         const raft_time since = guards_.answered_since(timer, now(), options_.election_timeout);
         if (leads()) raft_.election_timer_start = since;
+        if (options_.repeats_pre_vote && raft_state(&raft_) == RAFT_CANDIDATE) {
+            raft_.candidate_state.in_pre_vote = true;
+            raft_.candidate_state.disrupt_leader = false;
+        }
         raft_event event = event_of(RAFT_TIMEOUT);
         step_or_stop(event);
         if (leads() && raft_.election_timer_start == since) raft_.election_timer_start = timer;
     }
     if (!stopped_) finish_promotion();
+    return finish();
+}
+
+/// libraft has no such event. It receives a vote request with an empty log, which it denies.
+RaftUpdate LibraftCore::raise_term(RaftTerm term) {
+    if (stopped_) return finish();
+    const RaftNode other = options_.self + 1;
+    receive_part({options_.group, other, options_.self, term, RequestVote{other, 0, 0, true}});
+    update_.messages.clear();
+    if (raft_state(&raft_) == RAFT_FOLLOWER) raft_.follower_state.current_leader.id = 0;
     return finish();
 }
 

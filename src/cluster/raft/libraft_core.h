@@ -19,6 +19,7 @@ class LibraftCore final : public RaftCore {
     RaftUpdate start(RaftPersisted persisted) override;
     RaftUpdate receive(RaftMessage message) override;
     RaftUpdate tick() override;
+    RaftUpdate raise_term(RaftTerm term) override;
     RaftUpdate entries_persisted(RaftIndex index, RaftTerm term) override;
     RaftUpdate snapshot_persisted() override;
     RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) override;

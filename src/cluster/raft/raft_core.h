@@ -18,6 +18,8 @@ struct RaftOptions {
     RaftMillis snapshot_timeout = 30'000;
     /// Limit on entries in flight to a follower or to the local disk. Beyond it, proposals return kBusy.
     unsigned max_inflight_entries = 4096;
+    /// If true, a candidate whose election has failed needs another pre-vote before it raises its term again.
+    bool repeats_pre_vote = false;
 };
 
 /// The persistent state of one group at startup. A new member starts with the default values.
@@ -100,6 +102,9 @@ class RaftCore {
     virtual RaftUpdate start(RaftPersisted persisted) = 0;
     virtual RaftUpdate receive(RaftMessage message) = 0;
     virtual RaftUpdate tick() = 0;
+    /// Makes the replica a follower in `term`, without a leader or a vote. REQUIRES: `term` is above the current one,
+    /// and the replica has a configuration.
+    virtual RaftUpdate raise_term(RaftTerm term) = 0;
     /// Reports that a RaftAppend is durable. `index` and `term` are those of its last entry.
     virtual RaftUpdate entries_persisted(RaftIndex index, RaftTerm term) = 0;
     /// Reports that RaftUpdate::install is durable and loaded into the state machine.

@@ -23,12 +23,13 @@ struct Group {
     std::map<RaftNode, std::unique_ptr<RaftCore>> cores;
     std::deque<RaftMessage> wire;
 
-    Group() {
+    explicit Group(bool repeats_pre_vote = false) {
         const RaftConfiguration members{
             {1, RaftRole::kVoter}, {2, RaftRole::kVoter}, {3, RaftRole::kVoter}};
         for (const RaftMember& member : members) {
             RaftOptions options;
             options.self = member.id;
+            options.repeats_pre_vote = repeats_pre_vote;
             cores[member.id] = make_libraft_core(options, clock, system_random(), {});
             take(member.id, cores[member.id]->start(first_state(members)));
         }
@@ -68,6 +69,32 @@ TEST_CASE("members are told of a commit, also when entries have left since") {
     for (const RaftMessage& message : told.messages)
         CHECK(std::get<AppendEntries>(message.body).commit == commit);
     CHECK(group.cores[1]->announce_commit().messages.empty());
+}
+
+TEST_CASE("a raised term has no leader and no vote") {
+    Group group;
+    for (const RaftNode node : {RaftNode{1}, RaftNode{2}}) {
+        const RaftUpdate update = group.cores[node]->raise_term(9);
+        CHECK(update.hard_state == RaftHardState{9, 0});
+        CHECK(update.messages.empty());
+        CHECK(group.cores[node]->status().leader == 0);
+    }
+}
+
+TEST_CASE("a candidate that repeats its pre-vote keeps its term while it is cut off") {
+    for (const bool repeats : {false, true}) {
+        Group group(repeats);
+        group.propose();
+        group.deliver();
+        const RaftStatus before = group.cores[2]->status();
+        (void)group.cores[2]->receive(
+            {0, 1, 2, before.term, TimeoutNow{before.last_index, before.last_term}});
+        for (int i = 0; i < 3; ++i) {
+            group.clock.nanos += 2'000'000'000;
+            (void)group.cores[2]->tick();
+        }
+        CHECK(group.cores[2]->status().term == before.term + (repeats ? 1 : 4));
+    }
 }
 
 TEST_CASE("entries leave at once, also after a time without any") {

@@ -5,8 +5,32 @@
 namespace aerolith {
 
 namespace {
+
 constexpr std::uint8_t kVersion = 4;
+
+void put_term_report(ByteWriter& writer, const TermReport& report) {
+    writer.put(report.term).put(report.leader).put(report.wanted);
+    writer.put(static_cast<std::uint8_t>(report.lists_receiver));
+    writer.put(static_cast<std::uint8_t>(report.wants_reply));
+    writer.put(static_cast<std::uint32_t>(report.complaints.size()));
+    for (const SignedAttestation& complaint : report.complaints)
+        encode_attestation(writer.bytes(), complaint);
 }
+
+Result<TermReport> read_term_report(ByteReader& reader) {
+    TermReport report;
+    report.term = TRY(reader.get<RaftTerm>());
+    report.leader = TRY(reader.get<RaftNode>());
+    report.wanted = TRY(reader.get<RaftTerm>());
+    report.lists_receiver = TRY(reader.get<std::uint8_t>()) != 0;
+    report.wants_reply = TRY(reader.get<std::uint8_t>()) != 0;
+    const auto count = TRY(reader.get<std::uint32_t>());
+    for (std::uint32_t i = 0; i < count; ++i)
+        report.complaints.push_back(TRY(decode_attestation(reader)));
+    return report;
+}
+
+}  // namespace
 
 std::string encode_frame(const RaftFrame& frame) {
     ByteWriter writer;
@@ -21,7 +45,7 @@ std::string encode_frame(const RaftFrame& frame) {
     writer.put(static_cast<std::uint32_t>(frame.evidence.size()));
     for (const std::string& evidence : frame.evidence) writer.put(std::string_view(evidence));
     writer.put(std::string_view(frame.backing));
-    if (frame.deposed != 0) writer.put(frame.deposed);
+    if (frame.report) put_term_report(writer, *frame.report);
     return writer.take();
 }
 
@@ -46,7 +70,7 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
     for (std::uint32_t i = 0; i < accusations; ++i)
         frame.evidence.emplace_back(TRY(reader.get_string()));
     frame.backing = TRY(reader.get_string());
-    if (!reader.at_end()) frame.deposed = TRY(reader.get<RaftTerm>());
+    if (!reader.at_end()) frame.report = TRY(read_term_report(reader));
     return frame;
 }
 

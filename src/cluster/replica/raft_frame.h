@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,6 +9,18 @@
 #include "cluster/signing/attestation.h"
 
 namespace aerolith {
+
+/// A replica's view of its group's term and leader, in byzantine mode; see TermAgreement.
+struct TermReport {
+    RaftTerm term = 0;
+    RaftNode leader = 0;          ///< 0 unless the sender is a voter with a live, proven leader
+    RaftTerm wanted = 0;          ///< the highest term that the sender wants to enter
+    bool lists_receiver = false;  ///< the receiver is a voter in the sender's configuration
+    bool wants_reply = false;
+    /// The sender's own AttestationKind::kComplaint, and those of other nodes that it has honoured.
+    std::vector<SignedAttestation> complaints;
+    bool operator==(const TermReport&) const = default;
+};
 
 /// The envelope in which one replica sends Raft messages and related data to another replica of its group.
 struct RaftFrame {
@@ -27,13 +40,12 @@ struct RaftFrame {
     std::vector<std::string> evidence;
     /// The quorum certificates and other proofs for `messages`, as an encoded Backing. Used only in byzantine mode.
     std::string backing;
-    /// In byzantine mode: the sender no longer follows the leader of this term. 0: none.
-    RaftTerm deposed = 0;
+    std::optional<TermReport> report{};
 };
 
 /// Encodes the frame as version(u8) sent_at(i64) echo_term(u64) echo(i64) released(u8) count(u32) message(u32 size,
 /// bytes)* certified(u64) count(u32) attestation* count(u32) evidence(u32 size, bytes)* backing(u32 size, bytes)
-/// [ deposed(u64), omitted if 0 ].
+/// [ term(u64) leader(u64) wanted(u64) lists_receiver(u8) wants_reply(u8) count(u32) attestation* ].
 std::string encode_frame(const RaftFrame& frame);
 /// Decodes a frame. Safe for untrusted input: returns an error if it is malformed.
 Result<RaftFrame> decode_frame(std::string_view bytes);

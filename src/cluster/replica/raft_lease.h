@@ -23,8 +23,8 @@ class RaftLease {
     /// Returns the send time of the leader's last frame, to be echoed to `member` as a lease acknowledgement. Returns 0
     /// if `member` is not the known leader of `term`.
     std::int64_t echo_to(RaftNode member, RaftTerm term) const;
-    /// Returns whether the most recent leader has announced that it gave up its lease.
-    bool leader_released() const { return heard_.released; }
+    /// Returns whether the most recent leader, which is this replica if it `leads`, has given up its lease.
+    bool is_transferring(bool leads) const { return leads ? released_ : heard_.released; }
 
     // --- As a leader
     /// Records that `member` has acknowledged the frame sent at `sent_at`.

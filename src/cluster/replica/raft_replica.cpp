@@ -28,6 +28,11 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       machine_(options_.raft.group, store, options_.signing, &runtime.scheduler),
       storage_(options_.raft.group, log),
       gate_(options_.signing, options_.raft.group, options_.raft.self),
+      elections_(options_.raft, options_.signing, gate_, runtime.clock, send_,
+                 options_.on_deposition,
+                 [this] {
+                     if (is_dormant()) look_again();
+                 }),
       lease_(options_.raft.self, options_.raft.election_timeout) {
     // A large transaction takes long to apply. Nested turns keep heartbeats and leadership alive meanwhile.
     machine_.set_on_progress([this] {
@@ -139,7 +144,10 @@ void RaftReplica::transfer_leadership(RaftNode to, std::function<void(RaftOutcom
 
 /// The messages of the update are sent later, when the lease is already released.
 RaftUpdate RaftReplica::begin_handover(RaftNode to) {
-    RaftUpdate update = core_->transfer_leadership(to);
+    const std::optional<RaftNode> successor =
+        gate_.is_byzantine_mode() && core_->leads() ? elections_.successor(to, *core_) : to;
+    RaftUpdate update = successor ? core_->transfer_leadership(*successor) : core_->tick();
+    if (!successor) update.outcome = RaftOutcome::kNotNow;
     if (update.outcome != RaftOutcome::kOk) return update;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     published_lease_.revoke();
@@ -284,8 +292,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         gate_.take(frame.statements);
         gate_.take_backing(from, frame.backing);
     }
-    if (frame.deposed != 0)
-        take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
+    const bool guards_elections = gate_.is_byzantine_mode();
+    if (frame.report && guards_elections) elections_.receive(from, *frame.report);
     // A vote request from the leader means that it has stepped down, although its node keeps sending.
     if (!frame.messages.empty() &&
         std::holds_alternative<RequestVote>(frame.messages.back().body) &&
@@ -298,7 +306,9 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     for (RaftMessage& message : frame.messages) {
         if (message.from == from && admission_.hold(frame, message, *core_)) break;
         if (message.from != from || too_early_to_vote(message) ||
-            deposed_.blocks(message, runtime_.clock) || !gate_.admit(message))
+            (guards_elections &&
+             !elections_.admits(message, lease_.is_transferring(core_->leads()))) ||
+            !gate_.admit(message))
             continue;
         for (RaftMessage& before : gate_.appends().take_truncation_messages())
             take(core_->receive(std::move(before)));
@@ -317,6 +327,7 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         if (!of_leader || core_->status().term != term) continue;
         lease_.heard(from, term, frame.sent_at, frame.released);
         timers_.record_leader_contact(runtime_.clock.monotonic_nanos());
+        if (guards_elections) elections_.note_leader({term, from});
     }
     for (RaftMessage& reply : gate_.appends().replies())
         outbox_[reply.to].push_back(std::move(reply));
@@ -331,8 +342,7 @@ bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     if (is_suspended() && !(vote && lacks_group_rows()))
         return vote || std::holds_alternative<TimeoutNow>(message.body);
     if (!vote || timers_.may_vote(runtime_.clock.monotonic_nanos())) return false;
-    const bool is_released = core_->leads() ? lease_.released() : lease_.leader_released();
-    return !vote->disrupt_leader || !is_released;
+    return !vote->disrupt_leader || !lease_.is_transferring(core_->leads());
 }
 
 /// Ends a leadership transfer that has succeeded or timed out. The replica may soon lead again, and then needs a lease.
@@ -371,6 +381,7 @@ void RaftReplica::take(RaftUpdate update) {
             group() != kSystemGroup && count_voters(core_->status().configuration) < 3)
             write_first_ = true;
         gate_.appended(append);
+        if (gate_.is_byzantine_mode()) elections_.note_appended(append);
         retention_.append(append.first, append.entries);
         written_.emplace_back(retention_.last_index(), append.entries.back().term);
         storage_.put(std::move(append));
@@ -484,7 +495,7 @@ void RaftReplica::publish() {
     const bool caught_up = lacks_group_rows() || is_witness()
                                ? status.leader != self()
                                : (is_dormant || machine_.applied().term == term) && !is_suspended();
-    const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
+    const Leadership next{term, caught_up ? status.leader : 0};
     const bool leads = next.leader == self();
     const ReplicationMode mode = options_.signing.replication.mode;
     const std::int64_t until = leads ? lease_.until(status.configuration, term, now, mode) : 0;
@@ -503,6 +514,7 @@ void RaftReplica::publish() {
         status_ = std::move(status);
         published_index_ = machine_.applied().index;
         if (gate_.signs()) certificate_ = gate_.certificates().status();
+        if (gate_.is_byzantine_mode()) certificate_.elections = elections_.status();
         if (convicted_.size() != gate_.convicted().size()) {
             for (const auto& [node, evidence] : gate_.convicted()) {
                 if (!convicted_.contains(node)) new_convictions.push_back(evidence);

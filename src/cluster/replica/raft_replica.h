@@ -5,7 +5,7 @@
 #include "cluster/replica/append_admission.h"
 #include "cluster/replica/append_pacing.h"
 #include "cluster/replica/commit_announcer.h"
-#include "cluster/replica/deposed_leader.h"
+#include "cluster/replica/election_guard.h"
 #include "cluster/replica/election_timers.h"
 #include "cluster/replica/evidence_exchange.h"
 #include "cluster/replica/heartbeat_repeater.h"
@@ -46,7 +46,7 @@ struct RaftReplicaOptions {
     std::function<void()> need_state = [] {};
     /// Called on the replica's thread when a node is proven to be Byzantine.
     std::function<void(const Evidence&)> on_conviction;
-    /// Called on the replica's thread when it stops following a leader that it considers faulty, at most once per term.
+    /// Called on the replica's thread when it asks to replace a leader that it considers faulty, at most once per term.
     std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
     /// Returns when any bytes were last received from a node, in monotonic nanoseconds. This keeps a node that is
     /// sending a large message from being considered dead.
@@ -151,7 +151,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::unique_lock<std::mutex> try_hold_briefly();
     /// Runs `request` in the next iteration of the replica's event loop, then calls `done` on the replica's thread.
     void request(Request request, std::function<void(RaftOutcome)> done);
-    /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
+    /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0. The outcome is kNotNow for a
+    /// node in ElectionStatus::barred.
     void transfer_leadership(RaftNode to, std::function<void(RaftOutcome)> done);
     /// Makes this replica the only voter from `term` on, without a quorum. Its whole log then counts as committed, and the
     /// entries that it lacks are lost. Does nothing if it has an entry of that term, or lacks the rows. Thread-safe.
@@ -182,9 +183,11 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void convict(const Evidence& evidence);
 
     // --- Transactions in byzantine mode. Thread-safe.
-    /// Stops following the leader of the term and asks the other members to do the same. Does nothing
+    /// Asks the members to replace the leader of the term, even if this node is no member. Does nothing
     /// if that term is over. `reason` is for the server log.
     void depose(RaftTerm term, std::string reason);
+    /// Returns the timers after which this node complains about the leader.
+    LeaderWatch& leader_watch() { return elections_.watch(); }
     /// Returns a signed attestation, as the leader of `term`, that the log entry at `index` is the commit requested by
     /// `origin`.
     SignedAttestation attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
@@ -345,9 +348,9 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void record_evidence();
     void publish();
 
-    void take_complaint(Deposition deposition);
-    bool is_deposed() const { return deposed_.is_for(hard_state_.term); }
-    void complain();
+    /// Leaves the current term if the members have agreed to; see TermAgreement.
+    void enter_agreed_term();
+    void watch_leader();
     void dispute_timestamp(const CommitDecision& decision);
     /// Returns evidence that the leader of `term` signed the log entries at `indexes`, which are in ascending order:
     /// the entries and a kSegment attestation that covers them. Returns `nullopt` if this replica cannot provide that.
@@ -395,7 +398,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::unique_ptr<RaftCore> core_;
     ElectionTimers timers_{options_.raft};
     EvidenceExchange evidence_{options_.raft.group, gate_};
-    DeposedLeader deposed_;
+    ElectionGuard elections_;
     RaftLease lease_;
     AppendAdmission admission_{options_.signing, gate_, store_, runtime_.clock};
     AppendPacing pacing_;

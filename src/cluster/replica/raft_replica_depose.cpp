@@ -1,36 +1,35 @@
-// Byzantine mode: how members depose a leader that lies about transactions, and prove the lie.
-//
-// A member that catches the leader of a term stops following it and sends a complaint to the other
-// members, which do the same until the next term begins. A complaint needs no proof and accuses no
-// node: any member can force an election anyway, by sending a message with a higher term.
+// Byzantine mode: how members depose a leader, and prove its lies about transactions. A complaint needs no proof and
+// accuses no node; ElectionGuard limits its effect.
 #include "cluster/replica/raft_replica.h"
 #include "cluster/signing/row_proof.h"
 
 namespace aerolith {
 
 void RaftReplica::depose(RaftTerm term, std::string reason) {
-    enqueue([this, term, reason = std::move(reason)] { take_complaint({term, 0, reason}); });
+    enqueue([this, term, reason = std::move(reason)] {
+        if (gate_.is_byzantine_mode()) elections_.complain(term, reason);
+    });
 }
 
-void RaftReplica::take_complaint(Deposition deposition) {
-    if (!gate_.is_byzantine_mode() || deposition.term != hard_state_.term || is_deposed()) return;
-    deposition.leader = core_->status().leader;
-    deposed_.depose(deposition, runtime_.clock.monotonic_nanos(), options_.raft.election_timeout);
+/// The new term has no leader. Its members reject the messages of the deposed one, and then elect another.
+void RaftReplica::enter_agreed_term() {
+    const RaftTerm term = elections_.agreed_term();
+    if (term <= hard_state_.term) return;
+    published_lease_.revoke();
     timers_.clear_leader_contact();
-    if (options_.on_deposition) options_.on_deposition(group(), deposition);
+    take(core_->raise_term(term));
 }
 
-void RaftReplica::complain() {
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (!deposed_.poll_complaint(now, options_.raft.heartbeat)) return;
-    RaftFrame frame;
-    frame.sent_at = now;
-    frame.certified = gate_.certified();
-    frame.deposed = hard_state_.term;
-    const std::string bytes = encode_frame(frame);
-    for (const RaftMember& member : core_->status().configuration) {
-        if (member.id != self() && member.role != RaftRole::kSpare) send_(member.id, bytes);
-    }
+/// Only this thread writes status_, so reading it needs no lock.
+void RaftReplica::watch_leader() {
+    ElectionGuard::Turn turn;
+    if (is_dormant()) turn.announced = &status_;
+    turn.has_leader = status_.leader != 0;
+    turn.is_busy = !is_dormant() && (lacks_state() || is_applying_ || !committed_.empty());
+    turn.is_receiving = timers_.may_vote(runtime_.clock.monotonic_nanos()) && leader_is_sending();
+    turn.applied = machine_.applied().index;
+    turn.applied_term = machine_.applied().term;
+    elections_.end_turn(turn);
 }
 
 SignedAttestation RaftReplica::attest_commit(RaftTerm term, RaftIndex index,
@@ -53,7 +52,7 @@ void RaftReplica::dispute_commit(const SignedAttestation& attestation) {
 // Only two entries of one term prove the lie: the timestamps of an earlier term are not this
 // leader's, and the replicas may have rejected them.
 void RaftReplica::dispute_timestamp(const CommitDecision& decision) {
-    take_complaint({decision.term, 0, "it assigned a commit timestamp that is too low"});
+    depose(decision.term, "it assigned a commit timestamp that is too low");
     constexpr RaftIndex kMaxDistance = 1024;
     const RaftEntry* later = core_->entry(decision.index);
     const std::optional<Timestamp> low = later ? commit_of(*later->data) : std::nullopt;

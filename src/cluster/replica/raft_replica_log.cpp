@@ -113,6 +113,8 @@ Status RaftReplica::recover(RecoveredLog log) {
     certified_index_.store(gate_.certificates().highest_certified());
     retention_.set_flushed_index(persisted.applied);
     timers_.start(runtime_.clock.monotonic_nanos(), hard_state_.term > 1);
+    options_.raft.repeats_pre_vote =
+        gate_.is_byzantine_mode() && guards().on(SigningGuards::kTerms);
     core_ = make_libraft_core(options_.raft, runtime_.clock, runtime_.random, options_.guards);
     take(core_->start(std::move(persisted)));
     return {};

@@ -26,7 +26,9 @@ bool RaftReplica::apply_leader_announcement(RaftStatus& status) const {
     const bool is_superseded = status.term < announced_leader_.term ||
                                (status.uncommitted_configuration != 0 &&
                                 status.uncommitted_configuration < announced_leader_.term);
-    if (is_voter(status.configuration, self()) && !is_superseded) return false;
+    if (is_voter(status.configuration, self()) &&
+        (!is_superseded || (gate_.is_byzantine_mode() && elections_.is_known_voter())))
+        return false;
     if (announced_leader_.term < status.term) return !find_member(status.configuration, self());
     const RaftMember* own = find_member(announced_leader_.members, self());
     if (own && own->role != RaftRole::kSpare) return false;

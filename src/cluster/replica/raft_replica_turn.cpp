@@ -12,6 +12,7 @@ constexpr std::int64_t kAgainNanos = 10'000'000;
 void RaftReplica::begin_turn() {
     if (failed_) return;
     take_inbox();
+    if (gate_.is_byzantine_mode()) enter_agreed_term();
     record_evidence();
     propose_waiting();
     if (is_time_to_tick()) tick();
@@ -27,7 +28,8 @@ void RaftReplica::begin_turn() {
 }
 
 void RaftReplica::tick() {
-    if (core_->leads() && !is_deposed() && majority_is_alive()) core_->extend_leadership();
+    if (core_->leads() && majority_is_alive()) core_->extend_leadership();
+    gate_.held().begin_pre_vote();
     RaftUpdate update = core_->tick();
     std::vector<RaftMessage> responses;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
@@ -112,7 +114,7 @@ void RaftReplica::end_turn() {
     retention_.publish_truncation();
     publish();
     announce_commit();
-    if (is_deposed()) complain();
+    if (gate_.is_byzantine_mode()) watch_leader();
     if (is_dormant())
         evidence_.verify_stored();
     else
@@ -125,6 +127,7 @@ std::int64_t RaftReplica::next_turn() const {
     std::int64_t due = is_dormant() ? INT64_MAX : timers_.next_tick();
     if (lease_.released()) due = std::min(due, handover_until_);
     if (gate_.signs() && !is_dormant()) due = std::min(due, evidence_.next_gossip());
+    if (gate_.is_byzantine_mode() && is_dormant()) due = std::min(due, elections_.next_turn());
     due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
     due = std::min(due, admission_.due());

@@ -19,6 +19,8 @@ enum class AttestationKind : std::uint8_t {
     kCertAck = 4,
     /// Signed by a leader: the entry at `index` is the commit identified by `about`
     kCommitted = 5,
+    /// Signed by any node: it asks the group to enter `term`, and so to replace the leader of a lower term
+    kComplaint = 6,
 };
 
 /// A statement by a Raft group member about its log in one term, for which its signature makes it accountable. `head`

@@ -104,6 +104,12 @@ void AttestationSender::accompany(const RaftMessage& message,
         const auto own = attestations_.votes().find({member_.term, member_.self});
         if (vote->granted && !vote->pre_vote && own != attestations_.votes().end())
             add(own->second);
+    } else if (const auto* request = std::get_if<RequestVote>(&message.body)) {
+        // The voters relay it, so that all members know how often this one stands for election.
+        const auto own = attestations_.votes().find({member_.term, member_.self});
+        if (member_.is_byzantine_mode() && member_.guards(SigningGuards::kTerms) &&
+            !request->pre_vote && own != attestations_.votes().end())
+            add(own->second);
     }
 }
 

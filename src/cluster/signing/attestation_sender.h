@@ -26,6 +26,10 @@ class AttestationSender {
     }
     /// Records that `member` claims to know a certificate up to `index`.
     void certified_at(RaftNode member, RaftIndex index) { announced_[member] = index; }
+    RaftIndex announced_by(RaftNode member) const {
+        const auto found = announced_.find(member);
+        return found == announced_.end() ? 0 : found->second;
+    }
 
     /// Queues the attestations that the message needs for SigningGate::sign().
     void prepare(const RaftMessage& message);

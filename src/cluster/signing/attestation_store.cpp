@@ -45,7 +45,8 @@ void AttestationStore::add_received(const std::vector<SignedAttestation>& statem
                 certacks_.add(each);
                 break;
             case AttestationKind::kCommitted:
-                break;  // it counts only within evidence
+            case AttestationKind::kComplaint:
+                break;  // they count only within evidence, and within a TermReport
         }
     }
 }

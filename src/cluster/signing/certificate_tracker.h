@@ -1,8 +1,18 @@
 #pragma once
 
+#include <set>
+
 #include "cluster/signing/attestation_store.h"
 
 namespace aerolith {
+
+/// Counts the attempts to end a term that a replica has seen in byzantine mode since it started.
+struct ElectionStatus {
+    std::uint64_t honoured_complaints = 0;
+    std::uint64_t ignored_complaints = 0;  ///< beyond their sender's budget, once per node and term
+    std::uint64_t ignored_messages = 0;    ///< see TermAdmission
+    std::set<RaftNode> barred;             ///< deposed leaders that get no vote for now
+};
 
 /// The index up to which a replica has a quorum certificate for its log, and the nodes that signed that certificate.
 struct CertificateStatus {
@@ -12,6 +22,7 @@ struct CertificateStatus {
     std::vector<RaftNode> signers;
     /// The number of messages and attestations rejected for a missing or invalid proof.
     std::uint64_t refused = 0;
+    ElectionStatus elections;
 };
 
 /// Forms quorum certificates from attestations, and tracks how far the log is certified and, in byzantine mode,

@@ -5,8 +5,11 @@ namespace aerolith {
 void ElectionVerifier::take_election_proofs(RaftNode from, Backing& backing) {
     highest_[from] = backing.highest;
     const auto& said = backing.new_term;
-    if (said && said->leader == from && said->term >= member_.term && accepted_.term != said->term)
-        new_term_ = std::move(backing.new_term);
+    if (!said || said->leader != from || said->term < member_.term) return;
+    if (elected_ != std::pair(said->term, from) &&
+        is_elected(member_.verifier(), *said, log_.members()))
+        elected_ = {said->term, from};
+    if (accepted_.term != said->term) new_term_ = std::move(backing.new_term);
 }
 
 void ElectionVerifier::accept_new_term() {

@@ -18,6 +18,8 @@ class ElectionVerifier {
     void clear_accepted() { accepted_ = {}; }
     /// Records the sender's certificate rank, and moves its NewTerm out of `backing`.
     void take_election_proofs(RaftNode from, Backing& backing);
+    /// Returns the term and leader of the last NewTerm with the votes of a quorum of the newest configuration.
+    std::pair<RaftTerm, RaftNode> last_elected() const { return elected_; }
     /// Verifies the pending NewTerm once the local log reaches its base, using the configuration under which the leader was
     /// elected.
     void accept_new_term();
@@ -38,6 +40,7 @@ class ElectionVerifier {
     CertificateTracker& certificates_;
     std::map<RaftNode, CertificateRank> highest_;  // as claimed by each member
     std::optional<NewTerm> new_term_;              // received from a claimed leader; unverified
+    std::pair<RaftTerm, RaftNode> elected_;
     // The position of NewTerm::base in the current leader's verified election proof
     ChainAnchor accepted_;
     Certificate base_;  // NewTerm::base of this replica's own election proof

@@ -13,12 +13,16 @@ bool HeldResponses::hold_vote(const RaftMessage& message) {
         CertificateRank(said.certified_term, said.certified_index) >
             certificates_.certificate().rank())
         return member_.refuse();
-    held_votes_.insert_or_assign(message.from, message);
-    std::size_t votes = is_voter(log_.members(), member_.self);
-    for (const auto& [voter, held] : held_votes_) votes += is_voter(log_.members(), voter);
-    if (votes < quorum_of(member_.options.replication.mode, count_voters(log_.members())))
+    return hold(held_votes_, message);
+}
+
+bool HeldResponses::hold(std::map<RaftNode, RaftMessage>& votes, const RaftMessage& message) {
+    votes.insert_or_assign(message.from, message);
+    std::size_t count = is_voter(log_.members(), member_.self);
+    for (const auto& [voter, held] : votes) count += is_voter(log_.members(), voter);
+    if (count < quorum_of(member_.options.replication.mode, count_voters(log_.members())))
         return false;
-    for (auto& [voter, held] : std::exchange(held_votes_, {})) {
+    for (auto& [voter, held] : std::exchange(votes, {})) {
         if (voter != message.from) released_.push_back(std::move(held));
     }
     return true;

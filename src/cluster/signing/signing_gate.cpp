@@ -176,6 +176,9 @@ bool SigningGate::admit_acknowledgement(const RaftMessage& message,
 
 bool SigningGate::admit_vote(const RaftMessage& message) {
     const auto& result = std::get<RequestVoteResult>(message.body);
+    if (result.granted && result.pre_vote && member_.is_byzantine_mode() &&
+        member_.guards(SigningGuards::kTerms))
+        return message.term == member_.term + 1 && held_.hold_pre_vote(message);
     if (!result.granted || result.pre_vote) return true;
     if (member_.is_byzantine_mode())
         return message.term == member_.term && held_.hold_vote(message);

@@ -60,6 +60,14 @@ class SigningGate {
     RaftIndex certified() const { return certificates_.certified(); }
     /// Returns the nodes proven to be Byzantine, whose messages are ignored.
     const std::map<RaftNode, Evidence>& convicted() const { return attestations_.convicted(); }
+    /// Returns whether the last valid election proof (NewTerm) is that of `leader` in `term`.
+    bool is_elected(RaftTerm term, RaftNode leader) const {
+        return elections_.last_elected() == std::pair(term, leader);
+    }
+    /// Returns the certified() that `member` has last claimed.
+    RaftIndex certified_at(RaftNode member) const { return sender_.announced_by(member); }
+    RaftTerm term() const { return member_.term; }
+    bool leads() const { return member_.leads; }
     const Digest& context() const { return member_.context; }
     bool signs() const { return member_.signs(); }
     bool is_byzantine_mode() const { return member_.is_byzantine_mode(); }

@@ -17,6 +17,10 @@ class SigningGuards {
         /// Byzantine mode: an entry is applied only after a quorum has confirmed its certificate
         kSecondPhase,
         kNewTerm,  ///< byzantine mode: a leader's log must include its voters' certificates
+        // Liveness in byzantine mode
+        kTerms,  ///< one member can neither raise a term, pose as its leader nor spoil each election
+        kComplaintBudget,  ///< the complaints of one node depose one leader ever more rarely
+        kProgress,         ///< a node complains about a leader that makes no progress
         // Transactions in byzantine mode
         kOwnEntry,   ///< a commit succeeds only after the requesting node has applied its log entry
         kAuthor,     ///< the replicas reject a commit that its gateway has not signed
@@ -44,6 +48,7 @@ class SigningGuards {
         guards.on_.reset(guard);
         return guards;
     }
+    void disable(Guard guard) { on_.reset(guard); }
     bool on(Guard guard) const { return on_[guard]; }
 
   private:

@@ -125,6 +125,10 @@ Status produce_certificates(SystemViewContext& context, RowBuilder& row) {
         .set("head", to_hex(bytes_of(certificate.head)))
         .set("signers", fmt::to_string(fmt::join(certificate.signers, ",")))
         .set("rejected", certificate.refused)
+        .set("honoured_complaints", certificate.elections.honoured_complaints)
+        .set("ignored_complaints", certificate.elections.ignored_complaints)
+        .set("ignored_messages", certificate.elections.ignored_messages)
+        .set("barred", fmt::to_string(fmt::join(certificate.elections.barred, ",")))
         .emit();
 }
 
