@@ -124,7 +124,7 @@ Status ByzantineCommits::await_outcome(Pending& commit) {
         return cancel.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
     };
     commit.deadline = client_.next_leader_deadline();
-    for (;;) {
+    for (LeaderWatch::Request watched;;) {
         Result<Leadership> leader = client_.leader(commit.deadline, cancel);
         // The order matters: entries that this node missed may have consumed the ticket before the decision.
         if (commit.requests > 0 && commit.outcome.missed.load()) return outcome_unknown();
@@ -139,7 +139,7 @@ Status ByzantineCommits::await_outcome(Pending& commit) {
             if (commit.requests == 0) return request.take_error();
             commit.failure = request.take_error();
         } else if (*request) {
-            ++commit.requests;
+            if (commit.requests++ == 0) watched = client_.watch_request(1 + commit.staged.parts);
             Result<Reply> reply =
                 client_.call_long(*leader, std::move(**request), cancel, commit.deadline);
             if (reply.ok() && reply->verdict == Verdict::kDone && !commit.failure &&
@@ -237,6 +237,7 @@ Status ByzantineCommits::conclude(Pending& commit) {
 Result<Timestamp> ByzantineCommits::snapshot(CancelToken& cancel) {
     if (!guards(SigningGuards::kReadQuorum)) return requests_.snapshot(cancel);
     const Deadline deadline = client_.next_leader_deadline();
+    const LeaderWatch::Request watched = client_.watch_request();
     // After a change of mode, certificates cover the earlier commits only once there is a leader.
     TRY(client_.leader(deadline, cancel));
     TRY(quorum_.catch_up(deadline, cancel));

@@ -94,6 +94,7 @@ Status CheckedAttempt::check_with_members(std::set<GroupId> groups, Deadline& de
         for (const GroupId group : std::exchange(groups, {})) checks[group] = open_.at(group).check;
         std::map<GroupId, FinishCommit> aborts;
         for (const auto& [group, answer] : groups_.quorum().ask_all(checks, assigned_, cancel_)) {
+            groups_.client().note_check(group, id_, answer.state);
             if (answer.state == State::kAwaitsYounger) {
                 aborts[group] = {{answer.younger, std::nullopt}};
                 continue;

@@ -71,6 +71,7 @@ Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
     const auto send = [&]() -> Status {
         TRY(cancel.check());
         if (++staged.parts > 4) TRY(failpoint("commit.partly_staged", cancel));
+        const LeaderWatch::Request watched = client_.watch_request(2);
         TRY(locks_.ask(
             session, cancel,
             [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t asked) {
@@ -217,6 +218,7 @@ Result<Reply> GatewayCommits::ask_to_close(Timestamp timestamp, CancelToken& can
 Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelToken& cancel) {
     GatewaySession& session = GatewayLocks::session_of(owner);
     Timestamp snapshot;
+    const LeaderWatch::Request watched = client_.watch_request();
     TRY(locks_.ask(
         session, cancel,
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {

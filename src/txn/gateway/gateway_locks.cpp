@@ -124,7 +124,11 @@ Status GatewayLocks::ask(
                 return cancel.error();
             return std::move(*reply->error);
         }
-        TRY(accept(*reply, number));
+        if (Status accepted = accept(*reply, number); !accepted.ok()) {
+            if (client_.is_byzantine() && accepted.error().state() == SqlState::kProtocolViolation)
+                return client_.depose_for_false_reply(leader.term, "it sent a malformed reply");
+            return accepted;
+        }
         session.answered_in = leader.term;
         lock.unlock();
         return client_.await_reply(*reply, cancel);

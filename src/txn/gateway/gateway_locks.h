@@ -118,7 +118,8 @@ class GatewayLocks final : public LockManager {
                         const std::function<Result<std::size_t>(const Reply&)>& count_held);
     bool register_sessions(const Leadership& leadership);
     std::string gather(const Leadership& leadership);
-    bool settle(const Leadership& leader);
+    /// With `must_send`, sends the request even if it is empty.
+    bool settle(const Leadership& leader, bool must_send);
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
 
     /// The most table locks that a session takes under the lease without reporting them.
@@ -141,6 +142,7 @@ class GatewayLocks final : public LockManager {
     Leadership registering_;
     std::string registration_;
     bool registered_ = false;
+    LeaderWatch::Request unanswered_;  // from the first attempt of a request to its success
 };
 
 }  // namespace aerolith

@@ -29,13 +29,17 @@ bool GatewayLocks::maintain() {
         registered_ = false;
         registration_ = gather(now);
     }
+    const bool must_send = unanswered_ || client_.poll_probe();
+    if (!unanswered_) unanswered_ = client_.watch_request();
     if (!registered_) {
         registered_ = register_sessions(now);
         if (!registered_) return false;
         registration_.clear();
     }
     if (client_.current() != now) client_.registered(now);
-    return settle(now);
+    if (!settle(now, must_send)) return false;
+    unanswered_.reset();
+    return true;
 }
 
 /// Builds the registration request and moves the sessions to the new term, so that replies from older leaders are
@@ -87,7 +91,7 @@ bool GatewayLocks::register_sessions(const Leadership& leadership) {
     return true;
 }
 
-bool GatewayLocks::settle(const Leadership& leader) {
+bool GatewayLocks::settle(const Leadership& leader, bool must_send) {
     SettleRequest request;
     request.head = client_.head(leader);
     request.table_lease = table_lease_.to_return(leader.term);
@@ -106,7 +110,8 @@ bool GatewayLocks::settle(const Leadership& leader) {
         std::lock_guard lock(sessions_mutex_);
         request.ended = ended_;
     }
-    if (request.releases.empty() && request.ended.empty() && request.table_lease == 0) return true;
+    if (request.releases.empty() && request.ended.empty() && request.table_lease == 0 && !must_send)
+        return true;
     CancelToken never;
     Result<Reply> reply = client_.call(leader, encode_request(request),
                                        Deadline::after(client_.timeouts().answer), never);

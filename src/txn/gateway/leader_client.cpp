@@ -1,5 +1,8 @@
 #include "txn/gateway/leader_client.h"
 
+#include <algorithm>
+#include <array>
+
 #include "cluster/replica/raft_replica.h"
 #include "txn/gateway/read_quorum.h"
 #include "txn/protocol/leader_errors.h"
@@ -92,6 +95,7 @@ void LeaderClient::pause() {
 
 Result<Reply> LeaderClient::call(const Leadership& leader, std::string request, Deadline deadline,
                                  CancelToken& cancel) {
+    const auto kind = static_cast<LeaderRequest>(request[1]);
     Result<std::string> answer = leads(leader)
                                      ? own_.called(self(), request, cancel)
                                      : network_.call(leader.leader, PeerService::kLeader,
@@ -99,17 +103,48 @@ Result<Reply> LeaderClient::call(const Leadership& leader, std::string request, 
     if (answer.ok()) {
         Result<Reply> reply = decode_reply(*answer);
         if (reply.ok()) reply->term = leader.term;
+        if (byzantine_ && !cancel.is_cancelled())
+            note_outcome(kind, reply.ok() && reply->verdict == Verdict::kDone);
         return reply;
     }
     if (cancel.is_cancelled()) return cancel.error();
     if (answer.error().state() == SqlState::kProgramLimitExceeded) return answer.take_error();
+    if (byzantine_) note_outcome(kind, false);
     return Reply{};
+}
+
+/// A client can make the other kinds of requests fail as often as it likes.
+void LeaderClient::note_outcome(LeaderRequest kind, bool has_succeeded) {
+    using enum LeaderRequest;
+    constexpr std::array kWatched{kAcquire, kAcquireRows,       kAcquireAll, kCommit,
+                                  kStage,   kBeginSerializable, kTakeValues};
+    if (std::ranges::find(kWatched, kind) == kWatched.end()) return;
+    LeaderWatch& watch = byzantine_->leader_watch();
+    if (has_succeeded) return watch.note_success(static_cast<std::uint8_t>(kind));
+    watch.note_failure(static_cast<std::uint8_t>(kind), timeout_.complaint_nanos(),
+                       current_clock().monotonic_nanos());
+}
+
+LeaderWatch::Request LeaderClient::watch_request(std::int64_t steps) {
+    if (!byzantine_) return nullptr;
+    return byzantine_->leader_watch().begin_request(steps * timeout_.complaint_nanos(),
+                                                    current_clock().monotonic_nanos());
+}
+
+bool LeaderClient::poll_probe() {
+    if (long_calls_.load() == 0) return false;
+    const std::lock_guard lock(mutex_);
+    if (!probe_at_.passed()) return false;
+    probe_at_ = Deadline::after(timeout_.next_leader / 10);
+    return true;
 }
 
 Result<Reply> LeaderClient::call_long(const Leadership& leader, std::string request,
                                       CancelToken& cancel, Deadline& next_leader) {
     const Deadline soon = Deadline::after(timeout_.retry * 10);
+    if (byzantine_) ++long_calls_;
     Result<Reply> reply = call(leader, std::move(request), Deadline::never(), cancel);
+    if (byzantine_) --long_calls_;
     if (soon.passed()) next_leader = next_leader_deadline();
     return reply;
 }
@@ -125,6 +160,7 @@ void LeaderClient::send(const Leadership& leader, std::string message) {
 Result<Reply> LeaderClient::ask(CancelToken& cancel,
                                 const std::function<std::string(const Leadership&)>& make) {
     const Deadline deadline = next_leader_deadline();
+    const LeaderWatch::Request watched = watch_request();
     for (;;) {
         Leadership leader = TRY(this->leader(deadline, cancel));
         Reply reply = TRY(call(leader, make(leader), Deadline::after(timeout_.answer), cancel));

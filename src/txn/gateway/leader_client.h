@@ -5,6 +5,7 @@
 #include <mutex>
 #include <vector>
 
+#include "cluster/replica/leader_watch.h"
 #include "cluster/replica/leadership.h"
 #include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
@@ -26,6 +27,12 @@ struct LeaderTimeouts {
     /// How long to wait for the confirmation of a lock release. After that, the release is retried in the background.
     std::chrono::milliseconds release{1'000};
     std::chrono::milliseconds retry{5};  ///< pause between retries
+
+    /// Returns how long a request may make no progress in byzantine mode before the node complains about the leader, in
+    /// nanoseconds. The statement then still has time to succeed under the next leader.
+    std::int64_t complaint_nanos() const {
+        return std::chrono::nanoseconds(next_leader).count() / 5 * 2;
+    }
 };
 
 /// Sends this node's requests to the current leader, bypassing the network if this node is the leader. Thread-safe.
@@ -51,6 +58,12 @@ class LeaderClient {
     /// Deposes the leader of `term`, and returns the error (40001) for the statement that detected the false reply.
     /// REQUIRES: byzantine mode.
     Error depose_for_false_reply(RaftTerm term, const std::string& offence);
+    /// In byzantine mode, makes this node complain about a leader under which the result exists for longer than `steps`
+    /// times LeaderTimeouts::complaint_nanos(). Otherwise returns nullptr.
+    LeaderWatch::Request watch_request(std::int64_t steps = 1);
+    /// Returns true about once a second in byzantine mode while a call_long() is outstanding. The caller then sends a
+    /// request that cannot block, to tell a silent leader from a long wait for a lock.
+    bool poll_probe();
 
     /// Records that this node has registered its locks with the leader, which allows requests to be sent to that
     /// leader.
@@ -128,6 +141,7 @@ class LeaderClient {
     /// Implements reach() in byzantine mode. Asks a quorum only if the commit does not arrive soon.
     Status reach_reported_commit(Timestamp commit, CancelToken& cancel);
     void wake_all();
+    void note_outcome(LeaderRequest kind, bool has_succeeded);
     void raise_reached(const OracleTime& time);
 
     LeadershipSource& source_;
@@ -139,7 +153,9 @@ class LeaderClient {
     RaftReplica* byzantine_ = nullptr;
     ReadQuorum* quorum_ = nullptr;
     std::atomic<std::uint64_t> reached_{0}, reached_system_{0};  // the newest argument of reach()
+    std::atomic<int> long_calls_{0};                             // only in byzantine mode
     std::mutex mutex_;
+    Deadline probe_at_{0};
     Leadership registered_;
     RaftNode last_leader_ = 0;
     bool stopped_ = false;
