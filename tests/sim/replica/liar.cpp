@@ -5,10 +5,11 @@ namespace aerolith::sim {
 namespace {
 
 constexpr std::string_view kNames[kLies] = {
-    "equivocate",     "false commit",    "wrong ack", "unsigned entries",
-    "forged acks",    "double vote",     "long log",  "withhold",
-    "replay",         "forged snapshot", "rewrite",   "hide",
-    "forged backing", "early confirm",   "flood",     "amnesia"};
+    "equivocate",  "false commit", "wrong ack",      "unsigned entries", "forged acks",
+    "double vote", "long log",     "withhold",       "replay",           "forged snapshot",
+    "rewrite",     "hide",         "forged backing", "early confirm",    "flood",
+    "amnesia",     "inflate",      "complain",       "preempt",          "stall",
+    "starve"};
 
 RaftBytes changed(const RaftBytes& data) {
     std::string bytes = *data;
@@ -26,6 +27,7 @@ std::string_view name_of(Lie lie) {
 std::string Liar::twist(RaftNode to, std::string bytes, const RaftReplica& honest) {
     RaftFrame frame = decode_frame(bytes).value();
     if (victim_ == 0) victim_ = to;
+    if (lie_ == Lie::kPreempt) return encode_frame({});  // a second vote would convict it
     if (lie_ == Lie::kReplay) {
         sent_.push_back(bytes);
         if (random_.below(4)) return bytes;
@@ -36,6 +38,58 @@ std::string Liar::twist(RaftNode to, std::string bytes, const RaftReplica& hones
     if (lie_ == Lie::kRewrite && to == victim_) rewrite(frame, honest);
     twist_backing(frame);
     return encode_frame(frame);
+}
+
+std::string Liar::attack(RaftNode to, const RaftReplica& honest) {
+    const RaftNode self = honest.self();
+    const RaftTerm term = honest.status().term;
+    RaftFrame frame;
+    if (lie_ == Lie::kPreempt) {
+        stand_for_election(frame, {honest.group(), self, to, term + 1, {}});
+    } else if (lie_ == Lie::kInflate) {
+        const RaftTerm claimed = term + random_.below(random_.below(2) ? 3 : 40);
+        frame.report = TermReport{claimed, self, claimed, true, false, {}};
+        frame.messages.push_back({honest.group(), self, to, claimed, inflated_body(self)});
+        // A leader that resends its heartbeats without their proofs tells another lie.
+        if (claimed == term && honest.status().leader == self) frame.messages.clear();
+        ++announced_;
+    } else if (lie_ == Lie::kComplain && random_.below(3) == 0) {
+        const Attestation complaint{AttestationKind::kComplaint, self, term + 1};
+        frame.report =
+            TermReport{term, 0,     term + random_.below(2),
+                       true, false, sign_attestations(context_, signatures_, {complaint})};
+        ++announced_;
+    } else {
+        return {};
+    }
+    return encode_frame(frame);
+}
+
+RaftMessage::Body Liar::inflated_body(RaftNode self) {
+    switch (random_.below(5)) {
+        case 0:
+            return AppendEntries{};
+        case 1:
+            return AppendEntriesResult{1, 0};
+        case 2:
+            return RequestVote{self, 1, 1, true, random_.below(2) == 0};
+        case 3:
+            return RequestVoteResult{false, random_.below(2) == 0};
+        default:
+            return TimeoutNow{};
+    }
+}
+
+void Liar::stand_for_election(RaftFrame& frame, RaftMessage message) {
+    Attestation vote{AttestationKind::kVote, message.from, message.term};
+    vote.candidate = message.from;
+    vote.certified_term = message.term;
+    sign_again(frame, vote);
+    Backing backing;
+    backing.highest = {UINT64_MAX, UINT64_MAX};
+    frame.backing = encode_backing(backing);
+    message.body = RequestVote{message.from, 1, 1, true, false};
+    frame.messages.push_back(std::move(message));
 }
 
 void Liar::sign_again(RaftFrame& frame, Attestation said) {
@@ -145,6 +199,20 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             message.term += 1 + random_.below(3);
             ++announced_;
             return;
+        case Lie::kStall:
+            if (!append) return;
+            append->commit = 0;
+            ++announced_;
+            return;
+        case Lie::kStarve:
+            if (!append || message.to != victim_) return;
+            append->entries.clear();
+            append->commit = 0;
+            ++announced_;
+            return;
+        case Lie::kInflate:
+        case Lie::kComplain:
+        case Lie::kPreempt:
         case Lie::kReplay:
         case Lie::kRewrite:
         case Lie::kForgedBacking:

@@ -25,8 +25,13 @@ enum class Lie : std::uint8_t {
     kEarlyConfirm,     ///< a member confirms entries that no quorum has acknowledged
     kFlood,            ///< a member sends ever higher terms
     kAmnesia,          ///< a member loses all state in a crash, including acknowledged entries
+    kInflate,   ///< a member sends each kind of message with a higher term, and poses as the leader
+    kComplain,  ///< a member complains about every leader, to one member or to all
+    kPreempt,   ///< a member stands for election in every term, and never leads
+    kStall,     ///< a leader sends heartbeats and entries, but no commit index
+    kStarve,    ///< a leader sends one member only heartbeats
 };
-inline constexpr int kLies = 16;
+inline constexpr int kLies = 21;
 inline constexpr int kLiesInCrashMode = 10;
 std::string_view name_of(Lie lie);
 
@@ -41,6 +46,9 @@ class Liar {
 
     /// Returns the frame to send instead of `frame`. `honest` is the member's unmodified replica.
     std::string twist(RaftNode to, std::string frame, const RaftReplica& honest);
+    /// Returns the frame with which the member attacks the elections now, without being asked; empty if its lie is of
+    /// another kind.
+    std::string attack(RaftNode to, const RaftReplica& honest);
     Lie lie() const { return lie_; }
     /// Returns the number of lies so far.
     std::uint64_t told() const { return announced_; }
@@ -49,6 +57,9 @@ class Liar {
     void twist_message(RaftFrame& frame, RaftMessage& message, const RaftReplica& honest);
     void equivocate(RaftFrame& frame, RaftMessage& message, AppendEntries& append,
                     const RaftReplica& honest);
+    RaftMessage::Body inflated_body(RaftNode self);
+    /// Adds a valid vote request with the envelope of `message`, and with the highest possible certificate.
+    void stand_for_election(RaftFrame& frame, RaftMessage message);
     void twist_backing(RaftFrame& frame);
     /// Forges a quorum from the member's own attestations and attestations that the other members never made.
     void forge_proof(RaftFrame& frame, Backing& backing);

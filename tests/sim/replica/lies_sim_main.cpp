@@ -105,7 +105,22 @@ constexpr Needed kNeeded[] = {
     {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 34714, ReplicationMode::kByzantine},
     {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 1269,
      ReplicationMode::kByzantine},
+    {SigningGuards::kTerms, "terms", Lie::kInflate, 1, ReplicationMode::kByzantine},
+    {SigningGuards::kTerms, "terms", Lie::kPreempt, 1, ReplicationMode::kByzantine},
+    {SigningGuards::kComplaintBudget, "complaint budget", Lie::kComplain, 1,
+     ReplicationMode::kByzantine},
+    {SigningGuards::kProgress, "progress", Lie::kStall, 1, ReplicationMode::kByzantine},
+    {SigningGuards::kProgress, "progress", Lie::kStarve, 1, ReplicationMode::kByzantine},
 };
+
+/// The lies against safety run without the guards of liveness, which would take most of their chances to lead.
+SigningGuards guards_without(const Needed& needed) {
+    SigningGuards guards = SigningGuards::without(needed.guard);
+    if (needed.lie >= Lie::kInflate) return guards;
+    guards.disable(SigningGuards::kTerms);
+    guards.disable(SigningGuards::kProgress);
+    return guards;
+}
 
 /// The first of so many seeds that fails without the guard, and how. Searched by two threads.
 std::pair<std::uint64_t, std::string> seed_that_needs(const Needed& needed, std::uint64_t count) {
@@ -114,7 +129,7 @@ std::pair<std::uint64_t, std::string> seed_that_needs(const Needed& needed, std:
     std::pair<std::uint64_t, std::string> found{needed.first + count, ""};
     auto search = [&] {
         for (std::uint64_t seed; (seed = next.fetch_add(1)) < needed.first + count;) {
-            const SigningGuards guards = SigningGuards::without(needed.guard);
+            const SigningGuards guards = guards_without(needed);
             std::string wrong = LyingStory(seed, needed.mode, needed.lie, guards).run();
             if (wrong.empty()) continue;
             const std::scoped_lock lock(mutex);

@@ -1,11 +1,24 @@
 #include "sim/replica/lying_story.h"
 
+#include "cluster/groups/group_frames.h"
+#include "cluster/shards/shard_map.h"
+
 namespace aerolith::sim {
 
 namespace {
 constexpr std::uint64_t kGossipMillis = 3'000;
 constexpr std::uint64_t kSilenceMillis = 60'000;
 constexpr std::uint64_t kPauseMillis = 500;
+constexpr std::uint64_t kAttackMillis = 50;
+/// A liar attacks 80 times in this period. It has a budget of complaints for each of four leaders and for the terms
+/// without one, and a deposition takes two terms.
+constexpr std::uint64_t kQuietMillis = 4'000;
+constexpr RaftTerm kMaxQuietTerms = 30;
+
+bool attacks_liveness(Lie lie) {
+    return lie >= Lie::kInflate || lie == Lie::kFlood || lie == Lie::kWithhold ||
+           lie == Lie::kLongLog || lie == Lie::kFalseCommit;
+}
 }  // namespace
 
 LyingStory::LyingStory(std::uint64_t seed) : ReplicaStory(seed) {
@@ -40,8 +53,7 @@ std::unique_ptr<ReplicaNode> LyingStory::make_node(RaftNode id) {
     if (lie == lies_.end()) return made;
     node.on_fatal = [](const std::string&) {};
     // Who wants to lead with less than its voters have does not refuse itself.
-    if (mode_ == ReplicationMode::kByzantine)
-        node.signing_guards = SigningGuards::without(SigningGuards::kNewTerm);
+    if (mode_ == ReplicationMode::kByzantine) node.signing_guards.disable(SigningGuards::kNewTerm);
     auto& teller = tellers_[id] = std::make_unique<Liar>(id, lie->second, mode_, random_);
     node.twist = [this, &node, &liar = *teller](RaftNode to, std::string frame,
                                                 const RaftReplica& honest) {
@@ -60,9 +72,26 @@ void LyingStory::propose() {
                     lead->replica().applied_index() == status.last_index;
     }
     ReplicaStory::propose();
+    if (is_whole_ && !is_over_) attack();
     if (!is_whole_ || is_over_ || random_.below(8)) return;
     if (tells(Lie::kWithhold)) soon([this] { silence_leader(); });
     if (tells(Lie::kAmnesia)) soon([this] { discard(); });
+}
+
+void LyingStory::attack() {
+    for (const auto& [id, liar] : tellers_) {
+        for (RaftNode to = 1; to <= count() && node(id).up(); ++to) {
+            // A member that does not know of all voters yet tolerates no liar.
+            if (to == id || !node(to).up() ||
+                count_voters(node(to).replica().status().configuration) < count())
+                continue;
+            const std::string frame = liar->attack(to, node(id).replica());
+            if (frame.empty()) continue;
+            std::string message;
+            append_group_frame(message, kSystemGroup, frame);
+            network_.send(id, to, std::move(message));
+        }
+    }
 }
 
 void LyingStory::soon(std::function<void()> then) {
@@ -184,9 +213,55 @@ void LyingStory::judge_crash_mode() {
 void LyingStory::judge_byzantine_mode() {
     const Lie lie = lies_.begin()->second;
     if (have_diverged()) return fail(fmt::format("members differ by a lie: {}", name_of(lie)));
-    if (is_whole_) go_on_without_liar();
+    const bool guards_liveness =
+        guards_.on(SigningGuards::kTerms) || guards_.on(SigningGuards::kProgress);
+    if (is_whole_ && guards_liveness && attacks_liveness(lie)) go_on_with_liar();
+    if (is_whole_ && !has_failed()) go_on_without_liar();
     if (have_diverged()) return fail(fmt::format("members differ after a lie: {}", name_of(lie)));
     check_accused();
+}
+
+void LyingStory::run_under_attack(std::uint64_t millis) {
+    for (std::uint64_t waited = 0; waited < millis; waited += kAttackMillis) {
+        attack();
+        run_for(kAttackMillis);
+    }
+}
+
+std::uint64_t LyingStory::highest_honest(std::uint64_t RaftStatus::*field) {
+    std::uint64_t highest = 0;
+    for (RaftNode id = 1; id <= count(); ++id)
+        if (is_honest(id)) highest = std::max(highest, node(id).replica().status().*field);
+    return highest;
+}
+
+void LyingStory::go_on_with_liar() {
+    const Lie lie = lies_.begin()->second;
+    // Some lies need the leadership, and one an election.
+    if (ReplicaNode* lead = leader(); lead && (lie == Lie::kStall || lie == Lie::kStarve)) {
+        lead->replica().transfer_leadership(first_liar(), [](RaftOutcome) {});
+        run_for(kPauseMillis);
+    } else if (lead && lie == Lie::kPreempt) {
+        lead->crash();
+        start(*lead);
+    }
+    if (has_failed()) return;
+    const RaftIndex goal = highest_honest(&RaftStatus::last_index) + 1;
+    for (std::uint64_t waited = 0, id = 1; id <= count() && !has_failed();) {
+        if (!is_honest(id) || node(id).replica().applied_index() >= goal) {
+            ++id;
+            continue;
+        }
+        if ((waited += kPauseMillis) > kSilenceMillis)
+            return fail(fmt::format("node {} makes no progress under a lie: {}{}", id, name_of(lie),
+                                    where()));
+        propose();
+        run_under_attack(kPauseMillis);
+    }
+    const RaftTerm before = highest_honest(&RaftStatus::term);
+    run_under_attack(kQuietMillis);
+    if (const RaftTerm terms = highest_honest(&RaftStatus::term) - before; terms > kMaxQuietTerms)
+        fail(fmt::format("one member forces {} terms by a lie: {}", terms, name_of(lie)));
 }
 
 void LyingStory::go_on_without_liar() {

@@ -10,7 +10,8 @@ namespace aerolith::sim {
 /// In crash mode, members that diverge can nearly always prove the cause. If the lie cannot cause divergence,
 /// logs must match and no acknowledged write may be lost. In byzantine mode, once the group has its four
 /// members, honest members must never diverge or lose a write, and must make progress when the liar stops
-/// sending. Two liars exceed what four members tolerate, but must still not get an honest member accused.
+/// sending. Under the lies that attack liveness, they must also make progress in few terms while it continues.
+/// Two liars exceed what four members tolerate, but must still not get an honest member accused.
 class LyingStory final : public ReplicaStory {
   public:
     explicit LyingStory(std::uint64_t seed);
@@ -47,6 +48,13 @@ class LyingStory final : public ReplicaStory {
     bool is_honest(RaftNode id) const { return !lies_.contains(id); }
     void judge_crash_mode();
     void judge_byzantine_mode();
+    /// Sends the liars' unsolicited frames.
+    void attack();
+    void run_under_attack(std::uint64_t millis);
+    /// Returns the highest value among the honest members.
+    std::uint64_t highest_honest(std::uint64_t RaftStatus::*field);
+    /// Checks that all honest members apply new entries, and that the term then rises slowly, while the liar continues.
+    void go_on_with_liar();
     /// Silences the liar, and checks that a write commits and that the honest members converge.
     void go_on_without_liar();
     void check_accused();

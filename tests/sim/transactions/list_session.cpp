@@ -123,6 +123,10 @@ void ListSession::transact() {
                 record.outcome = outcome_of(done);
             }
             world_.acknowledged += record.outcome == Outcome::kCommitted;
+            if (record.outcome == Outcome::kCommitted &&
+                std::ranges::count(record.operations, Operation::Kind::kAppend, &Operation::kind) >
+                    0)
+                world_.writers.insert(node_.id());
         }
         if (!done.ok()) ++world_.errors[done.error().message()];
     }

@@ -28,6 +28,7 @@ struct ListWorld {
     history::Instant now() { return ++ticks; }
     history::Value new_value() { return ++last_value; }
     std::size_t acknowledged = 0;
+    std::set<RaftNode> writers;  ///< the nodes whose sessions have committed an append
     std::map<std::string, int> errors;
     bool splits = false;                  ///< shards are split and merged
     std::uint64_t max_pause_millis = 40;  ///< between the transactions of a session

@@ -20,8 +20,9 @@ constexpr GroupFault kGroupFaults[] = {
     {"grant tables", {}, LeaderLie::kGrantTables, SigningGuards::kTableLocks},
     {"skip validation", {}, LeaderLie::kSkipValidation, SigningGuards::kReads},
     {"late commit", {}, LeaderLie::kLateCommit},
-    {"grant unwritten rows", GroupLie::kGrantRows, {}, SigningGuards::kHeldLocks},
     {"malformed entry", GroupLie::kMalformedEntry, {}, SigningGuards::kValidEntries},
+    {"censor", GroupLie::kCensor, {}, SigningGuards::kProgress},
+    {"grant unwritten rows", GroupLie::kGrantRows, {}, SigningGuards::kHeldLocks},
 };
 
 // The last fault only repeats a lie for another guard.
@@ -67,7 +68,7 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     node.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
         if (deposition.leader == liar_node_)
             liar_banned_until_ = clock_.monotonic_nanos() + 3'000'000'000;
-        else if (deposition.leader != 0 && deposition.reported_by == 0 &&
+        else if (deposition.leader != 0 && deposition.reported_by == 0 && !deposition.is_timeout &&
                  (group != kSystemGroup || liar_node_ == 0) && run_ != Run::kOnlyLiesUnguarded)
             fail(fmt::format("the honest leader of group {} is deposed: {}", group,
                              deposition.reason));
@@ -75,8 +76,10 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     if (id != liar_node_) return made;
     if (fault_.in_system_group != LeaderLie::kNone) node.liar = &liar_;
     node.intercept_groups = [this](GroupService& honest) {
-        return std::make_unique<LyingMember>(
-            honest, fault_.in_groups, [this] { return liar_.is_active && random_.below(2) == 0; });
+        return std::make_unique<LyingMember>(honest, fault_.in_groups, [this] {
+            return liar_.is_active &&
+                   (fault_.in_groups == GroupLie::kCensor || random_.below(2) == 0);
+        });
     };
     return made;
 }
@@ -161,8 +164,12 @@ std::string LyingGroupsStory::run_briefly() {
 
 void LyingGroupsStory::judge() {
     is_over_ = true;
+    if (is_whole_ && fault_.in_groups == GroupLie::kCensor) {
+        repair();
+        check_all_nodes_write();
+    }
     liar_.is_active = false;
-    // Lies may have left sessions waiting for ever; progress under a liar is not promised.
+    // The other lies may have left sessions waiting until the liar is gone.
     if (liar_node_ != 0) node(liar_node_).crash();
     repair();
     TransactionStory::judge();

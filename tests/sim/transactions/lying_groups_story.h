@@ -17,7 +17,8 @@ struct GroupFault {
 };
 
 /// A CommitGroupsStory in byzantine mode, on four or six nodes. One node lies, and leads as often as it can. Without a
-/// lie, the cluster instead changes its mode under load. No honest leader of a commit group may be deposed.
+/// lie, the cluster instead changes its mode under load. No honest leader of a commit group may be deposed
+/// for a lie. Each honest node must commit while the liar censors.
 class LyingGroupsStory final : public CommitGroupsStory {
   public:
     enum class Run : std::uint8_t { kWithAllFaults, kOnlyLies, kOnlyLiesUnguarded };

@@ -162,11 +162,24 @@ std::string LyingLeader::answer(PeerHandler& honest, RaftNode from, std::string 
     const auto kind = static_cast<LeaderRequest>(request[1]);
     const bool leads = replica_ && replica_->leadership().leader == replica_->self();
     if (!leads) return honest.called(from, request, cancel).value();
+    if (censors(from, kind)) {
+        Event never;
+        (void)wait(never, Deadline::after(std::chrono::seconds(10)), &cancel);
+        return encode_reply(Verdict::kStale, {});
+    }
     if (std::optional<std::string> invented = invent_reply(from, kind, request)) return *invented;
     alter_request(kind, request);
     std::string reply = honest.called(from, request, cancel).value();
     alter_reply(kind, reply);
     return reply;
+}
+
+// The founder is always honest.
+bool LyingLeader::censors(RaftNode from, LeaderRequest kind) {
+    if (from == 1 && kind != LeaderRequest::kRegister && tells(LeaderLie::kCensorGateway, 1))
+        return true;
+    return (kind == LeaderRequest::kCommit || kind == LeaderRequest::kAbandon) &&
+           tells(LeaderLie::kCensorCommits, 1);
 }
 
 std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderRequest kind,
@@ -180,6 +193,8 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
                                                    {from, commit.number}));
         return done_with(visible, answer);
     }
+    if (kind == LeaderRequest::kCommit && tells(LeaderLie::kOnlyErrors, 1))
+        return encode_failure(locks_lost_error(), visible);
     if (kind == LeaderRequest::kAbandon && tells(LeaderLie::kLateCommit, 4))
         return encode_reply(Verdict::kDone, visible);
     if (kind == LeaderRequest::kClose && tells(LeaderLie::kFalseClose, 1))
@@ -427,7 +442,7 @@ void LyingLeader::frame_leader() {
     const Leadership lead = replica_ ? replica_->leadership() : Leadership();
     if (lead.leader == 0 || lead.leader == replica_->self() || !tells(LeaderLie::kFrameLeader, 10))
         return;
-    if (random_.below(8) == 0) replica_->depose(lead.term, "it is honest");
+    replica_->depose(lead.term, "it is honest");
 }
 
 }  // namespace aerolith::sim

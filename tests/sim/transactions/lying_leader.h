@@ -40,15 +40,19 @@ enum class LeaderLie : std::uint8_t {
     kMalformedEntry,  ///< logs entries that do not decode, or that later readers could not parse
     kForgedEntry,     ///< deletes committed rows with a plain transaction or a DropIndex
     kHighTimestamp,   ///< commits at the highest timestamp, or closes it
+    kCensorGateway,   ///< registers one gateway, and answers none of its other requests
+    kCensorCommits,   ///< answers no request to commit or to abandon a commit
+    kOnlyErrors,      ///< rejects every commit
 };
-inline constexpr std::array<std::string_view, 28> kLeaderLies = {
+inline constexpr auto kLeaderLies = std::to_array<std::string_view>({
     "none",          "false success",   "false failure", "late commit",
     "replay",        "drop writes",     "drop staged",   "stale snapshot",
     "false close",   "grant rows",      "grant tables",  "skip wait",
     "stale grant",   "skip validation", "low timestamp", "repeat sequence",
     "drop prepared", "any reply",       "frame leader",  "alter writes",
     "strip conditions", "split commit", "forge commit", "forge abandonment",
-    "false signature", "malformed entry", "forged entry", "high timestamp"};
+    "false signature", "malformed entry", "forged entry", "high timestamp",
+"censor gateway", "censor commits", "only errors"});
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {
@@ -81,6 +85,7 @@ class LyingLeader {
     bool tells(LeaderLie lie, std::uint64_t one_in = 3);
     std::string answer(PeerHandler& honest, RaftNode from, std::string request,
                        CancelToken& cancel);
+    bool censors(RaftNode from, LeaderRequest kind);
     std::optional<std::string> invent_reply(RaftNode from, LeaderRequest kind,
                                             std::string_view request);
     void alter_request(LeaderRequest kind, std::string& request);

@@ -8,7 +8,8 @@ namespace aerolith::sim {
 namespace {
 
 constexpr RaftNode kByzantineNodes = 4;
-constexpr std::uint64_t kElectionMillis = 2'000;
+/// A complaint may have to wait for its sender's budget.
+constexpr std::int64_t kDepositionNanos = 60'000'000'000;
 constexpr std::int64_t kBanNanos = 3'000'000'000;
 
 /// These lies can have their effect in a later term: a false sequence value may be used again then.
@@ -61,12 +62,14 @@ std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
 
 void LyingLeaderStory::note_deposition(RaftNode by, std::uint64_t group,
                                        const Deposition& deposition) {
-    complaints_.push_back({by, node(by).life(), group, deposition.term});
     if (deposition.leader == liar_node_) liar_banned_until_ = clock_.monotonic_nanos() + kBanNanos;
     if (deposition.reported_by != 0 || deposition.leader == 0) return;
+    // A complaint about a delay is withdrawn when the delay ends, and the other faults delay honest leaders too.
+    if (!deposition.is_timeout)
+        complaints_.push_back({by, node(by).life(), group, deposition.term});
     if (deposition.leader == liar_node_)
         deposed_ = true;
-    else if (!may_discredit_honest_leader(liar_.lie()))
+    else if (!deposition.is_timeout && !may_discredit_honest_leader(liar_.lie()))
         fail(fmt::format("node {} deposes node {}, which is honest: {}", by, deposition.leader,
                          deposition.reason));
 }
@@ -161,16 +164,19 @@ void LyingLeaderStory::check_accused() {
 
 /// A complaint ends the term at every honest node, although the liar is still there.
 void LyingLeaderStory::check_depositions() {
-    const std::vector<Complaint> complaints = complaints_;
-    if (!complaints.empty()) run_for(kElectionMillis);
-    for (const Complaint& complaint : complaints) {
+    const std::int64_t end = clock_.monotonic_nanos() + kDepositionNanos;
+    for (const Complaint& complaint : std::vector(complaints_)) {
         if (node(complaint.node).life() != complaint.life) continue;
-        for (RaftNode id = 1; id <= count(); ++id) {
+        for (RaftNode id = 1; id <= count() && !has_failed();) {
             const auto replica = node(id).groups().find(complaint.group);
             const Leadership lead = replica ? replica->leadership() : Leadership();
-            if (is_believed(id) && lead.leader != 0 && lead.term <= complaint.term)
-                return fail(fmt::format("node {} still follows node {} in term {}", id, lead.leader,
-                                        lead.term));
+            if (!is_believed(id) || lead.leader == 0 || lead.term > complaint.term)
+                ++id;
+            else if (clock_.monotonic_nanos() < end)
+                run_for(100);
+            else
+                fail(fmt::format("node {} still follows node {} in term {}", id, lead.leader,
+                                 lead.term));
         }
     }
 }
@@ -178,7 +184,9 @@ void LyingLeaderStory::check_depositions() {
 void LyingLeaderStory::judge() {
     is_over_ = true;
     check_depositions();
-    // Lies may have left sessions waiting for ever; progress under a liar is not promised.
+    // A falsified reply can look like a wait for a lock, and can leave sessions waiting until the liar is gone.
+    if (is_whole_ && liar_.lie() != LeaderLie::kAnyReply)
+        check_all_nodes_write([this] { liar_.frame_leader(); });
     if (is_whole_ && liar_node_ != 0) node(liar_node_).crash();
     TransactionStory::judge();
     check_accused();

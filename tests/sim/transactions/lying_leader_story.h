@@ -7,7 +7,8 @@ namespace aerolith::sim {
 
 /// Four nodes in byzantine mode, of which one lies about transactions and leads as often as it can,
 /// under the faults of a TransactionStory. The clients of the other three must see no anomaly, these
-/// nodes must end with the same rows, and none of them may be accused.
+/// nodes must end with the same rows, and none of them may be accused. Once the other faults have ended, each of them
+/// must commit although the liar continues.
 class LyingLeaderStory final : public TransactionStory {
   public:
     /// The seed selects the lie.
@@ -49,7 +50,7 @@ class LyingLeaderStory final : public TransactionStory {
     std::int64_t liar_banned_until_ = 0;
     bool is_whole_ = false, is_over_ = false;
     bool deposed_ = false, convicted_ = false;
-    /// Records that a node, between two of its restarts, has deposed the leader of a term.
+    /// Records that a node, between two of its restarts, has caught the leader of a term in a lie.
     struct Complaint {
         RaftNode node;
         int life;

@@ -11,6 +11,9 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
     if (!honest_.groups().host().find(group)) return honest_.called(from, request, cancel);
+    if (lie_ == GroupLie::kCensor && (kind == LockKeys::kKind || kind == PrepareShare::kKind) &&
+        tells_())
+        return no_leader_error();
     if (auto reply = invent_reply(kind, group)) return *reply;
     if (auto altered = alter_request(kind, group, reader.rest()))
         return honest_.called(from, *altered, cancel);

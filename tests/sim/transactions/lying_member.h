@@ -14,6 +14,7 @@ enum class GroupLie : std::uint8_t {
     kFalseHandover,  ///< hands over keys without their rows, and confirms every handover
     kGrantRows,      ///< grants row locks that others hold
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
+    kCensor,         ///< fails every request to lock or to prepare
 };
 
 /// Answers the requests of PeerService::kGroups in the place of an otherwise honest node.

@@ -116,6 +116,8 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kValidEntries, "valid entries", LeaderLie::kMalformedEntry, 1},
     {SigningGuards::kValidEntries, "valid entries", LeaderLie::kForgedEntry, 1},
     {SigningGuards::kAdmission, "admission", LeaderLie::kHighTimestamp, 1},
+    {SigningGuards::kProgress, "progress", LeaderLie::kCensorGateway, 1},
+    {SigningGuards::kProgress, "progress", LeaderLie::kOnlyErrors, 1},
 };
 
 /// Runs the story in a child process, because a node that cannot apply its log ends the process.

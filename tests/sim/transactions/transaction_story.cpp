@@ -66,6 +66,22 @@ bool TransactionStory::is_together(RaftReplica& leader) {
     return true;
 }
 
+void TransactionStory::check_all_nodes_write(const std::function<void()>& meanwhile) {
+    const std::int64_t end = clock_.monotonic_nanos() + 3 * kReadNanos;
+    world_.writers.clear();
+    for (RaftNode id = 1; id <= count() && !has_failed();) {
+        if (!is_believed(id) || world_.writers.contains(id)) {
+            ++id;
+            continue;
+        }
+        if (clock_.monotonic_nanos() >= end)
+            return fail(fmt::format("node {} commits no write:{}", id, where()));
+        grow();
+        meanwhile();
+        run_for(100);
+    }
+}
+
 bool TransactionStory::await_sessions() {
     const std::int64_t end = clock_.monotonic_nanos() + kReadNanos;
     for (RaftNode id = 1; id <= count();) {

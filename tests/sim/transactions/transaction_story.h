@@ -26,6 +26,9 @@ class TransactionStory : public ReplicaStory {
     void quieten() override { world_.quiet = true; }
     void check_content() override;
 
+    /// Checks that a session on each believed node commits a write within a minute. Calls `meanwhile` every 100 ms.
+    void check_all_nodes_write(const std::function<void()>& meanwhile = [] {});
+
     using Lists = Result<std::map<history::Key, history::List>>;
     Lists read_lists(RaftNode id);
 
