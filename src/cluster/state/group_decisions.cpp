@@ -29,12 +29,17 @@ std::uint64_t number_of_decision_key(std::string_view key) {
     return load_big<std::uint64_t>(key.data() + key.size() - sizeof(std::uint64_t));
 }
 
-Result<Timestamp> decided_through(MvccStore& store) {
+Result<Timestamp> last_system_commit(MvccStore& store) {
     std::string applied;
     if (TRY(is_installing_snapshot(store)) ||
         !TRY(store.get_state(state_names::applied(kSystemGroup), applied)))
         return Timestamp();
-    const Timestamp commit = TRY(decode_applied(applied)).commit;
+    return TRY(decode_applied(applied)).commit;
+}
+
+Result<Timestamp> decided_through(MvccStore& store) {
+    const Timestamp commit = TRY(last_system_commit(store));
+    if (TRY(is_installing_snapshot(store))) return Timestamp();
     return std::max(commit, TRY(closed_timestamp(store)));
 }
 

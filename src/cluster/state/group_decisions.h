@@ -29,8 +29,10 @@ struct GroupDecision {
 /// Returns the stored outcome of the `Prepare` at `index`. Its commit may not be visible yet.
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
                                           std::uint64_t index);
-/// Returns the newest timestamp that the system group has used or closed, so that no further decision is at or below it.
-/// Returns 0 while the node installs a snapshot.
+/// Returns the newest commit that this node has applied in the system group, so that no further decision is at or below
+/// it. Returns 0 while the node installs a snapshot.
+Result<Timestamp> last_system_commit(MvccStore& store);
+/// Like last_system_commit(), but includes the closed timestamps. In crash mode, the oracle still commits below those.
 Result<Timestamp> decided_through(MvccStore& store);
 /// Returns the log index up to which the group's decisions are deleted, or 0.
 Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group);

@@ -181,7 +181,7 @@ class GroupEntryChecker {
     /// The flags specify for which of the two outcomes the entry is correct.
     Result<Kind> check_outcome(const CheckedShare& share, bool fits_commit, bool fits_abort) {
         const std::uint64_t replacements = store_.replacements();
-        if (TRY(decided_through(store_)) < command_.commit) return Kind::kTooEarly;
+        if (TRY(last_system_commit(store_)) < command_.commit) return Kind::kTooEarly;
         const GroupDecision decision = TRY(read_group_decision(store_, entry_.group, share.index));
         if (TRY(is_installing_snapshot(store_)) || store_.replacements() != replacements)
             return Kind::kTooEarly;
