@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 39;
+constexpr std::uint32_t kNewestClusterVersion = 40;
 bool simulates_next_release = false;
 
 }  // namespace
