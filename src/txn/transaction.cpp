@@ -146,6 +146,8 @@ Status Transaction::protect_past(Timestamp moment, HistoryScope reach) {
 Status Transaction::check_kept(const Snapshot& snapshot, std::string_view key) const {
     if (reads_retained_ && snapshot.timestamp < manager_.store_.horizon_of(key)) [[unlikely]]
         return too_old();
+    if (manager_.store_.is_purged(key, snapshot.timestamp)) [[unlikely]]
+        return too_old();
     // Only the leaders of commit groups check reads.
     if (is_provisional(snapshot) && key < GroupLayout::kFirstKey) [[unlikely]]
         return read_restart();

@@ -1,5 +1,7 @@
 #include "cluster/commands/set_group_placement.h"
 
+#include "cluster/commands/group_commit.h"
+#include "cluster/state/checked_epoch.h"
 #include "cluster/state/group_decisions.h"
 #include "storage/encoding/fields.h"
 
@@ -15,7 +17,31 @@ static Status erase_inherited_decisions(ApplyContext& context) {
     return rows->status();
 }
 
+/// Maintains read_assigned_keys(). Each new group has a shard in `change`.
+static Status record_assigned_keys(const SetGroupPlacement& change, ApplyContext& context) {
+    MvccStore& store = context.batch().store();
+    const std::uint64_t first_new = kFirstCommitGroup + TRY(stored_commit_groups(store));
+    std::map<std::uint64_t, SpanSet> added;
+    for (const Shard& shard : change.shards.put) added[shard.group].add(rows_of(shard));
+    for (auto& [group, keys] : added) {
+        const std::string name = state_names::assigned_keys(group);
+        const std::optional<SpanSet> before = TRY(read_assigned_keys(store, group));
+        if (group >= first_new) {
+            const GroupSpec* spec = change.directory ? change.directory->find(group) : nullptr;
+            if (spec && spec->policy != ReplicaPolicy() && TRY(read_checked_epoch(store, kSystemGroup)))
+                context.put_state(name, encode_fields(keys));
+            else if (before)
+                context.erase_state(name);  // left by the cluster from which this store was salvaged
+        } else if (before) {
+            keys.add_all(*before);
+            context.put_state(name, encode_fields(keys));
+        }
+    }
+    return {};
+}
+
 Status SetGroupPlacement::apply(ApplyContext& context) const {
+    TRY(record_assigned_keys(*this, context));
     if (directory) {
         TRY(erase_inherited_decisions(context));
         context.batch().put_cached_state(state_names::kCommitGroups, directory->encode());

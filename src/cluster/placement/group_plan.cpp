@@ -47,8 +47,11 @@ class GroupPlanner {
     }
 
     void choose_members() {
-        for (GroupSpec& group : groups_)
-            if (!group.is_down && !group.has_ended()) resize(group);
+        for (GroupSpec& group : groups_) {
+            if (group.is_down || group.has_ended()) continue;
+            resize(group);
+            if (is_byzantine_) add_required_members(group);
+        }
         // Newer groups tend to have fewer rows to copy.
         for (auto group = groups_.rbegin(); group != groups_.rend(); ++group) {
             if (group->is_down || group->has_ended()) continue;
@@ -109,6 +112,8 @@ class GroupPlanner {
         GroupSpec *suitable = nullptr, *last_resort = nullptr;
         for (GroupSpec& group : groups_) {
             if (group.is_down || group.has_ended() || group.state == State::kActive) continue;
+            // The replicas could not verify that the group has no rows of its former policy.
+            if (is_byzantine_ && group.policy != policy) continue;
             // A gateway with an outdated directory must still know whether its writes end leases.
             if (group.policy.is_reference() != policy.is_reference()) continue;
             if (group.has_journal() != GroupSpec{policy}.has_journal()) continue;
@@ -236,6 +241,20 @@ class GroupPlanner {
             group.members.insert(candidates.extract(std::ranges::min(candidates, {}, rank)));
     }
 
+    /// The replicas ignore a plan with fewer members; see keeps_fault_tolerance().
+    void add_required_members(GroupSpec& group) const {
+        const std::size_t faults = required_faults(group.policy, nodes_.all, nodes_.labels);
+        if (group.members.empty() || faults == 0) return;
+        std::erase_if(group.members, [&](RaftNode node) { return !nodes_.all.contains(node); });
+        std::set<RaftNode> others = matching(group.policy);
+        const auto rank = [&](RaftNode node) {
+            return std::tuple(!group.voters.contains(node), is_down(node),
+                              !nodes_.take.contains(node));
+        };
+        while (group.members.size() <= 3 * faults)
+            group.members.insert(others.extract(std::ranges::min(others, {}, rank)).value());
+    }
+
     // Each replacement lowers the sum of all costs, so repeated plans converge.
     void improve(GroupSpec& group) const {
         const std::set<RaftNode> candidates = eligible(group.policy), before = group.members;
@@ -269,6 +288,14 @@ std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNo
                !has_labels(found == labels.end() ? NodeLabels() : found->second, *wanted);
     });
     return among;
+}
+
+std::size_t required_faults(const ReplicaPolicy& policy, const std::set<RaftNode>& nodes,
+                            const LabelsOfNodes& labels) {
+    std::size_t copies = nodes_for_policy(policy, nodes, labels).size();
+    if (policy.replicas > 0) copies = std::min<std::size_t>(copies, policy.replicas);
+    if (policy == ReplicaPolicy()) copies = std::min(copies, kByzantineCopies);
+    return max_faulty_voters(ReplicationMode::kByzantine, copies);
 }
 
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,

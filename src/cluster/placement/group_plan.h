@@ -19,10 +19,16 @@ inline constexpr std::size_t kDefaultCopies = 3, kByzantineCopies = 4;
 /// The default is a copy on every node up to five nodes, and kDefaultCopies from six on. Byzantine mode goes over to
 /// kByzantineCopies only if GroupDirectory::min_groups exceeds 1. The members of a group are in different regions, and
 /// then zones, and all nodes have about the same number of groups. A policy gets no new group if no eligible node has its
-/// labels, or if there are too many groups. A group that is down keeps its members.
+/// labels, or if there are too many groups. A group that is down keeps its members. In byzantine mode, a group
+/// never changes its policy, and has enough members for required_faults() even if they are not eligible.
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
                            const PlacementMembers& nodes,
                            ReplicationMode mode = ReplicationMode::kCrash);
+
+/// Returns the number of Byzantine nodes that a group with this policy must tolerate. `nodes` are the members of the
+/// cluster that are not being decommissioned.
+std::size_t required_faults(const ReplicaPolicy& policy, const std::set<RaftNode>& nodes,
+                            const LabelsOfNodes& labels);
 
 /// Returns the nodes of `among` that have the labels of the policy.
 std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNode> among,

@@ -65,12 +65,18 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
                    ? &append.entries[index - append.prev_index - 1]
                    : core.entry(index);
     };
+    const RaftIndex appended_after = std::max({append.prev_index, confirmed, chain.base_index()});
     RaftIndex index = append.prev_index;
     for (const RaftEntry& entry : append.entries) {
         if (++index <= confirmed) continue;
         OfferedEntry offer{message.group, index, entry, earlier, store_, clock_.wall_micros(),
                            options_.replication.changes};
-        if (may_append(offer)) continue;
+        const auto justifies = [&] {
+            if (index <= appended_after) return true;
+            if (entry.kind != RaftEntryKind::kConfiguration) return is_justified(offer, {}, options_);
+            return is_justified(offer, configuration_before(append, index, appended_after), options_);
+        };
+        if (may_append(offer) && justifies()) continue;
         if (const RaftEntry* own = core.entry(index); own && *own == entry) continue;
         if (message.term < core.status().term) return true;  // the core rejects it
         verify_certificates();
@@ -78,8 +84,22 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
         offer.was_certified = index <= certified_index && entry.term <= term;
         // Within a term, a leader cannot get a quorum for a second log.
         if (!offer.was_certified || (term != message.term && !may_append(offer))) return false;
+        // The leader could show one honest voter's acknowledgement of one log to the voters of another.
+        const bool has_quorum = by_quorum_.first == message.term && index <= by_quorum_.second;
+        if (!has_quorum && !justifies()) return false;
     }
     return true;
+}
+
+RaftConfiguration AppendAdmission::configuration_before(const AppendEntries& append, RaftIndex index,
+                                                        RaftIndex appended_after) const {
+    while (--index > appended_after) {
+        const RaftEntry& entry = append.entries[index - append.prev_index - 1];
+        if (entry.kind != RaftEntryKind::kConfiguration) continue;
+        if (Result<RaftConfiguration> members = decode_configuration(*entry.data); members.ok())
+            return std::move(*members);
+    }
+    return gate_.log().configuration_at(appended_after);
 }
 
 // The group may have changed since this node's last configuration, so one honest signer has to suffice.
@@ -88,10 +108,11 @@ void AppendAdmission::verify_certificates() {
     const AttestationVerifier verifier{mode, gate_.context(), *options_.signatures};
     const RaftConfiguration& members = gate_.log().members();
     for (const auto& [sender, certificate] : gate_.certificates().unmatched()) {
-        if (certificate.rank() > certified_ &&
-            verifier.count_signers(certificate, AttestationKind::kAck, members) >
-                max_faulty_voters(mode, count_voters(members)))
-            certified_ = certificate.rank();
+        if (certificate.rank() <= by_quorum_) continue;
+        const std::size_t signers = verifier.count_signers(certificate, AttestationKind::kAck, members);
+        if (signers > max_faulty_voters(mode, count_voters(members)))
+            certified_ = std::max(certified_, certificate.rank());
+        if (signers >= quorum_of(mode, count_voters(members))) by_quorum_ = certificate.rank();
     }
 }
 

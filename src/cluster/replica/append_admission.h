@@ -12,8 +12,8 @@ namespace aerolith {
 
 class MvccStore;
 
-/// Delays a leader's entries in byzantine mode until may_append() allows them, so that no quorum forms for an entry that
-/// never passes. The leader's later messages wait too. A leader whose entry a quorum delays for long therefore appears
+/// Delays a leader's entries in byzantine mode until may_append() and is_justified() allow them, so that no quorum forms
+/// for an entry that never passes. The leader's later messages wait too. A leader whose entry a quorum delays for long therefore appears
 /// dead, and is replaced without a complaint. Not thread-safe.
 class AppendAdmission {
   public:
@@ -41,7 +41,11 @@ class AppendAdmission {
 
     /// REQUIRES: the message is an AppendEntries.
     bool admits(const RaftMessage& message, const RaftCore& core);
-    /// Raises `certified_` to the certificates that other members have sent.
+    /// Returns the configuration that precedes the entry of `append` at `index`. The log keeps its entries up to
+    /// `appended_after`.
+    RaftConfiguration configuration_before(const AppendEntries& append, RaftIndex index,
+                                           RaftIndex appended_after) const;
+    /// Raises `certified_` and `by_quorum_` to the certificates that other members have sent.
     void verify_certificates();
 
     const SigningOptions& options_;
@@ -50,6 +54,7 @@ class AppendAdmission {
     Clock& clock_;
     std::map<RaftNode, Held> held_;
     CertificateRank certified_;  // the highest that an honest voter has acknowledged
+    CertificateRank by_quorum_;  // the highest that a quorum of the known voters has acknowledged
 };
 
 }  // namespace aerolith

@@ -1,10 +1,14 @@
 #include "cluster/replica/append_rules.h"
 
 #include "cluster/commands/list.h"
+#include "cluster/placement/voter_check.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/signing/row_proof.h"
 #include "cluster/state/checked_epoch.h"
 #include "cluster/state/group_decisions.h"
+#include "cluster/state/handover_proof.h"
+#include "cluster/state/member_keys.h"
+#include "cluster/state/snapshot_transfer.h"
 
 namespace aerolith {
 namespace {
@@ -81,7 +85,43 @@ bool keeps_voters(const OfferedEntry& offer) {
     return members.ok() && count_voters(*members) > 0;
 }
 
+/// Returns `check()`, or false if it fails or may have read a partly installed snapshot of the system group.
+bool holds_in_system_state(MvccStore& store, const auto& check) {
+    const std::uint64_t replacements = store.replacements();
+    const auto is_complete = [&] {
+        const Result<bool> is_installing = is_installing_snapshot(store);
+        return is_installing.ok() && !*is_installing && store.replacements() == replacements;
+    };
+    if (!is_complete()) return false;
+    const Result<bool> holds = check();
+    return holds.ok() && *holds && is_complete();
+}
+
 }  // namespace
+
+bool is_justified(const OfferedEntry& offer, const RaftConfiguration& before,
+                  const SigningOptions& signing) {
+    if (offer.group == kSystemGroup) return true;
+    if (offer.entry.kind == RaftEntryKind::kConfiguration) {
+        if (!signing.guards.on(SigningGuards::kJustifiedVoters)) return true;
+        return holds_in_system_state(offer.store, [&]() -> Result<bool> {
+            // The entry may be from before the change to byzantine mode.
+            if (TRY(read_checked_epoch(offer.store, offer.group)) != offer.mode_changes) return true;
+            const RaftConfiguration after = TRY(decode_configuration(*offer.entry.data));
+            const std::set<RaftNode> members = TRY(read_member_ids(offer.store));
+            return is_justified_configuration(offer.store, offer.group, members, before, after,
+                                              offer.was_certified);
+        });
+    }
+    // A checked log rejects a change without a step when it is applied.
+    const auto change = offered_command<ChangeOwnership>(offer.entry);
+    if (!change || !change->step || !signing.guards.on(SigningGuards::kJustifiedHandovers))
+        return true;
+    return holds_in_system_state(offer.store, [&] {
+        return is_justified_handover(offer.store, signing, offer.group, *change,
+                                     offer.was_certified);
+    });
+}
 
 bool may_append(const OfferedEntry& offer) {
     constexpr bool (*kRules[])(const OfferedEntry&) = {has_plausible_timestamp,

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "cluster/raft/raft_types.h"
+#include "cluster/signing/signing_member.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
@@ -25,5 +26,11 @@ struct OfferedEntry {
 /// so they cannot be part of a verdict (compare Castro and Liskov, "Practical Byzantine Fault Tolerance", section 4.6).
 /// An entry that passes on one honest node eventually passes on all.
 bool may_append(const OfferedEntry& offer);
+
+/// Returns whether this node's replica of the system group justifies a handover step or a configuration of a commit group.
+/// `before` is the configuration that precedes the entry. The members and the group directory change, so an entry that has
+/// passed once can fail later. OfferedEntry::was_certified therefore selects weaker rules.
+bool is_justified(const OfferedEntry& offer, const RaftConfiguration& before,
+                  const SigningOptions& signing);
 
 }  // namespace aerolith

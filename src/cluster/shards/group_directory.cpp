@@ -89,6 +89,17 @@ Result<IndexRules> read_index_rules(MvccStore& store) {
     return rules;
 }
 
+std::string committed_rule_key(std::uint32_t index) {
+    return keys_of_index(kCommittedRuleIndex).start + keys_of_index(index).start;
+}
+
+Result<std::optional<SpanSet>> read_assigned_keys(MvccStore& store, std::uint64_t group) {
+    std::optional<SpanSet> keys;
+    if (std::string value; TRY(store.get_state(state_names::assigned_keys(group), value)))
+        TRY(decode_directory_record(value, keys.emplace()));
+    return keys;
+}
+
 KeySpan keys_of_index(std::uint32_t index) {
     return {with_big_endian({}, index), with_big_endian({}, index + 1)};
 }

@@ -107,11 +107,18 @@ struct IndexRule {
     bool operator==(const IndexRule&) const = default;
     void fields(auto& archive) { archive(policy, family, is_table, is_tentative, colocated_with); }
 };
+/// The system index of committed_rule_key().
+inline constexpr std::uint32_t kCommittedRuleIndex = 31;
 /// Rules by index id.
 using IndexRules = std::map<std::uint32_t, IndexRule>;
 
 /// Returns the applied rules. The rule of a dropped index exists until the index is purged.
 Result<IndexRules> read_index_rules(MvccStore& store);
+/// Returns the key of the row in which transactions store the rule of an index; see txn/placement/committed_rules.h.
+std::string committed_rule_key(std::uint32_t index);
+/// Returns all keys that the shard map has ever assigned to the group. Returns nullopt unless a checked log has created
+/// the group, with a policy other than the default.
+Result<std::optional<SpanSet>> read_assigned_keys(MvccStore& store, std::uint64_t group);
 /// Returns all keys of an index.
 KeySpan keys_of_index(std::uint32_t index);
 

@@ -56,10 +56,13 @@ Result<GroupOwnership> GroupOwnership::decode(std::uint64_t group, std::string_v
     return state;
 }
 
-Result<GroupOwnership> GroupOwnership::read(MvccStore& store, std::uint64_t group) {
+Result<GroupOwnership> GroupOwnership::read_logged(MvccStore& store, std::uint64_t group) {
     const std::string clock = TRY(read_ownership_record(store, group, HandoverClock::kRecord));
-    GroupOwnership state =
-        TRY(decode(group, TRY(read_ownership_record(store, group, kRecord)), clock));
+    return decode(group, TRY(read_ownership_record(store, group, kRecord)), clock);
+}
+
+Result<GroupOwnership> GroupOwnership::read(MvccStore& store, std::uint64_t group) {
+    GroupOwnership state = TRY(read_logged(store, group));
     if (std::string horizon;
         TRY(store.get_state(state_names::group_snapshot_horizon(group), horizon)))
         state.horizon =

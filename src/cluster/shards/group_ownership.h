@@ -54,6 +54,8 @@ struct GroupOwnership {
     /// Returns the state at the applied index of this node's replica. If the replica applies entries meanwhile, `clock`
     /// can be older than the rest.
     static Result<GroupOwnership> read(MvccStore& store, std::uint64_t group);
+    /// Like read(), without the horizon of this node's last snapshot, so that the result is the same on all replicas.
+    static Result<GroupOwnership> read_logged(MvccStore& store, std::uint64_t group);
     /// Returns the keys whose rows are part of the group's state: `owned` and `outgoing`.
     SpanSet held() const;
 };

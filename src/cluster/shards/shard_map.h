@@ -25,6 +25,8 @@ struct ShardId {
 inline constexpr std::uint32_t kFirstUserIndexId = 16384;
 /// The system index of prepared transactions (txn/prepared). Lower ids hold the catalog.
 inline constexpr std::uint32_t kPreparedIndexId = 3;
+/// The system index of the retention settings (txn/cleanup/retention.h).
+inline constexpr std::uint32_t kRetentionIndex = 7;
 /// The system indexes of catalog descriptors and of object names.
 inline constexpr std::uint32_t kCatalogIndexIds[] = {1, 2};
 inline constexpr ShardId kSystemShard{1};

@@ -17,6 +17,10 @@ bool SpanSet::is_ordered() const {
     return true;
 }
 
+bool SpanSet::covers_all(const SpanSet& other) const {
+    return std::ranges::all_of(other, [this](const KeySpan& span) { return covers(span); });
+}
+
 void SpanSet::add(KeySpan span) {
     if (span.start >= span.end) return;
     if (empty() || spans_.back().end < span.start) return spans_.push_back({std::move(span)});

@@ -23,6 +23,7 @@ class SpanSet {
     bool contains(std::string_view key) const;
     /// Returns whether all keys of `span` are in the set.
     bool covers(const KeySpan& span) const;
+    bool covers_all(const SpanSet& other) const;
     /// Returns the first run of the set's keys within `span`, or nullopt if there are none.
     std::optional<KeySpan> first_within(const KeySpan& span) const;
 

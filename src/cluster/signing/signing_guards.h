@@ -39,6 +39,9 @@ class SigningGuards {
         kClosedPast,
         kValidEntries,  ///< an invalid entry of a checked log has no effect
         kAdmission,     ///< a follower appends an entry only once may_append() allows it
+        kJustifiedHandovers,  ///< a change of ownership must be a step of a handover that the other group has signed
+        kJustifiedPlacement,  ///< a change of placement must keep the fault tolerance that the tables request
+        kJustifiedVoters,     ///< the configuration of a commit group must follow the group directory
         kCount
     };
 

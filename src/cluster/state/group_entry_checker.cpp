@@ -197,7 +197,7 @@ class GroupEntryChecker {
     Result<Kind> check_ownership(ByteReader& reader) {
         const Result<ChangeOwnership> change = decode_body<ChangeOwnership>(reader);
         if (!change.ok() || (guards_.on(SigningGuards::kValidEntries) &&
-                             !TRY(is_valid_ownership_change(store_, entry_.group, *change))))
+                             !TRY(is_valid_ownership_change(store_, entry_.group, *change, guards_))))
             return Kind::kRejected;
         for (const auto& [name, share] : shares_)
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))

@@ -30,6 +30,17 @@ Result<std::optional<PublicKey>> read_member_key(MvccStore& store, RaftNode node
     return key;
 }
 
+Result<std::set<RaftNode>> read_member_ids(MvccStore& store) {
+    constexpr std::string_view kPrefix = state_names::kMemberPrefix;
+    std::set<RaftNode> nodes;
+    const auto states = store.iterate_state(kPrefix);
+    for (states->seek(kPrefix); states->valid(); states->next())
+        if (states->key().size() == kPrefix.size() + sizeof(RaftNode) && !states->value().empty())
+            nodes.insert(load_big<RaftNode>(states->key().data() + kPrefix.size()));
+    TRY(states->status());
+    return nodes;
+}
+
 Result<bool> is_removed_member(MvccStore& store, RaftNode node) {
     std::string address;
     const bool written = TRY(store.get_state(state_names::member(node), address));

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "cluster/raft/raft_types.h"
 #include "security/ed25519.h"
@@ -18,6 +19,8 @@ using MemberKeys = std::map<RaftNode, PublicKey>;
 Result<MemberKeys> read_member_keys(MvccStore& store);
 /// Returns the node's recorded key, even if the node was removed; `nullopt` if it has never been a member.
 Result<std::optional<PublicKey>> read_member_key(MvccStore& store, RaftNode node);
+/// Returns the nodes that have joined and were not removed.
+Result<std::set<RaftNode>> read_member_ids(MvccStore& store);
 /// Returns whether `node` is the id of a removed node.
 Result<bool> is_removed_member(MvccStore& store, RaftNode node);
 

@@ -163,7 +163,7 @@ Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& hea
 
 Result<bool> StateMachine::skip_if_invalid(const LogRecord& entry, const HeadOf& head_of) {
     const SystemEntryVerdict verdict =
-        TRY(check_system_entry(store_, entry, *epoch_, on_progress_));
+        TRY(check_system_entry(store_, entry, *epoch_, on_progress_, signing_.guards));
     if (verdict == SystemEntryVerdict::kAccepted) return false;
     const LogRecord empty{entry.kind, entry.group, entry.index, entry.term, {}};
     TRY(apply_batch({&empty, 1}, head_of));

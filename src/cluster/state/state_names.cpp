@@ -28,6 +28,10 @@ std::string index_rule(std::uint32_t index_id) {
     return with_big_endian(kIndexRulePrefix, index_id);
 }
 
+std::string assigned_keys(std::uint64_t group) {
+    return with_big_endian(kAssignedKeysPrefix, group);
+}
+
 std::string erased_index(std::uint32_t index_id) {
     return with_big_endian(kErasedIndexPrefix, index_id);
 }

@@ -33,6 +33,7 @@ namespace aerolith::state_names {
 //   lock traces bucket(u32)             -> see LockTraces
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
 //   active commit groups                -> see GroupDirectory
+//   assigned keys group(u64)            -> see read_assigned_keys()
 //   repair group(u64)                   -> see GroupRepair
 //   index rule id(u32)                  -> see IndexRule
 //   group group(u64) name               -> see GroupCommit
@@ -50,6 +51,7 @@ inline constexpr std::string_view kCommitGroups = "active commit groups";
 inline constexpr std::string_view kGroupPrefix = "group ";
 inline constexpr std::string_view kErasedIndexPrefix = "erased index ";
 inline constexpr std::string_view kIndexRulePrefix = "index rule ";
+inline constexpr std::string_view kAssignedKeysPrefix = "assigned keys ";
 inline constexpr std::string_view kRepairPrefix = "repair ";
 inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
@@ -76,6 +78,7 @@ std::string shard(std::uint64_t id);
 std::string group_record(std::uint64_t group, std::string_view record);
 std::string incomplete_group(std::uint64_t group);
 std::string group_snapshot_horizon(std::uint64_t group);
+std::string assigned_keys(std::uint64_t group);
 std::string erased_index(std::uint32_t index_id);
 std::string index_rule(std::uint32_t index_id);
 std::string repair(std::uint64_t group);

@@ -4,10 +4,12 @@
 #include "cluster/commands/digest_plan.h"
 #include "cluster/commands/list.h"
 #include "cluster/placement/placement_check.h"
+#include "cluster/placement/tolerance_check.h"
 #include "cluster/rpc/node_address.h"
 #include "cluster/signing/evidence.h"
 #include "cluster/state/checked_epoch.h"
 #include "cluster/state/group_decisions.h"
+#include "cluster/state/member_keys.h"
 #include "cluster/state/write_rules.h"
 #include "storage/cache/index_summary.h"
 
@@ -20,8 +22,8 @@ class SystemEntryChecker {
     using Verdict = SystemEntryVerdict;
 
     SystemEntryChecker(MvccStore& store, std::string_view entry, std::uint64_t epoch,
-                       const std::function<void()>& on_progress)
-        : store_(store), entry_(entry), epoch_(epoch), on_progress_(on_progress) {}
+                       const std::function<void()>& on_progress, SigningGuards guards)
+        : store_(store), entry_(entry), epoch_(epoch), on_progress_(on_progress), guards_(guards) {}
 
     /// Rejects the kinds without a rule, which would change rows without the checks of a CheckedCommit.
     Result<Verdict> run() {
@@ -154,9 +156,29 @@ class SystemEntryChecker {
         std::string mark;
         if (TRY(store_.get_state(state_names::dropped_index(command.dropped_at, command.index_id),
                                  mark)))
-            return Verdict::kAccepted;
+            return ignore_unless(TRY(has_retention_passed(command)));
         return command.dropped_at <= TRY(read_newest_purge(store_)) ? Verdict::kIgnored
                                                                     : Verdict::kRejected;
+    }
+
+    /// Checks the table option `retention`; see txn/cleanup/retention.h. The default retention is a setting of each node.
+    Result<bool> has_retention_passed(const DropIndex& command) {
+        const std::int64_t elapsed_millis =
+            (TRY(decided_through(store_)).wall_micros() - command.dropped_at.wall_micros()) / 1000;
+        const std::string index = keys_of_index(command.index_id).start;
+        const KeySpan span = keys_of_index(kRetentionIndex);
+        const auto rows = store_.engine().iterate(Family::kRows, span.start, span.end);
+        for (rows->seek(span.start); rows->valid(); rows->next()) {
+            const VersionHead head = TRY(read_version_head(rows->value()));
+            if (head.deleted || !rows->key().ends_with(index) || head.timestamp >= command.dropped_at)
+                continue;
+            const auto millis =
+                ByteReader(rows->value().substr(VersionHead::kBytes)).get<std::int64_t>();
+            // retain_for_slots() stores one millisecond.
+            if (millis.ok() && *millis > 1 && *millis > elapsed_millis) return false;
+        }
+        TRY(rows->status());
+        return true;
     }
 
     static Result<Verdict> check(const SetMember& command) {
@@ -205,7 +227,10 @@ class SystemEntryChecker {
 
     // The leader relays the keys and labels of a gateway's request.
     Result<Verdict> check(const SetGroupPlacement& command) {
-        return ignore_unless(TRY(is_valid_placement(store_, command)));
+        if (!TRY(is_valid_placement(store_, command))) return Verdict::kIgnored;
+        if (!guards_.on(SigningGuards::kJustifiedPlacement)) return Verdict::kAccepted;
+        const std::set<RaftNode> members = TRY(read_member_ids(store_));
+        return ignore_unless(TRY(keeps_fault_tolerance(store_, command, members)));
     }
 
     // No repair begins in byzantine mode, but the leader continues those from before a change of mode.
@@ -223,16 +248,18 @@ class SystemEntryChecker {
     const std::string_view entry_;
     const std::uint64_t epoch_;
     const std::function<void()>& on_progress_;
+    const SigningGuards guards_;
 };
 
 }  // namespace
 
 Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
                                               std::uint64_t epoch,
-                                              const std::function<void()>& on_progress) {
+                                              const std::function<void()>& on_progress,
+                                              SigningGuards guards) {
     if (entry.kind != LogRecordKind::kEntry || entry.data.empty())
         return SystemEntryVerdict::kAccepted;
-    return SystemEntryChecker(store, entry.data, epoch, on_progress).run();
+    return SystemEntryChecker(store, entry.data, epoch, on_progress, guards).run();
 }
 
 bool is_accepted_in_any_state(std::string_view entry) {

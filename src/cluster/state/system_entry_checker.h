@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "cluster/signing/signing_guards.h"
 #include "storage/log/log_store.h"
 #include "storage/mvcc/mvcc_store.h"
 
@@ -20,7 +21,8 @@ enum class SystemEntryVerdict : std::uint8_t {
 /// REQUIRES: all earlier entries are applied.
 Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
                                               std::uint64_t epoch,
-                                              const std::function<void()>& on_progress = {});
+                                              const std::function<void()>& on_progress = {},
+                                              SigningGuards guards = {});
 
 /// Returns whether `entry` is a CheckedCommit that check_system_entry() accepts regardless of the state. It can then follow
 /// other commits in a batch.

@@ -79,6 +79,21 @@ TEST_CASE("checked system log: only a dropped index is purged") {
     CHECK(log.commit(log.transaction({}, {20'000})) == "applied");
     CHECK(log.apply(purge) == "applied");
     CHECK(log.apply(purge) == "ignored");
+    CHECK(log.store.is_purged(keys_of_index(20'000).start, {0}));
+    CHECK(!log.store.is_purged(keys_of_index(20'000).start, {1}));
+}
+
+TEST_CASE("checked system log: an index is purged only after its table's retention") {
+    CheckedSystemLog log;
+    const std::string key = with_big_endian({}, kRetentionIndex, std::uint32_t{1}, std::uint32_t{20'000});
+    const std::string second = encode_fields(std::int64_t{1000});
+    REQUIRE(log.commit(log.transaction({replacement_of(key, second)})) == "applied");
+    REQUIRE(log.commit(log.transaction({}, {20'000})) == "applied");
+    const std::string purge = encode_entry(DropIndex{{2}, 20'000});
+    CHECK(log.apply(purge) == "ignored");
+    REQUIRE(log.apply(encode_entry(TimestampAdvance{Timestamp::start_of_millisecond(2'000'000)})) ==
+            "applied");
+    CHECK(log.apply(purge) == "applied");
 }
 
 TEST_CASE("checked system log: a decision never changes, and its deletion is recorded") {

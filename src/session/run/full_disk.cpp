@@ -5,8 +5,8 @@
 #include "runtime/blocking.h"
 #include "runtime/timeout_scale.h"
 #include "session/state/session_context.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/cleanup/history_floor.h"
+#include "txn/cleanup/retention.h"
 #include "txn/node/disk_space_guard.h"
 
 namespace aerolith {

@@ -69,7 +69,21 @@ void GcHorizon::raise_target(Timestamp general) {
     const std::lock_guard lock(mutex_);
     target_.general = std::max(target_.general, general);
     has_write_failed_ = false;
+    std::erase_if(purges_, [this](const auto& each) { return each.second <= target_.of(each.first); });
     publish();
+}
+
+void GcHorizon::note_purge(std::uint32_t index, Timestamp dropped_at) {
+    const std::lock_guard lock(mutex_);
+    purges_[index] = std::max(purges_[index], dropped_at);
+    newest_purge_ = std::max(newest_purge_.load(), dropped_at.value);
+}
+
+bool GcHorizon::has_purge_above(std::string_view key, Timestamp snapshot) const {
+    if (key.size() < sizeof(std::uint32_t)) return false;
+    const std::lock_guard lock(mutex_);
+    const auto found = purges_.find(load_big<std::uint32_t>(key.data()));
+    return found != purges_.end() && snapshot < found->second;
 }
 
 void GcHorizon::set_target_exceptions(std::map<std::uint32_t, Timestamp> exceptions) {

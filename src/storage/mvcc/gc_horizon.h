@@ -53,6 +53,14 @@ class GcHorizon {
     /// Returns the oldest snapshot at which the index can be read.
     Timestamp of(std::uint32_t index) const;
 
+    /// Records that the rows of an index are about to be deleted, although snapshots below `dropped_at` may read them.
+    /// The record is only in memory, and lasts until the target of the index reaches `dropped_at`.
+    void note_purge(std::uint32_t index, Timestamp dropped_at);
+    /// Returns whether note_purge() has removed the key from this snapshot.
+    bool is_purged(std::string_view key, Timestamp snapshot) const {
+        return snapshot.value < newest_purge_.load() && has_purge_above(key, snapshot);
+    }
+
     /// Returns whether the caller may remove a version that no snapshot at or above `expiry` needs. Can block on the
     /// disk, and returns false while the file cannot be written.
     bool allow_removal(std::uint32_t index, Timestamp expiry);
@@ -60,6 +68,7 @@ class GcHorizon {
     IndexHorizons recorded() const;
 
   private:
+    bool has_purge_above(std::string_view key, Timestamp snapshot) const;
     bool is_recorded(std::uint32_t index, Timestamp expiry) const;
     Status record(IndexHorizons horizons);
     /// Updates the atomic copies. REQUIRES: mutex_ is held.
@@ -72,6 +81,8 @@ class GcHorizon {
 
     mutable std::mutex mutex_;
     IndexHorizons target_, inherited_, recorded_;
+    std::map<std::uint32_t, Timestamp> purges_;  // by index ID
+    std::atomic<std::uint64_t> newest_purge_{0};
     // Without exceptions, reads and compactions need no lock.
     std::atomic<bool> has_exceptions_{false};
     std::atomic<std::uint64_t> general_target_{0}, general_inherited_{0}, general_recorded_{0};

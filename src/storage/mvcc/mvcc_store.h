@@ -231,6 +231,10 @@ class MvccStore {
     Timestamp horizon() const { return horizon_.general(); }
     Timestamp horizon_of(std::uint32_t index) const { return horizon_.of(index); }
     Timestamp horizon_of(std::string_view key) const;
+    /// Returns whether the key's index was deleted before the horizon had passed the snapshot.
+    bool is_purged(std::string_view key, Timestamp snapshot) const {
+        return horizon_.is_purged(key, snapshot);
+    }
     /// Compacts all keys that begin with `prefix` (all keys if it is empty), however little garbage they contain.
     /// Returns early if `cancelled` is set.
     Status collect_garbage(std::string_view prefix, std::atomic<bool>* cancelled = nullptr);

@@ -1,8 +1,7 @@
 #include "txn/byzantine/handover_check.h"
 
-#include "cluster/shards/group_directory.h"
+#include "cluster/state/handover_proof.h"
 #include "txn/gateway/member_state.h"
-#include "txn/placement/group_health.h"
 
 namespace aerolith {
 
@@ -35,11 +34,17 @@ static Result<SpanVersions> read_versions_above(MvccStore& store, const SpanSet&
     return result;
 }
 
-Status make_handover_verifiable(CommitGroups& groups, AdoptKeys& request, CancelToken& cancel) {
+Status sign_handover(CommitGroups& groups, GroupId recipient, AdoptKeys& request,
+                     CancelToken& cancel) {
     const Timestamp common = TRY(groups.quorum().common_horizon(request.from, cancel));
     request.horizon = std::max(request.horizon, common);
     request.rows =
         TRY(read_versions_above(groups.host().store, request.rows.keys, request.horizon));
+    request.digest = digest_of_versions(request.rows.versions);
+    const AdoptKeys head{request.from, request.clock, request.time, request.horizon,
+                         {request.rows.keys, {}}, 0, request.digest};
+    request.signatures = TRY(
+        groups.quorum().collect_signatures(request.from, ConfirmRelease{recipient, head}, cancel));
     return {};
 }
 
@@ -50,76 +55,47 @@ Result<Timestamp> read_member_horizon(CommitGroups& groups, GroupId group, const
     return std::max(state.horizon, store.horizon());
 }
 
-static Result<std::string> digest_of_handover(MvccStore& store, GroupId recipient,
-                                              const AdoptKeys& request) {
-    const SpanVersions& rows = request.rows;
-    if (rows.chunks.empty()) return LoggedWrites::hash(encode_fields(rows.versions));
-    if (rows.chunk_prefix != handover_chunk_prefix(request.from)) return FieldReader::corrupt();
-    std::string encoded, chunk;
-    for (const std::string& name : rows.chunks) {
-        if (!TRY(store.get_state(state_names::group_record(recipient, rows.chunk_prefix + name),
-                                 chunk)))
-            return GroupClient::unavailable(recipient);
-        encoded += chunk;
-    }
-    return LoggedWrites::hash(encoded);
-}
-
-/// A lost group has no members to confirm a handover, but only its purged indexes move; see survey_groups().
-static Result<bool> is_purge_of_lost_group(MvccStore& store, const AdoptKeys& request) {
-    if (!TRY(GroupDirectory::read(store)).is_lost(request.from)) return false;
-    AdoptKeys expected;
-    expected.from = request.from;
-    expected.clock.raise(request.from, request.clock.of(request.from));
-    expected.rows.keys.add_all(request.rows.keys);
-    SpanSet unpurged = expected.rows.keys;
-    unpurged.remove(TRY(read_purged_keys(store)));
-    return encode_fields(request) == encode_fields(expected) && unpurged.empty();
-}
-
-Status verify_handover(CommitGroups& groups, GroupId recipient, const AdoptKeys& request,
-                       CancelToken& cancel) {
-    MvccStore& store = groups.host().store;
-    const GroupOwnership own = TRY(GroupOwnership::read(store, recipient));
-    if (own.clock.of(request.from) >= request.clock.of(request.from)) return {};
-    if (recipient == kFirstCommitGroup && TRY(is_purge_of_lost_group(store, request))) return {};
-    const std::string digest = TRY(digest_of_handover(store, recipient, request));
-    const AdoptKeys head{
-        request.from, request.clock, request.time, request.horizon, {request.rows.keys, {}}};
-    TRY(groups.quorum().ask(request.from, ConfirmRelease{recipient, head, digest}, cancel));
-    return {};
-}
-
-Result<bool> confirm_release(CommitGroups& groups, GroupId group, const ConfirmRelease& request,
-                             CancelToken& cancel) {
+Result<HandoverSignature> confirm_release(CommitGroups& groups, GroupId group,
+                                          const ConfirmRelease& request, CancelToken& cancel) {
     MvccStore& store = groups.host().store;
     const AdoptKeys& handover = request.handover;
     const auto read_digest = [&]() -> Result<std::string> {
         const GroupOwnership state = TRY(GroupOwnership::read(store, group));
         const Timestamp newest =
             std::max({handover.horizon, handover.time.timestamp, handover.time.system});
-        if (!state.outgoing ||
+        if (!state.outgoing || handover.from != group ||
             encode_fields(*state.outgoing) != encode_fields(handover.rows.keys) ||
             state.recipient != request.recipient || state.clock.counts != handover.clock.counts ||
             newest > groups.host().system.visible())
             return GroupClient::unavailable(group);
         const SpanVersions rows =
             TRY(read_versions_above(store, *state.outgoing, handover.horizon));
-        return LoggedWrites::hash(encode_fields(rows.versions));
+        return digest_of_versions(rows.versions);
     };
     const auto attempt = [&] { return read_member_rows(groups, group, read_digest); };
-    if (TRY(await_member(groups, group, cancel, attempt)) != request.digest)
+    if (TRY(await_member(groups, group, cancel, attempt)) != handover.digest)
         return GroupClient::unavailable(group);
-    return true;
+    // This node may have collected versions that the sender's horizon claims to include.
+    const Timestamp horizon =
+        std::max(handover.horizon, TRY(read_member_horizon(groups, group, {}, cancel)));
+    const std::shared_ptr<RaftReplica> system = groups.host().find(kSystemGroup);
+    const SigningOptions& signing = system->signing();
+    const std::string bytes = signed_release(signing.cluster, request.recipient, handover.rows.keys,
+                                             handover.step(), horizon);
+    return HandoverSignature{system->self(), horizon, signing.signatures->sign(bytes)};
 }
 
-Result<bool> confirm_adoption(CommitGroups& groups, GroupId group, const ConfirmAdoption& request,
-                              CancelToken& cancel) {
-    return await_member(groups, group, cancel, [&]() -> Result<bool> {
+Result<HandoverSignature> confirm_adoption(CommitGroups& groups, GroupId group,
+                                           const ConfirmAdoption& request, CancelToken& cancel) {
+    return await_member(groups, group, cancel, [&]() -> Result<HandoverSignature> {
         if (TRY(GroupOwnership::read(groups.host().store, group)).clock.of(request.from) <
             request.count)
             return GroupClient::unavailable(group);
-        return true;
+        const std::shared_ptr<RaftReplica> system = groups.host().find(kSystemGroup);
+        const SigningOptions& signing = system->signing();
+        const std::string bytes =
+            signed_adoption(signing.cluster, group, request.from, request.count);
+        return HandoverSignature{system->self(), {}, signing.signatures->sign(bytes)};
     });
 }
 

@@ -1,10 +1,10 @@
 #include "txn/cleanup/maintenance.h"
 
 #include "cluster/commands/drop_index.h"
+#include "cluster/shards/dropped_indexes.h"
 #include "storage/cache/row_cache.h"
 #include "storage/mvcc/clone_store.h"
 #include "storage/mvcc/garbage_collector.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/cleanup/retention.h"
 
 namespace aerolith {

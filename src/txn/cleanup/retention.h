@@ -3,6 +3,8 @@
 #include <chrono>
 #include <vector>
 
+#include "cluster/shards/dropped_indexes.h"
+#include "cluster/shards/shard_map.h"
 #include "txn/transaction.h"
 
 // Retention settings of the indexes that keep old row versions longer than the default. They are stored as system rows,
@@ -13,8 +15,6 @@
 namespace aerolith {
 
 class MvccStore;
-
-inline constexpr std::uint32_t kRetentionIndex = 7;
 
 /// How long one index keeps old row versions for AS OF SYSTEM TIME.
 struct Retention {

@@ -1,7 +1,7 @@
 #include "txn/gateway/key_owners.h"
 
+#include "cluster/shards/dropped_indexes.h"
 #include "cluster/shards/ownership_repair.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
 
 namespace aerolith {

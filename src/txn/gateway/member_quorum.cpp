@@ -1,5 +1,6 @@
 #include "txn/gateway/member_quorum.h"
 
+#include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/group_directory.h"
 #include "txn/gateway/commit_groups.h"
 
@@ -125,6 +126,26 @@ Result<bool> MemberQuorum::do_members_confirm(GroupId group, const ConfirmResolv
     const std::size_t confirmed =
         call(members, encode_fields(ConfirmResolved::kKind, group, request), cancel).size();
     return members.size() - confirmed <= (tolerates_faults ? tolerated_member_faults(members) : 0);
+}
+
+Result<std::vector<HandoverSignature>> MemberQuorum::call_signers(GroupId group,
+                                                                  const std::string& request,
+                                                                  CancelToken& cancel) {
+    const CommitGroupsHost& host = groups_.host();
+    std::set<RaftNode> nodes = TRY(planned_members(group));
+    if (const std::shared_ptr<RaftReplica> replica = host.find(group))
+        nodes.merge(voters_of(replica->status().configuration));
+    std::erase_if(nodes, [&](RaftNode node) {
+        return node != host.system.self() && !host.network.is_responsive(node);
+    });
+    std::vector<HandoverSignature> signatures;
+    for (const auto& [node, reply] : call(nodes, request, cancel)) {
+        // The members of the recipient would not append a horizon in the future.
+        const Result<HandoverSignature> answer = decode_fields<HandoverSignature>(reply);
+        if (answer.ok() && answer->node == node && answer->horizon <= host.system.visible())
+            signatures.push_back(*answer);
+    }
+    return signatures;
 }
 
 Result<Timestamp> MemberQuorum::common_horizon(GroupId group, CancelToken& cancel) {

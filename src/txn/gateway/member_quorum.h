@@ -66,6 +66,12 @@ class MemberQuorum {
     /// Returns whether the request succeeds at all planned members; with `tolerates_faults`, at all but f of them.
     Result<bool> do_members_confirm(GroupId group, const ConfirmResolved& request,
                                     bool tolerates_faults, CancelToken& cancel);
+    /// Returns the answers of the responsive members to a ConfirmRelease or ConfirmAdoption, without verifying them.
+    template <class Request>
+    Result<std::vector<HandoverSignature>> collect_signatures(GroupId group, const Request& request,
+                                                              CancelToken& cancel) {
+        return call_signers(group, encode_fields(Request::kKind, group, request), cancel);
+    }
     /// Returns the highest GC horizon of the members that answer.
     Result<Timestamp> common_horizon(GroupId group, CancelToken& cancel);
 
@@ -83,6 +89,8 @@ class MemberQuorum {
 
     /// Sets Poll::answer where enough nodes agree, in at most three rounds.
     Status agree(std::span<Poll> polls, const Align& align, CancelToken& cancel);
+    Result<std::vector<HandoverSignature>> call_signers(GroupId group, const std::string& request,
+                                                        CancelToken& cancel);
     RaftNode trusted_node(GroupId group) const;
     Status choose_members(Poll& poll);
     void count_replies(Poll& poll, const Align& align);

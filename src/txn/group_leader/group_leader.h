@@ -137,8 +137,9 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
                                 CancelToken& cancel);
     /// Returns the request for the recipient. Fails with 57P03 if there are no outgoing keys.
     Result<AdoptKeys> export_outgoing();
-    /// Erases the outgoing rows. REQUIRES: the recipient has adopted them, or is lost.
-    Status forget_outgoing(CancelToken& cancel);
+    /// Erases the outgoing rows. REQUIRES: the recipient has adopted them, or is lost. In byzantine mode, fails with 57P03
+    /// unless `signatures` prove the adoption.
+    Status forget_outgoing(std::vector<HandoverSignature> signatures, CancelToken& cancel);
 
     /// The first bytes of the names of the group's records
     static constexpr char kPrepareRecord[] = "p", kVoteRecord[] = "v", kLockRecord[] = "l",

@@ -1,6 +1,7 @@
 #include "cluster/shards/group_directory.h"
 #include "common/mutex_held.h"
 #include "txn/group_leader/group_leader.h"
+#include "txn/group_leader/justified_handover.h"
 #include "txn/local_rows/execute_row_read.h"
 #include "txn/protocol/leader_errors.h"
 
@@ -193,12 +194,14 @@ Result<std::string> GroupLeader::release(const KeySpan& span, const SpanSet& oth
             if (ownership_.owned.covers(other) && !keys_in_use(other).span &&
                 TRY(measure_leading_rows(host_.store, other, 1)).bytes == 0)
                 released.add(other);
-    ownership_.owned.remove(released);
-    ++releases_;
     ChangeOwnership entry{ownership_};
+    entry.next.owned.remove(released);
     entry.next.outgoing = std::move(released);
     entry.next.recipient = recipient;
     entry.next.clock.raise(group(), ownership_.clock.of(group()) + 1);
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, {HandoverStep::Kind::kRelease}));
+    ownership_.owned = entry.next.owned;
+    ++releases_;
     TRY(change_ownership(lock, entry, cancel));
     return part.span.end;
 }
@@ -218,9 +221,6 @@ Result<bool> GroupLeader::serve(const AdoptKeys& request, CancelToken& cancel) {
     Lock lock(mutex_);
     TRY(await_ownership(lock, cancel));
     if (ownership_.clock.of(request.from) >= request.clock.of(request.from)) return true;
-    ++adoptions_;
-    note_commit(request.time);
-    map_index_ = std::max(map_index_, request.map_index);
     ChangeOwnership entry{ownership_, request.rows};
     GroupOwnership& next = entry.next;
     next.owned.add_all(request.rows.keys);
@@ -231,15 +231,22 @@ Result<bool> GroupLeader::serve(const AdoptKeys& request, CancelToken& cancel) {
     // The keys may be returning before this group has heard of their adoption.
     if (next.outgoing && request.clock.of(group()) == next.clock.of(group()))
         entry.erased = *std::exchange(next.outgoing, std::nullopt);
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, request.step()));
+    ++adoptions_;
+    // The signatures cover only the timestamp.
+    const OracleTime& time = request.time;
+    note_commit({time.timestamp, is_checked_ ? std::min(time.system, time.timestamp) : time.system});
+    map_index_ = std::max(map_index_, request.map_index);
     return change_ownership(lock, entry, cancel).ok();
 }
 
-Status GroupLeader::forget_outgoing(CancelToken& cancel) {
+Status GroupLeader::forget_outgoing(std::vector<HandoverSignature> signatures, CancelToken& cancel) {
     Lock lock(mutex_);
     TRY(await_ownership(lock, cancel));
     if (!ownership_.outgoing) return {};
     ChangeOwnership entry{ownership_};
     entry.erased = *std::exchange(entry.next.outgoing, std::nullopt);
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, {HandoverStep::Kind::kErasure, std::move(signatures)}));
     return change_ownership(lock, entry, cancel);
 }
 

@@ -1,6 +1,7 @@
 // A leader's part in the repair of a lost quorum; see docs/internals/group-repair.md.
 #include "cluster/replica/pending_proposal.h"
 #include "txn/group_leader/group_leader.h"
+#include "txn/group_leader/justified_handover.h"
 
 namespace aerolith {
 
@@ -26,8 +27,9 @@ Result<bool> GroupLeader::serve(const CorrectOwnership& request, CancelToken& ca
     TRY(await_ownership(lock, cancel));
     if (encode_fields(ReadOwnership::Answer{ownership_}) != encode_fields(request.expected))
         return false;
-    TRY(change_ownership(
-        lock, {request.next.state, {span_set_of(request.adopted), {}}, request.erased}, cancel));
+    ChangeOwnership entry{request.next.state, {span_set_of(request.adopted), {}}, request.erased};
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, {HandoverStep::Kind::kRepair}));
+    TRY(change_ownership(lock, entry, cancel));
     return true;
 }
 

@@ -32,19 +32,6 @@ static Result<bool> finish_checked_commit(CommitGroups& groups, GroupId group,
     return leader->serve(request, cancel);
 }
 
-static Result<bool> adopt_verified_keys(CommitGroups& groups, GroupId group,
-                                        const AdoptKeys& request, CancelToken& cancel) {
-    const std::shared_ptr<GroupLeader> leader = groups.leader(group);
-    if (!leader) return no_leader_error();
-    if (groups.host().disabled != GroupGuard::kHandoverCheck)
-        TRY(verify_handover(groups, group, request, cancel));
-    // The confirming members may have collected versions that the sender's horizon claims to include.
-    AdoptKeys verified = request;
-    verified.horizon =
-        std::max(request.horizon, TRY(groups.quorum().common_horizon(request.from, cancel)));
-    return leader->serve(verified, cancel);
-}
-
 template <class Request>
 static Result<std::string> serve_checked_request(const auto& serve, auto& server, GroupId group,
                                                  std::string_view body, CancelToken& cancel) {
@@ -64,9 +51,6 @@ std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(GroupMe
         case FinishCommit::kKind:
             return serve_checked_request<FinishCommit>(finish_checked_commit, groups_, group, body,
                                                        cancel);
-        case AdoptKeys::kKind:
-            return serve_checked_request<AdoptKeys>(adopt_verified_keys, groups_, group, body,
-                                                    cancel);
         case CheckShare::kKind:
             return serve_checked_request<CheckShare>(check_share, groups_, group, body, cancel);
         case ReadAtMember::kKind:

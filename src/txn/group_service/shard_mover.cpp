@@ -1,8 +1,8 @@
 #include "txn/group_service/shard_mover.h"
 
+#include "cluster/shards/dropped_indexes.h"
 #include "storage/mvcc/clone_store.h"
 #include "txn/byzantine/handover_check.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_placement.h"
 
@@ -179,7 +179,7 @@ Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     if (!state.outgoing) return std::size_t{0};
     // A group is declared lost only after all keys without a live owner have been dropped.
     if (TRY(GroupDirectory::read(host_.store)).is_lost(state.recipient)) {
-        TRY(leader_->forget_outgoing(cancel));
+        TRY(leader_->forget_outgoing({}, cancel));
         return std::size_t{0};
     }
     std::map<GroupId, AdoptKeys> requests;
@@ -192,15 +192,17 @@ Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
         TRY(groups.references().before_change(leader_->group(), owner, cancel));
         recalled_for_ = handover;
     }
-    if (host_.byzantine) TRY(make_handover_verifiable(groups, request, cancel));
+    if (host_.byzantine) TRY(sign_handover(groups, state.recipient, request, cancel));
     const std::size_t versions = request.rows.versions.size();
     TRY(stage_large_handover(request, state.recipient, client_, cancel));
     request.map_index = host_.find(kSystemGroup)->applied_index();
     const Result<bool> adopted = std::move(client_.call_all(requests, cancel).at(state.recipient));
     if (!adopted.ok() || !*adopted) return GroupClient::unavailable(state.recipient);
     const ConfirmAdoption adoption{request.from, request.clock.of(request.from)};
-    if (host_.byzantine) TRY(groups.quorum().ask(state.recipient, adoption, cancel));
-    TRY(leader_->forget_outgoing(cancel));
+    std::vector<HandoverSignature> signatures;
+    if (host_.byzantine)
+        signatures = TRY(groups.quorum().collect_signatures(state.recipient, adoption, cancel));
+    TRY(leader_->forget_outgoing(std::move(signatures), cancel));
     return versions;
 }
 

@@ -316,7 +316,7 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
                            const RowReadRequest& read) {
     if (!reads_at_snapshot(read.kind)) return {};
     const auto is_collected = [&](std::string_view key) {
-        return group_horizon(store, ownership, key) > read.at;
+        return group_horizon(store, ownership, key) > read.at || store.is_purged(key, read.at);
     };
     // A scan of changes covers many indexes. The empty key has the general horizon, which is the highest of theirs.
     const std::string_view first =

@@ -8,15 +8,16 @@
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_round.h"
 #include "cluster/rpc/node_address.h"
+#include "cluster/shards/dropped_indexes.h"
 #include "cluster/signing/any_signature_for_test.h"
 #include "cluster/signing/evidence.h"
 #include "cluster/state/commit_checker.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/group_entry_checker.h"
+#include "cluster/state/handover_proof.h"
 #include "cluster/state/state_machine.h"
 #include "storage/memory_store.h"
 #include "storage/mvcc/ledger_keys.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/group_leader/leader_records.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -373,15 +374,42 @@ class ApplyFuzz {
         return encode_entry(entry);
     }
 
+    /// Returns the release of the rows, or the end of the handover that is under way.
+    std::string handover_entry(const SpanVersions& rows) {
+        using Kind = HandoverStep::Kind;
+        constexpr std::uint64_t kOther = kFirstCommitGroup + 1;
+        ChangeOwnership change{GroupOwnership::read(single_.store, kFirstCommitGroup).value()};
+        GroupOwnership& state = change.next;
+        if (!state.outgoing) {
+            state.owned.remove(rows.keys);
+            state.outgoing = rows.keys;
+            state.recipient = kOther;
+            state.clock.raise(kFirstCommitGroup, state.clock.of(kFirstCommitGroup) + 1);
+            change.step = HandoverStep{Kind::kRelease};
+            return encode_entry(change);
+        }
+        change.erased = *std::exchange(state.outgoing, std::nullopt);
+        change.step = HandoverStep{Kind::kErasure, {{1}}};
+        if (next(4) == 0) return encode_entry(change);
+        state.owned.add_all(change.erased);
+        state.clock.raise(kOther, state.clock.of(kOther) + 1);
+        change.adopted = {change.erased, rows.versions};
+        change.step = HandoverStep{Kind::kAdoption, {{1}}, kOther, state.clock, {},
+                                   digest_of_versions(rows.versions)};
+        return encode_entry(change);
+    }
+
     std::string group_entry() {
         const std::string key = some_key(true), stored(VersionHead::kBytes + 1, '\0');
         const SpanVersions rows{span_set_of(KeySpan::of_prefix(key)),
                                 {{false, key, stored}, {true, key + "12345678", stored}}};
         ChangeOwnership change{GroupOwnership::read(single_.store, kFirstCommitGroup).value(), rows};
+        change.step = HandoverStep{HandoverStep::Kind::kRepair};
         GroupCommit entry;
-        switch (next(12)) {
+        switch (next(13)) {
             case 0:
-                return encode_entry(change);
+            case 12:
+                return handover_entry(rows);
             case 1:
                 change.adopted = {rows.keys, {}, {"1"}, SpanVersions::kChunkRecord};
                 return encode_entry(change);

@@ -8,12 +8,6 @@
 
 namespace aerolith {
 
-constexpr std::uint32_t kCommittedRuleIndex = 31;
-
-static std::string committed_rule_key(std::uint32_t index) {
-    return keys_of_index(kCommittedRuleIndex).start + keys_of_index(index).start;
-}
-
 static Result<IndexRules> read_committed_rules(MvccStore& store) {
     const KeySpan span = keys_of_index(kCommittedRuleIndex);
     IndexRules rules;

@@ -2,8 +2,9 @@
 
 #include "cluster/commands/set_group_repairs.h"
 #include "cluster/raft/raft_configuration.h"
+#include "cluster/shards/dropped_indexes.h"
 #include "cluster/shards/ownership_repair.h"
-#include "txn/cleanup/dropped_indexes.h"
+#include "cluster/state/handover_proof.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/gateway/key_owners.h"
 
@@ -20,16 +21,6 @@ std::set<GroupId> groups_with_local_rows(const CommitGroupsHost& host) {
         if (const auto replica = host.find(group); replica && replica->has_rows())
             groups.insert(group);
     return groups;
-}
-
-Result<SpanSet> read_purged_keys(MvccStore& store) {
-    const std::string_view prefix = state_names::kErasedIndexPrefix;
-    SpanSet keys;
-    const auto names = store.iterate_state(prefix);
-    for (names->seek(prefix); names->valid(); names->next())
-        keys.add(keys_of_index(load_big<std::uint32_t>(names->key().data() + prefix.size())));
-    TRY(names->status());
-    return keys;
 }
 
 Result<std::vector<KeySpan>> spans_with_changes(MvccStore& store, const KeySpan& keys,
@@ -119,6 +110,7 @@ static void adopt_purged_keys(CommitGroups& groups, GroupId lost, const KeySpan&
     request.from = lost;
     request.clock.raise(lost, groups.host().system.visible().value);
     request.rows.keys.add(keys);
+    request.digest = digest_of_versions({});
     (void)groups.client().call_all(requests, cancel);  // the next survey retries
 }
 

@@ -14,9 +14,6 @@ struct CommitGroupsHost;
 /// Returns the groups of which this node has a complete copy.
 std::set<std::uint64_t> groups_with_local_rows(const CommitGroupsHost& host);
 
-/// Returns the keys of the indexes whose rows have been purged.
-Result<SpanSet> read_purged_keys(MvccStore& store);
-
 /// Returns the keys that are neither those of an index in use, nor of a dropped one that is not purged yet. In byzantine
 /// mode, these are only the keys of purged indexes, because the other nodes must be able to verify their adoption.
 Result<SpanSet> read_unused_keys(const CommitGroupsHost& host, const GroupPlacement& placement);

@@ -1,7 +1,7 @@
 #include "txn/placement/group_placement.h"
 
 #include "cluster/placement/group_plan.h"
-#include "txn/cleanup/dropped_indexes.h"
+#include "cluster/shards/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/committed_rules.h"
 #include "txn/protocol/placement_change.h"

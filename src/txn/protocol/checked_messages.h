@@ -60,20 +60,19 @@ struct ReadAtMember {
     };
 };
 
-/// Succeeds if the group has released these rows to `recipient`.
+/// Requests the member's signed_release(). Succeeds if the group has released these rows to `recipient`.
 struct ConfirmRelease {
     static constexpr GroupMessage kKind = GroupMessage::kConfirmRelease;
-    using Answer = bool;
+    using Answer = HandoverSignature;
     GroupId recipient = 0;
     AdoptKeys handover;  ///< without the row versions
-    std::string digest;  ///< LoggedWrites::hash() of the encoded row versions
-    void fields(auto& archive) { archive(recipient, handover, digest); }
+    void fields(auto& archive) { archive(recipient, handover); }
 };
 
-/// Succeeds if the group has adopted the first `count` handovers of the group `from`.
+/// Requests the member's signed_adoption(). Succeeds if the group has adopted the first `count` handovers of `from`.
 struct ConfirmAdoption {
     static constexpr GroupMessage kKind = GroupMessage::kConfirmAdoption;
-    using Answer = bool;
+    using Answer = HandoverSignature;
     GroupId from = 0;
     std::uint64_t count = 0;
     void fields(auto& archive) { archive(from, count); }

@@ -59,7 +59,6 @@ enum class GroupGuard : std::uint8_t {
     kRemoteHorizon,
     kConfirmedAbort,
     kMatchingReplies,
-    kHandoverCheck,
     kLoggedRevocation,
     kRestartForNewer,
     kRestartForPending,

@@ -362,7 +362,17 @@ struct AdoptKeys {
     Timestamp horizon;  ///< see GroupOwnership
     SpanVersions rows;
     RaftIndex map_index = 0;  ///< the sender's applied index in the system group
-    void fields(auto& archive) { archive(from, clock, time, horizon, rows, map_index); }
+    /// In byzantine mode: digest_of_versions() of the rows, and the answers to ConfirmRelease.
+    std::string digest{};
+    std::vector<HandoverSignature> signatures{};
+    void fields(auto& archive) {
+        archive(from, clock, time, horizon, rows, map_index, digest, signatures);
+    }
+
+    /// Returns the justification of the adoption.
+    HandoverStep step() const {
+        return {HandoverStep::Kind::kAdoption, signatures, from, clock, time.timestamp, digest};
+    }
 };
 
 }  // namespace aerolith

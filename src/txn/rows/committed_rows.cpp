@@ -1,9 +1,9 @@
 #include "txn/rows/committed_rows.h"
 
+#include "cluster/shards/dropped_indexes.h"
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
 #include "storage/spill/spill_space.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/local_rows/execute_row_read.h"
 #include "txn/placement/group_health.h"

@@ -1,12 +1,12 @@
 // The leader's management of shards: splitting, merging, and removing orphaned parts.
 #include "cluster/commands/list.h"
+#include "cluster/shards/dropped_indexes.h"
 #include "cluster/shards/shard_assignment.h"
 #include "cluster/shards/shard_merge.h"
 #include "common/assert.h"
 #include "runtime/jobs.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/mvcc_store.h"
-#include "txn/cleanup/dropped_indexes.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/placement/group_health.h"
 #include "txn/protocol/leader_errors.h"

@@ -13,7 +13,7 @@
 #include "runtime/failpoint.h"
 #include "session/backend/backend.h"
 #include "session/jobs/job_session.h"
-#include "txn/cleanup/dropped_indexes.h"
+#include "txn/cleanup/retention.h"
 #include "txn/node/node_storage.h"
 
 namespace aerolith {

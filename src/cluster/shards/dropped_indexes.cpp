@@ -1,5 +1,6 @@
-#include "txn/cleanup/dropped_indexes.h"
+#include "cluster/shards/dropped_indexes.h"
 
+#include "cluster/shards/group_directory.h"
 #include "cluster/state/state_names.h"
 
 namespace aerolith {
@@ -17,6 +18,16 @@ Result<std::multimap<std::uint32_t, Timestamp>> read_dropped_indexes(MvccStore& 
     }
     TRY(names->status());
     return dropped;
+}
+
+Result<SpanSet> read_purged_keys(MvccStore& store) {
+    const std::string_view prefix = state_names::kErasedIndexPrefix;
+    SpanSet keys;
+    const auto names = store.iterate_state(prefix);
+    for (names->seek(prefix); names->valid(); names->next())
+        keys.add(keys_of_index(load_big<std::uint32_t>(names->key().data() + prefix.size())));
+    TRY(names->status());
+    return keys;
 }
 
 }  // namespace aerolith
