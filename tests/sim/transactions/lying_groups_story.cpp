@@ -14,7 +14,12 @@ constexpr GroupFault kGroupFaults[] = {
     {"false resolve", GroupLie::kFalseResolve, {}, SigningGuards::kAbandonment},
     {"low timestamp", GroupLie::kLowTimestamp, {}, SigningGuards::kTimestamps},
     {"false rows", GroupLie::kFalseRows, {}, {}, GroupGuard::kMatchingReplies},
-    {"false handover", GroupLie::kFalseHandover, {}, {}, GroupGuard::kHandoverCheck},
+    {"false handover", GroupLie::kFalseHandover, {}, SigningGuards::kJustifiedHandovers},
+    {"false adoption", GroupLie::kFalseAdoption, {}, SigningGuards::kJustifiedHandovers},
+    {"stolen keys", GroupLie::kStolenKeys, {}, SigningGuards::kJustifiedHandovers},
+    {"early erasure", GroupLie::kEarlyErasure, {}, SigningGuards::kJustifiedHandovers},
+    {"remove voters", GroupLie::kRemoveVoters, {}, SigningGuards::kJustifiedVoters},
+    {"shrink groups", GroupLie::kShrinkGroups, {}, SigningGuards::kJustifiedPlacement},
     {"grant rows", GroupLie::kGrantRows, {}, SigningGuards::kVersions},
     {"stale snapshot", {}, LeaderLie::kStaleSnapshot, SigningGuards::kReadQuorum},
     {"grant tables", {}, LeaderLie::kGrantTables, SigningGuards::kTableLocks},
@@ -95,6 +100,26 @@ bool LyingGroupsStory::do_groups_tolerate_liar() {
            });
 }
 
+void LyingGroupsStory::check_group_sizes() {
+    for (RaftNode id = 1; id <= count(); ++id) {
+        if (id == liar_node_ || !node(id).up()) continue;
+        MvccStore& store = node(id).store();
+        const GroupDirectory directory = GroupDirectory::read(store).value();
+        for (GroupId group = kFirstCommitGroup; directory.find(group); ++group) {
+            if (directory.find(group)->members.size() == 1)
+                fail(fmt::format("node {} plans one member for group {}", id, group));
+            std::string value;
+            if (!store.get_state(state_names::applied(group), value).value()) continue;
+            const AppliedState applied = decode_applied(value).value();
+            const auto whole = whole_since_.find(group);
+            if (count_voters(applied.configuration) >= 4)
+                whole_since_.try_emplace(group, applied.configuration_index);
+            else if (whole != whole_since_.end() && applied.configuration_index > whole->second)
+                fail(fmt::format("node {} has applied the loss of a voter of group {}", id, group));
+        }
+    }
+}
+
 void LyingGroupsStory::repair() {
     network_.heal();
     for (RaftNode id = 1; id <= count(); ++id) {
@@ -109,7 +134,8 @@ void LyingGroupsStory::give_liar_the_lead() {
     for (const GroupId group : system->groups().list()) {
         ReplicaNode* lead = leader(group);
         if (lead && lead->id() != liar_node_ &&
-            (group == kSystemGroup) == (fault_.in_groups == GroupLie::kNone))
+            (group == kSystemGroup) == (fault_.in_groups == GroupLie::kNone ||
+                                        fault_.in_groups == GroupLie::kShrinkGroups))
             lead->groups().find(group)->transfer_leadership(liar_node_, [](RaftOutcome) {});
     }
 }
@@ -139,6 +165,7 @@ void LyingGroupsStory::propose() {
     is_whole_ = is_whole_ || do_groups_tolerate_liar();
     if (is_over_ || !is_whole_) return;
     liar_.is_active = true;
+    if (liar_node_ != 0) check_group_sizes();
     if (random_.below(15) == 0) repair();
     if (liar_node_ != 0 && random_.below(6) == 0) give_liar_the_lead();
     if (run_ != Run::kWithAllFaults) return;

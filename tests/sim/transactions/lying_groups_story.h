@@ -40,6 +40,8 @@ class LyingGroupsStory final : public CommitGroupsStory {
     }
     bool is_believed(RaftNode id) const override { return id != liar_node_; }
     bool do_groups_tolerate_liar();
+    /// Fails if an honest node has accepted that a group no longer tolerates the liar.
+    void check_group_sizes();
     void repair();
     void give_liar_the_lead();
     void order_other_mode();
@@ -52,6 +54,7 @@ class LyingGroupsStory final : public CommitGroupsStory {
     LyingLeader liar_;
     Replication mode_{ReplicationMode::kByzantine, 0, ReplicationMode::kByzantine};
     std::int64_t liar_banned_until_ = 0, wall_offset_ = 0;
+    std::map<GroupId, RaftIndex> whole_since_;  // the index of a configuration with four voters
     bool is_whole_ = false, is_over_ = false;
 };
 

@@ -1,7 +1,9 @@
 #include "sim/transactions/lying_member.h"
 
+#include "cluster/commands/set_group_placement.h"
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
+#include "cluster/state/handover_proof.h"
 
 namespace aerolith::sim {
 
@@ -26,6 +28,12 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
     if (kind == PrepareShare::kKind && lie_ == GroupLie::kMalformedEntry && honest_.leader(group) &&
         tells_())
         honest_.groups().host().find(group)->propose(malformed_entry(group), {}, [](auto&) {});
+    if (kind == PrepareShare::kKind || kind == CheckShare::kKind) abuse_leadership(group);
+    if (kind == AdoptKeys::kKind && lie_ == GroupLie::kFalseAdoption && honest_.leader(group) &&
+        tells_()) {
+        log_empty_adoption(group, TRY(decode_fields<AdoptKeys>(reader.rest())));
+        return encode_fields(true);
+    }
     // The group's leader sends this request just before the true handover.
     if (kind == ReadHorizon::kKind &&
         from == honest_.groups().host().find(group)->leadership().leader &&
@@ -44,9 +52,10 @@ std::optional<std::string> LyingMember::invent_reply(GroupMessage kind, GroupId 
                                {}});
     if (lie_ == GroupLie::kFalseRows && kind == ReadAtMember::kKind && tells_())
         return encode_fields(ReadAtMember::Answer());
-    const bool confirms =
-        kind == AdoptKeys::kKind || kind == ConfirmAdoption::kKind || kind == ConfirmRelease::kKind;
-    if (lie_ == GroupLie::kFalseHandover && confirms && tells_()) return encode_fields(true);
+    if (lie_ != GroupLie::kFalseHandover) return std::nullopt;
+    if (kind == AdoptKeys::kKind && tells_()) return encode_fields(true);
+    if ((kind == ConfirmAdoption::kKind || kind == ConfirmRelease::kKind) && tells_())
+        return encode_fields(HandoverSignature{honest_.groups().host().system.self()});
     return std::nullopt;
 }
 
@@ -112,6 +121,76 @@ std::string LyingMember::malformed_entry(GroupId group) {
             change.adopted.chunk_prefix = SpanVersions::kChunkRecord;
             return encode_entry(change);
     }
+}
+
+void LyingMember::abuse_leadership(GroupId group) {
+    const CommitGroupsHost& host = honest_.groups().host();
+    const RaftNode self = host.system.self();
+    const std::shared_ptr<RaftReplica> replica =
+        host.find(lie_ == GroupLie::kShrinkGroups ? kSystemGroup : group);
+    if (replica->leadership().leader != self) return;
+    const GroupId other = group == kFirstCommitGroup ? group + 1 : kFirstCommitGroup;
+    if (lie_ == GroupLie::kStolenKeys && tells_()) {
+        const GroupOwnership victim = GroupOwnership::read(host.store, other).value();
+        AdoptKeys theft{other, {}, {}, {}, {victim.owned, {}}};
+        theft.clock.raise(other, victim.clock.of(other) + 1);
+        log_empty_adoption(group, theft);
+    }
+    if (lie_ == GroupLie::kEarlyErasure && tells_()) log_early_erasure(group, other);
+    if (lie_ == GroupLie::kRemoveVoters && tells_()) {
+        const RaftNode victim = self % 4 + 1;
+        replica->request([victim](RaftCore& core) { return core.remove_member(victim); },
+                         [](RaftOutcome) {});
+    }
+    if (lie_ == GroupLie::kShrinkGroups && tells_()) {
+        SetGroupPlacement entry{GroupDirectory::read(host.store).value(), {}};
+        if (!entry.directory->find(group)) return;
+        entry.directory->groups[group - kFirstCommitGroup].members = {self};
+        replica->propose(encode_entry(entry), {}, [](const Status&) {});
+    }
+}
+
+void LyingMember::log_empty_adoption(GroupId group, const AdoptKeys& request) {
+    const CommitGroupsHost& host = honest_.groups().host();
+    const std::shared_ptr<RaftReplica> replica = host.find(group);
+    ChangeOwnership change{GroupOwnership::read(host.store, group).value(), {request.rows.keys, {}}};
+    HandoverStep& step = change.step.emplace(request.step());
+    // With the true digest, the signatures are valid, and the rows do not match them.
+    if (step.digest.empty() || host.runtime.random.below(2) == 0) step.digest = digest_of_versions({});
+    const SigningOptions& signing = replica->signing();
+    const std::string bytes = signed_release(signing.cluster, group, request.rows.keys, step, {});
+    step.signatures.insert(step.signatures.begin(),
+                           {replica->self(), {}, signing.signatures->sign(bytes)});
+    GroupOwnership& next = change.next;
+    next.owned.add_all(request.rows.keys);
+    next.adopted_at = std::max(next.adopted_at, step.time);
+    for (GroupId each = 0; each < step.clock.counts.size(); ++each)
+        next.clock.raise(each, step.clock.of(each));
+    for (const HandoverSignature& each : step.signatures)
+        next.horizon = std::max(next.horizon, each.horizon);
+    replica->propose(encode_entry(change), {}, [](const Status&) {});
+}
+
+void LyingMember::log_early_erasure(GroupId group, GroupId recipient) {
+    const CommitGroupsHost& host = honest_.groups().host();
+    const std::shared_ptr<RaftReplica> replica = host.find(group);
+    ChangeOwnership change{GroupOwnership::read(host.store, group).value()};
+    GroupOwnership& next = change.next;
+    if (!next.outgoing) {
+        if (next.owned.empty()) return;
+        next.outgoing = std::exchange(next.owned, {});
+        next.recipient = recipient;
+        next.clock.raise(group, next.clock.of(group) + 1);
+        change.step = HandoverStep{HandoverStep::Kind::kRelease};
+        replica->propose(encode_entry(change), {}, [](const Status&) {});
+    }
+    const SigningOptions& signing = replica->signing();
+    const std::string bytes =
+        signed_adoption(signing.cluster, next.recipient, group, next.clock.of(group));
+    change.erased = *std::exchange(next.outgoing, std::nullopt);
+    change.step = HandoverStep{HandoverStep::Kind::kErasure,
+                               {{replica->self(), {}, signing.signatures->sign(bytes)}}};
+    replica->propose(encode_entry(change), {}, [](const Status&) {});
 }
 
 Status LyingMember::forge_handover(GroupId group, CancelToken& cancel) {

@@ -11,10 +11,15 @@ enum class GroupLie : std::uint8_t {
     kFalseResolve,  ///< logs the abort of a committed transaction, or the commit of an undecided one
     kLowTimestamp,   ///< applies a commit below its timestamp
     kFalseRows,      ///< reports that no row exists
-    kFalseHandover,  ///< hands over keys without their rows, and confirms every handover
+    kFalseHandover,  ///< hands over keys without their rows, and reports adoptions that it has not logged
     kGrantRows,      ///< grants row locks that others hold
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
     kCensor,         ///< fails every request to lock or to prepare
+    kFalseAdoption,   ///< logs an adoption without its rows
+    kStolenKeys,      ///< logs the adoption of keys that another group has not released
+    kEarlyErasure,    ///< releases its keys, and erases their rows before the adoption
+    kRemoveVoters,    ///< removes honest voters from its group
+    kShrinkGroups,    ///< as the system group's leader, makes itself the only member of a group
 };
 
 /// Answers the requests of PeerService::kGroups in the place of an otherwise honest node.
@@ -37,6 +42,11 @@ class LyingMember final : public PeerHandler {
                                              std::string_view body);
     void forge_outcome(GroupId group, const CommitId& id);
     std::string malformed_entry(GroupId group);
+    /// Tells the lies for which the node only has to lead a group.
+    void abuse_leadership(GroupId group);
+    /// Logs the adoption of the request's keys, without rows. Adds this node's signature.
+    void log_empty_adoption(GroupId group, const AdoptKeys& request);
+    void log_early_erasure(GroupId group, GroupId recipient);
     Status forge_handover(GroupId group, CancelToken& cancel);
 
     GroupService& honest_;
