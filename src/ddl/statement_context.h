@@ -113,6 +113,9 @@ class StatementContext : public CatalogView {
     virtual void undo_settings(std::size_t kept) = 0;
     /// Returns the JobOrigin to store in the record of a job that this statement starts.
     virtual JobOrigin job_origin() = 0;
+    /// Returns the beginning of the running statement if another process has sent it through the Unix socket, and no
+    /// routine is running. Otherwise returns an empty string.
+    virtual std::string local_client_statement() = 0;
     /// Returns the number of sessions connected to `database`.
     virtual int sessions_in(Oid database) = 0;
     /// Signals all sessions of `database` to terminate. Fails with 42501, and terminates none, unless the current role

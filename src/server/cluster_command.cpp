@@ -85,6 +85,14 @@ constexpr const char* kQuarantineFooter =
     "Example:\n"
     "  aerolith cluster quarantine --node 2 --host /srv/db --port 5433";
 
+constexpr const char* kApproveFooter =
+    "In byzantine mode, a change of the cluster needs the approval of several nodes. Run this\n"
+    "command on the machine of the approving node, and connect through its Unix socket. The view\n"
+    "aerolith.proposals lists the ids.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster approve 5f0c6f1d2b7e49a3c8d1e07b94a6f352 --host /srv/db --port 5433";
+
 struct SetupOptions {
     NodeSetup setup;
     std::string listen;
@@ -298,6 +306,18 @@ void add_repair_command(CLI::App& parent, int& exit_code) {
     run_command(*command, exit_code, [options, lost] { return repair_cluster(*options, *lost); });
 }
 
+void add_approve_command(CLI::App& parent, int& exit_code) {
+    auto options = std::make_shared<NodeClientOptions>();
+    auto id = std::make_shared<std::string>();
+    CLI::App* command =
+        parent.add_subcommand("approve", "Approve a proposed change in the name of a node");
+    command->footer(kApproveFooter);
+    command->add_option("ID", *id, "Id of the proposal")->required();
+    add_client_options(*command, *options);
+    run_command(*command, exit_code,
+                [options, id] { return approve_cluster_change(*options, *id); });
+}
+
 struct NodeCommand {
     const char *name, *summary, *footer;
     Status (*run)(const NodeClientOptions& options, std::uint64_t node);
@@ -342,6 +362,7 @@ void add_cluster_command(CLI::App& app, int& exit_code) {
     add_init_command(*command, exit_code);
     add_join_command(*command, exit_code);
     add_status_command(*command, exit_code);
+    add_approve_command(*command, exit_code);
     add_repair_command(*command, exit_code);
     add_recover_command(*command, exit_code);
     for (const NodeCommand& words : kNodeCommands) add_node_command(*command, exit_code, words);

@@ -44,6 +44,7 @@ struct SessionOptions {
     std::optional<SessionEncryption> encryption;
     /// The value of SYSTEM_USER, as "method:identity". Empty if the client was not authenticated.
     std::string system_user = {};
+    bool is_other_local_process = false;  ///< see PeerAddress
 };
 
 /// The transaction status byte of ReadyForQuery.

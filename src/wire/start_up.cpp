@@ -134,6 +134,7 @@ class StartUp {
         packet.session.system_user = TRY(authenticate(peer_, shared_, packet.session));
         MessageWriter(peer_.channel().output(), 'R').int32(0);
         packet.session.client_port = peer_.address().port;
+        packet.session.is_other_local_process = peer_.address().is_other_local_process;
         packet.session.server_address = peer_.address().server_text;
         packet.session.server_port = peer_.address().server_port;
         if (const TlsSession* tls = peer_.tls())

@@ -53,7 +53,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
          {kAppliedPrefix, kShardPrefix, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
           kLabelsPrefix, kVersion, kReplication, kGroupPrefix, kDigestsPrefix, kUnloggedLoad,
           kSnapshotInstalled, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
-          kRepairPrefix, kMemberKeyPrefix, kLockTracesPrefix})
+          kRepairPrefix, kMemberKeyPrefix, kLockTracesPrefix, kApprovals})
         batch.erase_states(names);
     batch.put_state(applied(kSystemGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());

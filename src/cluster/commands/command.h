@@ -50,6 +50,7 @@ enum class CommandKind : std::uint16_t {
     kChangeOwnership = 29,
     kSetGroupPlacement = 30,
     kSetGroupRepairs = 31,
+    kApprove = 45,
 };
 
 inline bool is_entry_of(CommandKind kind, std::string_view entry) {

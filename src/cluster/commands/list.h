@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/commands/approve.h"
 #include "cluster/commands/change_ownership.h"
 #include "cluster/commands/commit_parts.h"
 #include "cluster/commands/commit_staged.h"
@@ -31,7 +32,7 @@ using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
                 SetMember, OriginatedCommand, DropLocks, SetEvidence, CommitParts, SetAdminState,
                 TakeDigests, SetDigests, SetLabels, SetVersion, SetReplication, CommitStaged,
-                GroupCommit, ChangeOwnership, SetGroupPlacement, SetGroupRepairs>;
+                GroupCommit, ChangeOwnership, SetGroupPlacement, SetGroupRepairs, Approve>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

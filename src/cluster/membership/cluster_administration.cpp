@@ -1,5 +1,6 @@
 #include "cluster/membership/cluster_administration.h"
 
+#include "cluster/commands/list.h"
 #include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_version.h"
 #include "cluster/raft/raft_configuration.h"
@@ -37,6 +38,14 @@ Result<bool> await(const std::function<bool()>& condition, Deadline deadline, Ca
         TRY(pause_for(kLook, cancel));
     }
     return true;
+}
+
+Error not_operator_error() {
+    return Error(SqlState::kInsufficientPrivilege,
+                 "only the operator of this node can approve a cluster change in byzantine mode")
+        .hint(
+            "Connect as a superuser through the node's Unix socket, and send ALTER NODE, ALTER "
+            "CLUSTER or SELECT aerolith.approve('ID') as a statement of its own.");
 }
 
 }  // namespace
@@ -99,6 +108,90 @@ Status ClusterAdministration::ask_leader(const Ask& ask, Deadline deadline, Canc
     return Error(SqlState::kCannotConnectNow,
                  "timed out waiting for a leader to accept the cluster change")
         .hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
+}
+
+Status ClusterAdministration::require_approvals(const EntryIn& entry, CancelToken* cancel) {
+    if (replica_.replication() != ReplicationMode::kByzantine) return {};
+    auto ask = [&](RaftNode leader) -> Status {
+        for (;;) {
+            const GovernedState state = TRY(governance_.state());
+            const std::optional<ClusterChange> change = state.change_of(TRY(entry(state)));
+            if (!change || state.is_approved(*change)) return {};
+            if (!is_operator_) return not_operator_error();
+            if (state.approvers_of(*change).contains(replica_.self()))
+                return Governance::lacks_approvals(state, *change);
+            TRY(governance_.approve(leader, state, *change, false, cancel));
+        }
+    };
+    return ask_leader(ask, Deadline::after(kStandingLimit * failure_timeout_scale), cancel);
+}
+
+Result<ClusterChange> ClusterAdministration::answer_proposal(std::string_view id, bool withdraws,
+                                                             CancelToken* cancel) {
+    if (!is_operator_) return not_operator_error();
+    ClusterChange change;
+    auto ask = [&](RaftNode leader) -> Status {
+        // In this order, the approval is invalid if the change is made after the lookup.
+        const GovernedState state = TRY(governance_.state());
+        for (const ChangeProposal& proposal : TRY(proposals())) {
+            if (proposal.change.id() != id) continue;
+            change = proposal.change;
+            if (!withdraws && proposal.approved_by.contains(replica_.self())) return {};
+            return governance_.approve(leader, state, change, withdraws, cancel);
+        }
+        return error(SqlState::kUndefinedObject, "proposal \"{}\" does not exist", id)
+            .hint("The view aerolith.proposals lists the changes that have not been made yet.");
+    };
+    TRY(ask_leader(ask, Deadline::after(kStandingLimit * failure_timeout_scale), cancel));
+    return change;
+}
+
+Status ClusterAdministration::withdraw_approval(std::string_view id, CancelToken* cancel) {
+    TRY(answer_proposal(id, true, cancel));
+    return {};
+}
+
+Result<std::size_t> ClusterAdministration::approve(std::string_view id, CancelToken* cancel) {
+    const ClusterChange change = TRY(answer_proposal(id, false, cancel));
+    const GovernedState state = TRY(governance_.state());
+    const std::set<RaftNode> nodes = state.approvers_of(change);
+    if (!nodes.contains(replica_.self())) return std::size_t{0};  // the change has consumed it
+    if (!state.is_approved(change)) return state.approvals_needed() - nodes.size();
+    // The command must add no approval if it has come to mean another change.
+    TRY(ClusterAdministration(groups_, membership_, governance_, false).carry_out(change, cancel));
+    return std::size_t{0};
+}
+
+Status ClusterAdministration::carry_out(const ClusterChange& change, CancelToken* cancel) {
+    using Kind = ClusterChange::Kind;
+    switch (change.kind) {
+        case Kind::kAdmit:
+        case Kind::kMove:
+            return {};  // the node repeats its request
+        case Kind::kDrain:
+            return stand(change.node, AdminStateChange::kDrain, cancel);
+        case Kind::kResume:
+        case Kind::kCancelRemoval:
+            return resume_node(change.node, cancel);
+        case Kind::kDecommission:
+            return stand(change.node, AdminStateChange::kDecommission, cancel);
+        case Kind::kQuarantine:
+            return quarantine_node(change.node, cancel);
+        case Kind::kEndQuarantine:
+            return end_quarantine(change.node, cancel);
+        case Kind::kLabel: {
+            NodeLabels changes = TRY(parse_labels(change.labels));
+            LabelsOfNodes present = TRY(membership_.labels());
+            for (const auto& [name, value] : present[change.node]) changes.try_emplace(name);
+            return label_node(change.node, changes, cancel);
+        }
+        case Kind::kUpgrade:
+            return upgrade(cancel);
+        case Kind::kReplicate:
+            TRY(set_replication(name_of(change.mode), cancel));
+            return {};
+    }
+    UNREACHABLE();
 }
 
 bool ClusterAdministration::is_gone(RaftNode node) const {
@@ -204,6 +297,10 @@ RaftNode ClusterAdministration::step_down() {
 /// views show it.
 Status ClusterAdministration::stand(RaftNode node, AdminStateChange change, CancelToken* cancel) {
     TRY(membership_.check_known(node));
+    const auto entry = [&](const GovernedState& state) -> Result<std::string> {
+        return encode_entry(SetAdminState{node, changed(state.standing(node), change)});
+    };
+    TRY(require_approvals(entry, cancel));
     const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) -> Status {
         if (leader == node && change == AdminStateChange::kQuarantine) {
@@ -260,6 +357,11 @@ Status ClusterAdministration::end_quarantine(RaftNode node, CancelToken* cancel)
 Status ClusterAdministration::label_node(RaftNode node, const NodeLabels& changes,
                                          CancelToken* cancel) {
     TRY(membership_.check_known(node));
+    const auto entry = [&](const GovernedState& state) -> Result<std::string> {
+        const NodeLabels before = TRY(parse_labels(state.labels_of(node)));
+        return encode_entry(SetLabels{node, to_string(changed(before, changes))});
+    };
+    TRY(require_approvals(entry, cancel));
     const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) {
         return membership_.request_label_change(leader, node, changes, deadline, cancel);
@@ -287,6 +389,10 @@ Status ClusterAdministration::upgrade(CancelToken* cancel) {
     auto may_upgrade = [this] { return membership_.check_upgrade().ok(); };
     TRY(await(may_upgrade, Deadline::after(kSeenLimit), cancel));
     TRY(membership_.check_upgrade());
+    const auto entry = [](const GovernedState&) -> Result<std::string> {
+        return encode_entry(SetVersion{newest_cluster_version()});
+    };
+    TRY(require_approvals(entry, cancel));
     const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) {
         return membership_.request_upgrade(leader, deadline, cancel);
@@ -310,6 +416,11 @@ Result<bool> ClusterAdministration::set_replication(std::string_view mode, Cance
             .detail(
                 "Log entries that were replicated without signatures cannot be signed afterwards.")
             .hint("Create a new cluster and load the data into it.");
+    const auto entry = [&](const GovernedState&) -> Result<std::string> {
+        const auto changes = static_cast<std::uint32_t>(replica_.mode_changes() + 1);
+        return encode_entry(SetReplication{{*wanted, changes, false}});
+    };
+    TRY(require_approvals(entry, cancel));
     const Deadline deadline = Deadline::after(kReplicationLimit);
     auto ask = [&](RaftNode leader) {
         return membership_.request_replication_change(leader, *wanted, deadline, cancel);

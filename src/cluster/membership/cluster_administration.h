@@ -7,10 +7,25 @@ namespace aerolith {
 
 /// Implements operator commands on the cluster. Works on any node: requests are forwarded to the current leader and
 /// retried if leadership changes. All methods may block.
+///
+/// If a change needs approvals (governance.h), its method first records that of this node. It fails with 55000 if more
+/// are needed, and with 42501 if the caller is not this node's operator.
 class ClusterAdministration {
   public:
-    ClusterAdministration(ReplicaGroups& groups, ClusterMembership& membership)
-        : groups_(groups), replica_(groups.system()), membership_(membership) {}
+    ClusterAdministration(ReplicaGroups& groups, ClusterMembership& membership,
+                          Governance& governance, bool is_operator)
+        : groups_(groups),
+          replica_(groups.system()),
+          membership_(membership),
+          governance_(governance),
+          is_operator_(is_operator) {}
+
+    Result<std::vector<ChangeProposal>> proposals() const { return governance_.proposals(); }
+    /// Records this node's approval of a proposal, and starts the change if it has enough. Returns the number of missing
+    /// approvals. Fails with 42704 if there is no such proposal, with 42501, and like the method for the change.
+    Result<std::size_t> approve(std::string_view id, CancelToken* cancel);
+    /// Withdraws this node's approval of a proposal. Fails with 42704 if there is no such proposal, and with 42501.
+    Status withdraw_approval(std::string_view id, CancelToken* cancel);
 
     /// Transfers leadership of the system group to `node`. Returns whether the node became the leader within 5 s. Fails
     /// with 22023 if the node does not exist.
@@ -62,6 +77,14 @@ class ClusterAdministration {
     /// Sends a request to the given leader of the system group. ask_leader() retries it after transient errors.
     using Ask = std::function<Status(RaftNode leader)>;
 
+    /// Returns the log entry that would make a change in the given state.
+    using EntryIn = std::function<Result<std::string>(const GovernedState&)>;
+
+    /// Records this node's approval if the entry needs it. Succeeds if the leader may log the entry.
+    Status require_approvals(const EntryIn& entry, CancelToken* cancel);
+    /// Logs this node's approval of a proposal or its withdrawal, and returns the proposed change.
+    Result<ClusterChange> answer_proposal(std::string_view id, bool withdraws, CancelToken* cancel);
+    Status carry_out(const ClusterChange& change, CancelToken* cancel);
     bool is_gone(RaftNode node) const;
     Result<bool> await_leader(std::uint64_t group, RaftNode node, CancelToken* cancel);
     Status await_removal(RaftNode node, CancelToken* cancel, const Progress& progress);
@@ -72,6 +95,8 @@ class ClusterAdministration {
     ReplicaGroups& groups_;
     RaftReplica& replica_;  // the system group's replica
     ClusterMembership& membership_;
+    Governance& governance_;
+    const bool is_operator_;
 };
 
 }  // namespace aerolith

@@ -6,7 +6,8 @@ ClusterManager::ClusterManager(NodeConfiguration configuration, ReplicaGroups& g
                                MvccStore& store, PeerNetwork& network, Clock& clock,
                                const MembershipHost& host)
     : groups_(groups),
-      membership_(std::move(configuration), groups, store, network, host),
+      governance_(configuration, groups.system(), store, network, clock),
+      membership_(std::move(configuration), groups, store, network, governance_, host),
       voters_(groups.system(), membership_, store, network,
               [progress_of = host.progress_of](RaftNode node) {
                   return progress_of(node).is_caught_up;
@@ -24,6 +25,7 @@ void ClusterManager::start(Scheduler& scheduler, std::function<void()> after_rou
                                        [this, after_round = std::move(after_round)] {
                                            membership_.run();
                                            (void)voters_.run();  // the next round retries
+                                           (void)governance_.approve_configured_peers();
                                            (void)removals_.run();
                                            leaders_.run();
                                            after_round();

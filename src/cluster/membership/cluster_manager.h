@@ -23,10 +23,13 @@ class ClusterManager {
 
     /// Must be registered as the handler of PeerService::kMembers.
     ClusterMembership& membership() { return membership_; }
-    ClusterAdministration administration() { return {groups_, membership_}; }
+    ClusterAdministration administration(bool is_operator = false) {
+        return {groups_, membership_, governance_, is_operator};
+    }
 
   private:
     ReplicaGroups& groups_;
+    Governance governance_;
     ClusterMembership membership_;
     VoterBalancer voters_;
     Decommissioner removals_;

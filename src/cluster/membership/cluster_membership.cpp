@@ -27,12 +27,14 @@ void promote_one(RaftReplica& replica, const AddressBook& members) {
 }  // namespace
 
 ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups,
-                                     MvccStore& store, PeerNetwork& network, MembershipHost host)
+                                     MvccStore& store, PeerNetwork& network, Governance& governance,
+                                     MembershipHost host)
     : configuration_(std::move(configuration)),
       groups_(groups),
       replica_(groups.system()),
       store_(store),
       network_(network),
+      governance_(governance),
       host_(std::move(host)),
       admitted_(!replica_.began_empty()),
       changes_(
@@ -120,7 +122,9 @@ void ClusterMembership::report_entering(const Status& entered) {
     const bool is_transient =
         !entered.ok() && entered.error().state() == SqlState::kCannotConnectNow;
     if (is_transient && !joining_is_late_.passed()) return;
-    const std::string problem = entered.ok() ? "" : entered.error().message();
+    std::string problem = entered.ok() ? "" : entered.error().message();
+    if (!entered.ok() && entered.error().state() == SqlState::kObjectNotInPrerequisiteState)
+        problem += ". " + entered.error().diagnostic().hint;
     if (problem != reported_ && !problem.empty() && host_.report)
         host_.report(Severity::kWarning, "could not join the cluster: " + problem);
     reported_ = problem;
@@ -165,7 +169,10 @@ void ClusterMembership::keep(const AddressBook& members) {
 Status ClusterMembership::join(const AddressBook& members) {
     if (TRY(was_removed(configuration_.node))) return removed_before(configuration_.node);
     const std::string address = to_string(configuration_.listen);
+    const std::string approval = TRY(governance_.approve_own_address(address));
     if (leads()) {
+        if (members.contains(configuration_.node))
+            TRY(governance_.authorize_join(configuration_.node, address, approval));
         if (members.empty()) {
             const SetVersion first{configuration_.version.value_or(newest_cluster_version())};
             TRY(replica_.propose_and_wait(encode_entry(first)));
@@ -175,7 +182,8 @@ Status ClusterMembership::join(const AddressBook& members) {
     }
     if (configuration_.founder && members.empty()) return {};  // about to lead
     const std::string request =
-        encode_fields(MemberRequest::kJoin, address, !admitted(), to_string(configuration_.labels));
+        encode_fields(MemberRequest::kJoin, address, !admitted(), to_string(configuration_.labels))
+            .append(approval);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
@@ -214,7 +222,7 @@ Status ClusterMembership::write_down(RaftNode node, const std::string& address) 
     if (const std::optional<PublicKey> key = host_.key_of(node);
         key && !TRY(read_member_key(store_, node)))
         entry.key = MemberKey{*key};
-    return replica_.propose_and_wait(encode_entry(entry));
+    return governance_.log_change(encode_entry(entry));
 }
 
 // On its own, libraft can choose a node that has just stopped, or one that is draining.
@@ -293,10 +301,15 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             TRY(parse_node_address(address));
             const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
             if (begins_empty && !TRY(was_removed(from))) TRY(check_may_begin_empty(from));
+            TRY(governance_.note_join_request(from, address, begins_empty ? labels : NodeLabels(),
+                                              host_.key_of(from)));
             if (!leads()) return not_leader_error();
-            TRY(take_in(from, address, begins_empty, labels));
+            TRY(take_in(from, address, begins_empty, labels, reader.rest()));
             return std::string();
         }
+        case MemberRequest::kApprove:
+            TRY(governance_.log_approval(reader.rest()));
+            return std::string();
         case MemberRequest::kMembers: {
             ByteWriter known;
             for (const auto& [node, address] : TRY(members()))
@@ -309,10 +322,12 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             return std::string();
         }
         case MemberRequest::kHandOver:
+            TRY(governance_.limit_transfers(from, kSystemGroup));
             TRY(hand_over(kSystemGroup, TRY(reader.get<RaftNode>()), &cancel));
             return std::string();
         case MemberRequest::kTransferGroupLeadership: {
             const auto group = TRY(reader.get<std::uint64_t>());
+            if (groups_.find(group)) TRY(governance_.limit_transfers(from, group));
             TRY(hand_over(group, TRY(reader.get<RaftNode>()), &cancel));
             return std::string();
         }

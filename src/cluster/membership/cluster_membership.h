@@ -2,6 +2,7 @@
 
 #include "cluster/groups/member_changes.h"
 #include "cluster/groups/replica_groups.h"
+#include "cluster/membership/governance.h"
 #include "cluster/membership/node_admin_state.h"
 #include "cluster/membership/node_identity.h"
 #include "cluster/membership/node_labels.h"
@@ -14,7 +15,8 @@ namespace aerolith {
 
 // The kind of a membership request between nodes. A request is kind(u8) followed by:
 //   kState                    see snapshot_transfer.h, also for the response
-//   kJoin                     address(u32 size, bytes) begins_empty(u8) labels(u32 size, bytes)
+//   kJoin                     address(u32 size, bytes) begins_empty(u8) labels(u32 size, bytes),
+//                             and in byzantine mode the Approve entry for the address
 //   kHandOver                 node(u64)
 //   kSetAdminStateRequest     node(u64) change(u8)
 //   kTransferGroupLeadership  group(u64) node(u64)
@@ -26,6 +28,7 @@ namespace aerolith {
 //   kPersistModeChange        the fields of a ReplicationModeChange
 //   kMembers                  nothing; response: { node(u64) address(u32 size, bytes) }*
 //   kReplaceKey               node(u64) public_key(32 bytes)
+//   kApprove                  an Approve entry
 // All other responses are empty.
 enum class MemberRequest : std::uint8_t {
     kState = 1,
@@ -42,6 +45,7 @@ enum class MemberRequest : std::uint8_t {
     /// Fails unless the group has committed a configuration without the voter
     kConfirmRelease = 13,
     kReplaceKey = 14,
+    kApprove = 15,
 };
 
 struct ClusterHealth;
@@ -80,7 +84,7 @@ struct MembershipHost {
 class ClusterMembership final : public PeerHandler {
   public:
     ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups, MvccStore& store,
-                      PeerNetwork& network, MembershipHost host);
+                      PeerNetwork& network, Governance& governance, MembershipHost host);
 
     /// Returns whether this node may take part in consensus. A node that starts empty may do so only after the leader
     /// has admitted it, because it may have lost votes and entries that it acknowledged under the same id.
@@ -176,7 +180,7 @@ class ClusterMembership final : public PeerHandler {
     Result<std::string> state_part(std::string_view request, CancelToken& cancel);
     // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,
-                   const NodeLabels& labels);
+                   const NodeLabels& labels, std::string_view approval);
     /// Fails with 55006 if `node` may have voted, and so must not join without its data. Needs no leader.
     Status check_may_begin_empty(RaftNode node) const;
     Status check_released(RaftNode node);
@@ -219,6 +223,7 @@ class ClusterMembership final : public PeerHandler {
     RaftReplica& replica_;  // the system group's replica
     MvccStore& store_;
     PeerNetwork& network_;
+    Governance& governance_;
     const MembershipHost host_;
     std::atomic<std::uint32_t> recorded_version_ = 0;
     std::string reported_;

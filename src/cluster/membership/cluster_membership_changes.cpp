@@ -62,11 +62,12 @@ Status ClusterMembership::check_may_begin_empty(RaftNode node) const {
 }
 
 Status ClusterMembership::take_in(RaftNode node, const std::string& address, bool begins_empty,
-                                  const NodeLabels& labels) {
+                                  const NodeLabels& labels, std::string_view approval) {
     // A founder must first record the cluster version and its own membership.
     if (!leads() || !TRY(members()).contains(configuration_.node)) return not_leader_error();
     if (TRY(was_removed(node))) return removed_before(node);
-    if (begins_empty) TRY(write_labels(node, labels));
+    if (TRY(governance_.authorize_join(node, address, approval)) && begins_empty)
+        TRY(write_labels(node, labels));
     return write_down(node, address);
 }
 
@@ -147,7 +148,7 @@ Status ClusterMembership::stand(RaftNode node, AdminStateChange change) {
     const NodeAdminState before = standing(node);
     const NodeAdminState after = changed(before, change);
     if (done.ok() && before != after)
-        done = replica_.propose_and_wait(encode_entry(SetAdminState{node, after}));
+        done = governance_.log_change(encode_entry(SetAdminState{node, after}));
     deciding_.store(false);
     return done;
 }
@@ -169,7 +170,8 @@ Status ClusterMembership::request_key_change(RaftNode leader, RaftNode node, con
     // A new leader must present the last quorum certificate, which the old key may have signed.
     if (replica_.replication() == ReplicationMode::kByzantine)
         return not_supported("replacing the key of a node in byzantine mode")
-            .hint("Add a node with a new number, and then decommission the old node.");
+            .hint("Add a node with a new number, and then decommission the old node. Both steps need "
+                  "the approval of other nodes; see aerolith.proposals.");
     const auto replace = [&]() -> Status {
         const AddressBook all = TRY(members());
         if (!all.contains(node))
@@ -202,7 +204,7 @@ Status ClusterMembership::write_labels(RaftNode node, const NodeLabels& changes)
     const NodeLabels& before = all[node];
     const NodeLabels after = changed(before, changes);
     if (before == after) return {};
-    return replica_.propose_and_wait(encode_entry(SetLabels{node, to_string(after)}));
+    return governance_.log_change(encode_entry(SetLabels{node, to_string(after)}));
 }
 
 Status ClusterMembership::hand_over(std::uint64_t group, RaftNode to, CancelToken* cancel) {

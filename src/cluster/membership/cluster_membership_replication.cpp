@@ -48,7 +48,7 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
     if (TRY(read_mode_change(store_)) == order) return {};  // a repeated request
     order.in_force = false;
     TRY(check_all_connected());
-    TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
+    TRY(governance_.log_change(encode_entry(SetReplication{order})));
     const std::string request = encode_fields(MemberRequest::kPersistModeChange, order);
     for (const auto& [node, address] : TRY(members())) {
         if (node == configuration_.node)
@@ -58,7 +58,7 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
     }
     if (mode == ReplicationMode::kByzantine) TRY(await_standby_promotions(replica_));
     order.in_force = true;
-    return replica_.propose_and_wait(encode_entry(SetReplication{order}));
+    return governance_.log_change(encode_entry(SetReplication{order}));
 }
 
 Status ClusterMembership::check_all_connected() const {

@@ -38,7 +38,7 @@ Status ClusterMembership::upgrade() {
     if (!leads()) return not_leader_error();
     if (TRY(version()) == newest_cluster_version()) return {};
     TRY(check_upgrade());
-    return replica_.propose_and_wait(encode_entry(SetVersion{newest_cluster_version()}));
+    return governance_.log_change(encode_entry(SetVersion{newest_cluster_version()}));
 }
 
 }  // namespace aerolith

@@ -10,9 +10,13 @@ Decommissioner::Removal::Removal(RaftNode node)
 }
 
 Status Decommissioner::advance(RaftNode node, Removal& removal) {
-    if (removal.cancel.is_cancelled())
-        return membership_.request_admin_state_change(
+    if (removal.cancel.is_cancelled()) {
+        Status resumed = membership_.request_admin_state_change(
             replica_.self(), node, AdminStateChange::kResume, Deadline::never(), nullptr);
+        // A cancellation that lacks approvals must not stall an approved removal.
+        if (resumed.ok() || resumed.error().state() != SqlState::kObjectNotInPrerequisiteState)
+            return resumed;
+    }
     const ClusterHealth health = TRY(membership_.health());
     if (!health.nodes.contains(node)) return {};
     const std::size_t needing = health.groups_that_need(node).size();

@@ -1,6 +1,8 @@
 #include "cluster/replica/append_admission.h"
 
 #include "cluster/replica/append_rules.h"
+#include "cluster/replica/configuration_rule.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 
@@ -56,8 +58,8 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
     // The leader must receive the rejection of a message that does not continue this log.
     const bool continues = append.prev_index < chain.base_index() ||
                            chain.term_at(append.prev_index) == append.prev_term;
-    if (append.entries.empty() || !continues || !is_voter(gate_.log().members(), message.to))
-        return true;
+    if (append.entries.empty() || !continues) return true;
+    const bool votes = is_voter(gate_.log().members(), message.to);
     // The message's copies of confirmed entries are not appended, and may be forged.
     const RaftIndex confirmed = gate_.certificates().confirmed_index();
     const std::function<const RaftEntry*(RaftIndex)> earlier = [&](RaftIndex index) {
@@ -71,6 +73,9 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
         if (++index <= confirmed) continue;
         OfferedEntry offer{message.group, index, entry, earlier, store_, clock_.wall_micros(),
                            options_.replication.changes};
+        // No certificate exempts a configuration: the leader can send another one at a certified index.
+        if (!admits_configuration(offer, core, votes)) return message.term < core.status().term;
+        if (!votes) continue;
         const auto justifies = [&] {
             if (index <= appended_after) return true;
             if (entry.kind != RaftEntryKind::kConfiguration) return is_justified(offer, {}, options_);
@@ -100,6 +105,19 @@ RaftConfiguration AppendAdmission::configuration_before(const AppendEntries& app
             return std::move(*members);
     }
     return gate_.log().configuration_at(appended_after);
+}
+
+bool AppendAdmission::admits_configuration(const OfferedEntry& offer, const RaftCore& core,
+                                           bool votes) const {
+    if (offer.group != kSystemGroup || offer.entry.kind != RaftEntryKind::kConfiguration ||
+        !options_.guards.on(SigningGuards::kSystemVoters))
+        return true;
+    if (const RaftEntry* own = core.entry(offer.index); own && *own == offer.entry) return true;
+    const Result<bool> is_justified = is_justified_system_configuration(offer, options_);
+    if (is_justified.ok()) return *is_justified;
+    // A new node has no state yet, and has to trust the leader.
+    return !votes ||
+           max_faulty_voters(options_.replication.mode, count_voters(gate_.log().members())) == 0;
 }
 
 // The group may have changed since this node's last configuration, so one honest signer has to suffice.

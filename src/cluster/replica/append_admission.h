@@ -11,6 +11,7 @@
 namespace aerolith {
 
 class MvccStore;
+struct OfferedEntry;
 
 /// Delays a leader's entries in byzantine mode until may_append() and is_justified() allow them, so that no quorum forms
 /// for an entry that never passes. The leader's later messages wait too. A leader whose entry a quorum delays for long therefore appears
@@ -41,6 +42,7 @@ class AppendAdmission {
 
     /// REQUIRES: the message is an AppendEntries.
     bool admits(const RaftMessage& message, const RaftCore& core);
+    bool admits_configuration(const OfferedEntry& offer, const RaftCore& core, bool votes) const;
     /// Returns the configuration that precedes the entry of `append` at `index`. The log keeps its entries up to
     /// `appended_after`.
     RaftConfiguration configuration_before(const AppendEntries& append, RaftIndex index,

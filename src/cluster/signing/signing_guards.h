@@ -42,6 +42,8 @@ class SigningGuards {
         kJustifiedHandovers,  ///< a change of ownership must be a step of a handover that the other group has signed
         kJustifiedPlacement,  ///< a change of placement must keep the fault tolerance that the tables request
         kJustifiedVoters,     ///< the configuration of a commit group must follow the group directory
+        kApprovals,     ///< a change of the members, the mode or the version needs f + 1 approvals
+        kSystemVoters,  ///< a voter appends only justified configurations of the system group
         kCount
     };
 

@@ -8,6 +8,7 @@
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/checked_epoch.h"
 #include "cluster/state/commit_checker.h"
+#include "cluster/state/governed_state.h"
 #include "cluster/state/origin_registry.h"
 #include "cluster/state/state_names.h"
 #include "cluster/state/system_entry_checker.h"
@@ -65,6 +66,17 @@ bool needs_no_check(const LogRecord& entry) {
 
 void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {
     batch.put_state(with_big_endian(state_names::kLocksDroppedPrefix, node), encode_fields(index));
+}
+
+/// REQUIRES: the entry is the first of its batch.
+Status update_approvals(MvccStore& store, std::string_view entry, ApplyBatch& batch) {
+    if (!GovernedState::covers(entry)) return {};
+    GovernedState state = TRY(GovernedState::read(store));
+    const std::string before = state.encode_approvals();
+    state.apply(entry);
+    if (const std::string after = state.encode_approvals(); after != before)
+        batch.put_state(state_names::kApprovals, after);
+    return {};
 }
 
 /// Tells `origins` what may have happened in the entries that a snapshot has replaced.
@@ -163,7 +175,7 @@ Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& hea
 
 Result<bool> StateMachine::skip_if_invalid(const LogRecord& entry, const HeadOf& head_of) {
     const SystemEntryVerdict verdict =
-        TRY(check_system_entry(store_, entry, *epoch_, on_progress_, signing_.guards));
+        TRY(check_system_entry(store_, entry, signing_, on_progress_));
     if (verdict == SystemEntryVerdict::kAccepted) return false;
     const LogRecord empty{entry.kind, entry.group, entry.index, entry.term, {}};
     TRY(apply_batch({&empty, 1}, head_of));
@@ -208,6 +220,7 @@ Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries
             next.configuration = TRY(decode_configuration(entry.data));
             next.configuration_index = entry.index;
         } else if (entry.kind == LogRecordKind::kEntry && !entry.data.empty()) {
+            if (epoch_ && group_ == kSystemGroup) TRY(update_approvals(store_, entry.data, batch));
             TRY(apply_entry(entry.data, context));
         }
         if (const std::set<std::uint64_t> groups = context.take_shard_groups(); !groups.empty()) {

@@ -5,9 +5,8 @@
 #include "cluster/commands/list.h"
 #include "cluster/placement/placement_check.h"
 #include "cluster/placement/tolerance_check.h"
-#include "cluster/rpc/node_address.h"
 #include "cluster/signing/evidence.h"
-#include "cluster/state/checked_epoch.h"
+#include "cluster/state/governed_state.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/member_keys.h"
 #include "cluster/state/write_rules.h"
@@ -21,9 +20,9 @@ class SystemEntryChecker {
   public:
     using Verdict = SystemEntryVerdict;
 
-    SystemEntryChecker(MvccStore& store, std::string_view entry, std::uint64_t epoch,
+    SystemEntryChecker(MvccStore& store, std::string_view entry,
                        const std::function<void()>& on_progress, SigningGuards guards)
-        : store_(store), entry_(entry), epoch_(epoch), on_progress_(on_progress), guards_(guards) {}
+        : store_(store), entry_(entry), on_progress_(on_progress), guards_(guards) {}
 
     /// Rejects the kinds without a rule, which would change rows without the checks of a CheckedCommit.
     Result<Verdict> run() {
@@ -38,13 +37,8 @@ class SystemEntryChecker {
             {SequenceAdvance::kId, &SystemEntryChecker::decode_only<SequenceAdvance>},
             {SequenceDrop::kId, &SystemEntryChecker::decode_only<SequenceDrop>},
             {DropLocks::kId, &SystemEntryChecker::decode_only<DropLocks>},
-            {SetAdminState::kId, &SystemEntryChecker::decode_only<SetAdminState>},
             {DropIndex::kId, &SystemEntryChecker::decode_and_check<DropIndex>},
-            {SetMember::kId, &SystemEntryChecker::decode_and_check<SetMember>},
-            {SetLabels::kId, &SystemEntryChecker::decode_and_check<SetLabels>},
             {SetEvidence::kId, &SystemEntryChecker::decode_and_check<SetEvidence>},
-            {SetVersion::kId, &SystemEntryChecker::decode_and_check<SetVersion>},
-            {SetReplication::kId, &SystemEntryChecker::decode_and_check<SetReplication>},
             {TakeDigests::kId, &SystemEntryChecker::decode_and_check<TakeDigests>},
             {SetDigests::kId, &SystemEntryChecker::decode_and_check<SetDigests>},
             {SetGroupPlacement::kId, &SystemEntryChecker::decode_and_check<SetGroupPlacement>},
@@ -131,7 +125,6 @@ class SystemEntryChecker {
     }
 
     Result<Verdict> check(const GroupCommit& command) {
-        if (const std::optional<CheckedEpoch> epoch = epoch_of_entry(entry_)) return check(*epoch);
         const auto is_of_part = [](const GroupCommit::Record& record) {
             return record.name.starts_with(LoggedParts::kWritesRecord) ||
                    record.name.starts_with(LoggedParts::kHeadRecord);
@@ -141,14 +134,6 @@ class SystemEntryChecker {
                              command.staged.step == LoggedParts::Step::kNone &&
                              command.staged.parts.empty() &&
                              std::ranges::all_of(command.records, is_of_part));
-    }
-
-    Result<Verdict> check(const CheckedEpoch& next) {
-        if (next.is_checked) return reject_unless(next.changes >= epoch_);
-        const std::optional<ReplicationModeChange> order = TRY(read_mode_change(store_));
-        // An announced change leads away from the mode in force.
-        return reject_unless(order && order->changes_in_force() > epoch_ &&
-                             order->in_force != (order->mode == ReplicationMode::kByzantine));
     }
 
     // VACUUM and the background maintenance can purge the same index.
@@ -181,31 +166,9 @@ class SystemEntryChecker {
         return true;
     }
 
-    static Result<Verdict> check(const SetMember& command) {
-        return reject_unless(command.node != 0 &&
-                             (command.address.empty() || parse_node_address(command.address).ok()));
-    }
-
-    static Result<Verdict> check(const SetLabels& command) {
-        return reject_unless(command.valid());
-    }
-
     static Result<Verdict> check(const SetEvidence& command) {
         const Result<Evidence> evidence = decode_evidence(command.evidence);
         return reject_unless(evidence.ok() && evidence->accused() == command.node);
-    }
-
-    // The versions that a binary supports differ between nodes; see may_append().
-    Result<Verdict> check(const SetVersion& command) {
-        std::string stored;
-        if (!TRY(store_.get_state(state_names::kVersion, stored))) return Verdict::kAccepted;
-        return reject_unless(command.version >= TRY(ByteReader(stored).get<std::uint32_t>()));
-    }
-
-    Result<Verdict> check(const SetReplication& command) {
-        const std::optional<ReplicationModeChange> last = TRY(read_mode_change(store_));
-        const std::uint64_t known = std::max<std::uint64_t>(epoch_, last ? last->changes : 0);
-        return reject_unless(command.order.changes > epoch_ && command.order.changes <= known + 1);
     }
 
     Result<Verdict> check(const TakeDigests& command) {
@@ -246,7 +209,6 @@ class SystemEntryChecker {
 
     MvccStore& store_;
     const std::string_view entry_;
-    const std::uint64_t epoch_;
     const std::function<void()>& on_progress_;
     const SigningGuards guards_;
 };
@@ -254,12 +216,13 @@ class SystemEntryChecker {
 }  // namespace
 
 Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
-                                              std::uint64_t epoch,
-                                              const std::function<void()>& on_progress,
-                                              SigningGuards guards) {
+                                              const SigningOptions& signing,
+                                              const std::function<void()>& on_progress) {
     if (entry.kind != LogRecordKind::kEntry || entry.data.empty())
         return SystemEntryVerdict::kAccepted;
-    return SystemEntryChecker(store, entry.data, epoch, on_progress, guards).run();
+    if (GovernedState::covers(entry.data))
+        return TRY(GovernedState::read(store)).check(entry.data, signing);
+    return SystemEntryChecker(store, entry.data, on_progress, signing.guards).run();
 }
 
 bool is_accepted_in_any_state(std::string_view entry) {

@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "cluster/signing/signing_guards.h"
+#include "cluster/signing/signing_member.h"
 #include "storage/log/log_store.h"
 #include "storage/mvcc/mvcc_store.h"
 
@@ -16,13 +16,12 @@ enum class SystemEntryVerdict : std::uint8_t {
 };
 
 /// Checks the next entry of the system group's checked log; see docs/internals/byzantine-entries.md. The verdict depends
-/// only on the replicated state. An error means that the store has failed, never that the entry is invalid. `epoch` is the
-/// result of read_checked_epoch(). Calls `on_progress`, if set, after each part of a large transaction.
+/// only on the replicated state. An error means that the store has failed, never that the entry is invalid.
+/// Calls `on_progress`, if set, after each part of a large transaction.
 /// REQUIRES: all earlier entries are applied.
 Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
-                                              std::uint64_t epoch,
-                                              const std::function<void()>& on_progress = {},
-                                              SigningGuards guards = {});
+                                              const SigningOptions& signing,
+                                              const std::function<void()>& on_progress = {});
 
 /// Returns whether `entry` is a CheckedCommit that check_system_entry() accepts regardless of the state. It can then follow
 /// other commits in a batch.

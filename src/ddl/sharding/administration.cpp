@@ -5,6 +5,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/sharding/operator_statement.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
 #include "txn/byzantine/fault_tolerance.h"
@@ -67,8 +68,8 @@ Status lead(const ast::AdministrationStatement& statement, RaftNode node,
 }
 
 /// Sets the replication mode. Nodes restart to switch to it.
-Status replicate(const std::string_view mode, ClusterNode& cluster, StatementContext& context) {
-    ClusterAdministration administration = cluster.administration();
+Status replicate(const std::string_view mode, ClusterNode& cluster,
+                 ClusterAdministration& administration, StatementContext& context) {
     if (!TRY(administration.set_replication(mode, &context.cancel_token()))) return {};
     context.notice(Severity::kNotice,
                    "all nodes will restart in the new replication mode; client connections will be "
@@ -104,7 +105,8 @@ Result<NodeLabels> label_changes(const ast::AdministrationStatement& statement) 
 
 Status administer(const ast::AdministrationStatement& statement, ClusterNode& cluster,
                   StatementContext& context) {
-    ClusterAdministration administration = cluster.administration();
+    ClusterAdministration administration =
+        cluster.administration(is_operator_statement(context, tag_of(statement.verb)));
     CancelToken* cancel = &context.cancel_token();
     const auto node = static_cast<RaftNode>(statement.node);
     switch (statement.verb) {
@@ -132,7 +134,7 @@ Status administer(const ast::AdministrationStatement& statement, ClusterNode& cl
             return move_rows(TRY(shard_of(statement, context)), node,
                              static_cast<RaftNode>(statement.to_node), context);
         case Verb::kSetReplication:
-            return replicate(statement.mode, cluster, context);
+            return replicate(statement.mode, cluster, administration, context);
         case Verb::kUpgrade:
             return administration.upgrade(cancel);
     }

@@ -1,4 +1,5 @@
 #include "ddl/access/disclose.h"
+#include "ddl/sharding/operator_statement.h"
 #include "executor/rows/table_format.h"
 #include "security/cluster_certificate.h"
 #include "session/session_function.h"
@@ -111,6 +112,29 @@ Result<Value> upgrade(CatalogView& session) {
     return void_value();
 }
 
+Result<ClusterAdministration> administration_for_call(std::string_view function,
+                                                      std::string_view id,
+                                                      StatementContext& session) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    return cluster->administration(
+        is_operator_statement(session, fmt::format("SELECT aerolith.{}('{}')", function, id)));
+}
+
+Result<Value> approve_proposal(StatementContext& session, const std::vector<Value>& arguments) {
+    const auto id = arguments[0].as<std::string_view>();
+    ClusterAdministration administration = TRY(administration_for_call("approve", id, session));
+    const std::size_t missing = TRY(administration.approve(id, &session.cancel_token()));
+    return Value::of<std::int32_t>({type_oid::kInt4}, static_cast<std::int32_t>(missing));
+}
+
+Result<Value> withdraw_approval(StatementContext& session, const std::vector<Value>& arguments) {
+    const auto id = arguments[0].as<std::string_view>();
+    ClusterAdministration administration =
+        TRY(administration_for_call("withdraw_approval", id, session));
+    TRY(administration.withdraw_approval(id, &session.cancel_token()));
+    return void_value();
+}
+
 Result<Value> last_commit(SessionTransaction& transaction) {
     const std::uint64_t index = transaction.last_log_index();
     if (index == 0 || index == kLoggedInCommitGroups) return Value::null({type_oid::kInt8});
@@ -218,6 +242,11 @@ constexpr FunctionSpec kClusterCalls[] = {
     volatile_call<replace_node_key>(
         15118, "aerolith.replace_node_key(text) -> void",
         "Records the key in the given PEM certificate as the key of the node that it names."),
+    volatile_call<approve_proposal>(
+        15132, "aerolith.approve(text) -> integer",
+        "Records this node's approval of a proposal; returns the number of missing approvals."),
+    volatile_call<withdraw_approval>(15133, "aerolith.withdraw_approval(text) -> void",
+                                     "Withdraws this node's approval of a proposal."),
     volatile_call<set_replication>(
         15111, "aerolith.set_replication(text) -> void",
         "Switches the cluster to another replication mode and restarts all nodes; "

@@ -256,6 +256,20 @@ Status decommission_node(const NodeClientOptions& options, std::uint64_t node) {
     return is_queried ? Status() : print_health(options, client);
 }
 
+Status approve_cluster_change(const NodeClientOptions& options, const std::string& id) {
+    // The server accepts an approval only if the id is in the text of the statement.
+    if (id.find_first_not_of("0123456789abcdef") != id.npos)
+        return error(SqlState::kInvalidParameterValue, "invalid proposal id \"{}\"", id)
+            .hint("The view aerolith.proposals lists the ids.");
+    NodeClient client = TRY(NodeClient::connect(options));
+    const NodeClient::Rows rows = TRY(client.query(fmt::format("SELECT aerolith.approve('{}')", id)));
+    if (const std::string& missing = rows.at(0).at(0); missing != "0")
+        fmt::print("The approval is recorded. Missing approvals: {}.\n", missing);
+    else
+        fmt::print("The proposal has enough approvals, and the change has begun.\n");
+    return {};
+}
+
 Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeChange change) {
     struct Words {
         const char *statement, *done;

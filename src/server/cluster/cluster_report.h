@@ -12,6 +12,9 @@ Status check_node_stop(const NodeClientOptions& options, std::uint64_t node);
 /// Moves all replicas off `node`, removes it permanently, and prints the resulting status.
 Status decommission_node(const NodeClientOptions& options, std::uint64_t node);
 
+/// Records the queried node's approval of a proposal, and prints how many approvals are missing.
+Status approve_cluster_change(const NodeClientOptions& options, const std::string& id);
+
 enum class NodeChange : std::uint8_t { kDrain, kResume, kQuarantine, kEndQuarantine };
 
 /// Applies `change` with ALTER NODE and prints the resulting status. The change lasts until it is reverted.

@@ -67,6 +67,10 @@ class SessionContext : public StatementContext {
     Result<Oid> temporary_schema() final;
     bool is_setting(std::string_view name) final;
     JobOrigin job_origin() final;
+    std::string local_client_statement() final {
+        const bool is_own = process_.options.is_other_local_process && !call_stack_.is_running();
+        return is_own ? process_.activity->query : std::string();
+    }
     int sessions_in(Oid database) final;
     Status terminate_sessions_in(Oid database) final;
 

@@ -112,6 +112,21 @@ Status produce_replicas(SystemViewContext& context, RowBuilder& row) {
     return {};
 }
 
+/// Lists the changes that wait for approvals in byzantine mode.
+Status produce_proposals(SystemViewContext& context, RowBuilder& row) {
+    ClusterNode* cluster = context.session.storage().cluster();
+    if (!cluster) return {};
+    for (const ChangeProposal& proposal : TRY(cluster->administration().proposals())) {
+        TRY(row.set("id", proposal.change.id())
+                .set("change", proposal.change.describe())
+                .set("approved_by", fmt::to_string(fmt::join(proposal.approved_by, ",")))
+                .set("needed", proposal.needed)
+                .set_time("proposed_at", proposal.proposed_at)
+                .emit());
+    }
+    return {};
+}
+
 /// Shows the last log index that this node knows to be certified, and the nodes that signed it.
 Status produce_certificates(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();

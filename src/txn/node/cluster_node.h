@@ -71,7 +71,10 @@ class ClusterNode {
     /// Starts to report the oldest snapshot of `transactions` to the other nodes.
     void start_rows(TransactionManager& transactions, Runtime& runtime);
     ClusterMembership& membership() const { return manager_->membership(); }
-    ClusterAdministration administration() { return manager_->administration(); }
+    /// `is_operator` specifies whether the caller may approve changes in this node's name.
+    ClusterAdministration administration(bool is_operator = false) {
+        return manager_->administration(is_operator);
+    }
     const NodeConfiguration& configuration() const { return configuration_; }
     /// Returns the path of the certificate of the cluster's authority.
     std::string authority_file() const {

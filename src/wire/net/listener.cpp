@@ -47,6 +47,7 @@ PeerAddress address_of(asio::local::stream_protocol::socket& socket) {
     socklen_t size = sizeof(credentials);
     getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &credentials, &size);
     address.user_id = credentials.uid;
+    address.is_other_local_process = credentials.uid != UINT32_MAX && credentials.pid != getpid();
     return address;
 }
 
