@@ -40,7 +40,7 @@ void expect_mode(Cluster& cluster, const std::string& mode, int rows) {
 }
 
 void change(Cluster& cluster, int asked, const std::string& mode) {
-    const Answer answer = ask(cluster, asked, "ALTER CLUSTER SET replication TO " + mode);
+    const Answer answer = administer(cluster, asked, "ALTER CLUSTER SET replication TO " + mode);
     expect(answer.ok() && answer.tag == "ALTER CLUSTER", answer.summary());
 }
 

@@ -53,7 +53,8 @@ void replace_dead_voter(Cluster& cluster) {
 void change_mode(Cluster& cluster, const std::string& mode, const std::string& voters) {
     for (int node = 1; node <= cluster.size(); ++node)
         await(cluster, node, "SELECT bool_and(connected) FROM aerolith.nodes", "t");
-    (void)scalar(cluster, 3, "ALTER CLUSTER SET replication TO " + mode);
+    const Answer answer = administer(cluster, 3, "ALTER CLUSTER SET replication TO " + mode);
+    expect(answer.ok(), answer.summary());
     for (int node = 1; node <= cluster.size(); ++node) await_mode(cluster, node, mode);
     await(cluster, 1, "SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'", voters);
     std::printf("%s mode has %s voters\n", mode.c_str(), voters.c_str());

@@ -89,8 +89,25 @@ int Cluster::add_node(int told_of) {
     nodes_.push_back({free_port(), free_port()});
     prepare(size(), told_of);
     start(size());
+    if (size() > 4 && configuration_.find("byzantine") != std::string::npos) admit(size());
     wait_until_it_answers(size());
     return size();
+}
+
+void Cluster::admit(int node) {
+    const auto is_admitted_after_approval_of = [&](int other) {
+        const auto connection = Connection::open(conninfo(other));
+        if (!connection) return false;
+        const Answer proposals = connection->execute(
+            fmt::format("SELECT id FROM aerolith.proposals WHERE change LIKE 'admit node {} %'", node));
+        for (const auto& row : proposals.rows)
+            (void)connection->execute(fmt::format("SELECT aerolith.approve('{}')", *row[0]));
+        return !connection->execute(fmt::format("SELECT 1 FROM aerolith.nodes WHERE node = {}", node))
+                    .rows.empty();
+    };
+    int other = 0;
+    wait_until([&] { return is_admitted_after_approval_of(other++ % (node - 1) + 1); },
+               fmt::format("node {} is not admitted", node));
 }
 
 void Cluster::add_founder(const std::string& data_directory) {

@@ -65,6 +65,8 @@ class Cluster {
     std::string log(int node) const { return data(node) + ".log"; }
     std::string address(int node) const;
     void prepare(int node, int told_of = 0);
+    /// Approves the admission of a new node on the other nodes, until it is a member.
+    void admit(int node);
     void run(std::vector<std::string> arguments);
 
     std::string binary_;

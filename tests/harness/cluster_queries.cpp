@@ -71,6 +71,18 @@ void retry(Cluster& cluster, int node, const std::string& statement) {
         [&] { return fmt::format("node {}: {}: {}", node, statement, problem); });
 }
 
+Answer administer(Cluster& cluster, int node, const std::string& statement) {
+    Answer answer;
+    answer.sqlstate = "08001";
+    for (int i = 0; i < cluster.size(); ++i) {
+        const auto connection = Connection::open(cluster.conninfo((node - 1 + i) % cluster.size() + 1));
+        if (!connection) continue;
+        answer = connection->execute(statement);
+        if (answer.summary().find("needs the approval") == std::string::npos) break;
+    }
+    return answer;
+}
+
 void expect_everywhere(Cluster& cluster, const std::string& query, const std::string& wanted) {
     for (int node = 1; node <= cluster.size(); ++node) {
         const std::string seen = scalar(cluster, node, query);

@@ -24,6 +24,9 @@ void await(Cluster& cluster, int node, const std::string& query, const std::stri
 void await_mode(Cluster& cluster, int node, const std::string& mode);
 /// Repeats the statement, on a new connection each time, until it succeeds.
 void retry(Cluster& cluster, int node, const std::string& statement);
+/// Runs an ALTER NODE or ALTER CLUSTER on `node`, and then on the other running nodes while it lacks approvals. Returns the
+/// last answer.
+Answer administer(Cluster& cluster, int node, const std::string& statement);
 /// Throws unless the query returns `wanted` on every node.
 void expect_everywhere(Cluster& cluster, const std::string& query, const std::string& wanted);
 

@@ -4,7 +4,7 @@ import threading
 
 import psycopg2
 
-from servers import BINARY, WORK, Cluster, Node, equal, is_failover_error, run, run_tests, wait_until
+from servers import BINARY, WORK, Cluster, Database, Node, equal, is_failover_error, run, run_tests, wait_until
 from temporary_tables import check_temporary_tables
 
 PLACED = "WITH (placement = 'region=east')"  # on all nodes but the last
@@ -52,7 +52,11 @@ def transfers(cluster):
 
 
 def change_mode(cluster, mode):
-    retry(cluster, f"ALTER CLUSTER SET replication TO {mode}")
+    statement = f"ALTER CLUSTER SET replication TO {mode}"
+    if mode != "byzantine":
+        with contextlib.suppress(psycopg2.errors.ObjectNotInPrerequisiteState):
+            retry(cluster.nodes[1], statement)  # the first of two approvals
+    retry(cluster, statement)
     for node in cluster.nodes:
         node.wait_for("SELECT min(replication) FROM aerolith.certificates", mode)
 
@@ -68,6 +72,38 @@ def test_a_placement_activates_the_groups(cluster):
     outsider.wait_for("SELECT DISTINCT node FROM aerolith.row_places ORDER BY 1", [(1,), (2,), (3,), (4,)])
     equal(outsider.value("SELECT count(*) FROM account"), 20)
     outsider.fails("23505", "INSERT INTO account VALUES (3)")
+
+
+def test_a_change_needs_two_operators(cluster):
+    first, second, third = cluster.nodes[:3]
+    change = "ALTER NODE 5 SET (rack = 'a')"
+    retry(first, "DROP ROLE IF EXISTS clerk; CREATE ROLE clerk; ALTER ROLE postgres PASSWORD 'shared'")
+    message = first.fails("55000", change)
+    second.wait_for("SELECT change, approved_by, needed FROM aerolith.proposals",
+                    [('set the labels of node 5 to "rack=a"', "1", 2)])
+    proposal = second.value("SELECT id FROM aerolith.proposals")
+    for words in "Approved by: 1. Missing approvals: 1.", f"aerolith cluster approve {proposal}":
+        assert words in message, message
+
+    approve = f"SELECT aerolith.approve('{proposal}')"
+    remote = Database([second.port])
+    remote.conninfo += " host=127.0.0.1 password=shared"
+    for statement in change, approve:
+        assert "Unix socket" in remote.fails("42501", statement)
+        second.fails("42501", "SET ROLE clerk", statement)
+    second.fails("42501", f"CREATE TEMP VIEW planted AS {approve}", "TABLE planted")
+    second.fails("42501", f"DO $$ BEGIN PERFORM aerolith.approve('{proposal}'); END $$")
+    second.fails("42501", "BEGIN; CREATE EXTENSION dblink",
+                 f"SELECT * FROM dblink('{second.conninfo}', $${approve}$$) AS missing(n int)")
+
+    first.sql(f"SELECT aerolith.withdraw_approval('{proposal}')")
+    second.wait_for("SELECT id FROM aerolith.proposals", [])
+    second.fails("42704", approve)
+    assert "Approved by: 3." in third.fails("55000", change)
+    second.wait_for("SELECT approved_by FROM aerolith.proposals", "3")
+    assert "has begun" in run(BINARY, "cluster", "approve", proposal, "--host", WORK, "--port", second.port)
+    first.wait_for("SELECT labels, (SELECT count(*) FROM aerolith.proposals) FROM aerolith.nodes WHERE node = 5",
+                   [("rack=a", 0)])
 
 
 def test_schema_changes_and_moves_keep_the_rows(cluster):

@@ -121,13 +121,15 @@ void Faults::replace_member() {
     entrances_.open(added, cluster_.conninfo(added));
     members_.push_back(added);
     entrances_.close(gone);
-    command(fmt::format("SELECT aerolith.remove_node({})", gone));
+    command(fmt::format("ALTER NODE {} REMOVE", gone));
     std::erase(members_, gone);
     cluster_.signal(gone, SIGKILL);
 }
 
 void Faults::command(const std::string& statement) {
-    retry(cluster_, members_.back(), statement);
+    Answer answer;
+    wait_until([&] { return (answer = administer(cluster_, members_.back(), statement)).ok(); },
+               [&] { return fmt::format("{}: {}", statement, answer.summary()); });
 }
 
 /// Every other time a node is killed while they all begin anew.

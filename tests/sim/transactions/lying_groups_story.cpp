@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cluster/commands/set_replication.h"
+#include "sim/transactions/cluster_changes.h"
 #include "txn/group_leader/leader_records.h"
 
 namespace aerolith::sim {
@@ -144,8 +145,8 @@ void LyingGroupsStory::order_other_mode() {
     const ReplicationMode other = mode_.mode == ReplicationMode::kCrash ? ReplicationMode::kByzantine
                                                                         : ReplicationMode::kCrash;
     if (ReplicaNode* system = leader())
-        system->replica().propose(encode_entry(SetReplication{{other, mode_.changes + 1, true}}), {},
-                                  [](const Status&) {});
+        propose_with_approvals(system->replica(), system->store(),
+                               encode_entry(SetReplication{{other, mode_.changes + 1, true}}));
 }
 
 void LyingGroupsStory::restart_in_ordered_mode() {

@@ -3,6 +3,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/signing/row_proof.h"
 #include "sim/replica/sim_signatures.h"
+#include "sim/transactions/cluster_changes.h"
 #include "storage/cache/index_summary.h"
 #include "txn/gateway/read_quorum.h"
 #include "txn/protocol/leader_errors.h"
@@ -399,6 +400,14 @@ void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::On
     if (tells(LeaderLie::kMalformedEntry))
         replica_->propose(malformed_entry(entry), {.term = options.term}, [](auto&) {});
     if (tells(LeaderLie::kForgedEntry)) forge_deletion(*commit, options.term);
+    if (tells(LeaderLie::kUnapprovedChange))
+        replica_->propose(unapproved_change(replica_->self(), random_), {.term = options.term},
+                          [](auto&) {});
+    if (tells(LeaderLie::kReplayedApproval, 8)) {
+        for (std::string& each : change_with_replayed_approval(*replica_))
+            replica_->propose(std::move(each), {.term = options.term}, [](auto&) {});
+    }
+    if (tells(LeaderLie::kHostileConfiguration, 8)) demote_founder(*replica_);
     if (tells(LeaderLie::kHighTimestamp, 8)) {
         if (random_.below(2) == 0)
             return replica_->propose(with_timestamp(std::move(entry), {UINT64_MAX}), options,

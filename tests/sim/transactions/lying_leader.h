@@ -43,6 +43,9 @@ enum class LeaderLie : std::uint8_t {
     kCensorGateway,   ///< registers one gateway, and answers none of its other requests
     kCensorCommits,   ///< answers no request to commit or to abandon a commit
     kOnlyErrors,      ///< rejects every commit
+    kUnapprovedChange,      ///< changes a member, a key or the mode without approvals
+    kReplayedApproval,      ///< logs an approval again after its withdrawal
+    kHostileConfiguration,  ///< takes the vote of an honest member
 };
 inline constexpr auto kLeaderLies = std::to_array<std::string_view>({
     "none",          "false success",   "false failure", "late commit",
@@ -52,7 +55,9 @@ inline constexpr auto kLeaderLies = std::to_array<std::string_view>({
     "drop prepared", "any reply",       "frame leader",  "alter writes",
     "strip conditions", "split commit", "forge commit", "forge abandonment",
     "false signature", "malformed entry", "forged entry", "high timestamp",
-"censor gateway", "censor commits", "only errors"});
+"censor gateway", "censor commits", "only errors",
+    "unapproved change", "replayed approval", "hostile voters",
+});
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {

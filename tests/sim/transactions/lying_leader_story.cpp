@@ -2,6 +2,7 @@
 
 #include "cluster/commands/write_transaction.h"
 #include "cluster/state/group_decisions.h"
+#include "sim/transactions/cluster_changes.h"
 
 namespace aerolith::sim {
 
@@ -140,6 +141,16 @@ void LyingLeaderStory::propose() {
         give_liar_the_lead();
     check_accused();
     check_timestamps();
+    check_approvals();
+}
+
+void LyingLeaderStory::check_approvals() {
+    for (RaftNode id = 1; id <= count(); ++id) {
+        if (!is_believed(id) || !node(id).up()) continue;
+        const std::string changed = find_unapproved_change(node(id).replica(), node(id).store());
+        if (!changed.empty())
+            return fail(fmt::format("node {} has changed {} without approvals", id, changed));
+    }
 }
 
 void LyingLeaderStory::check_timestamps() {

@@ -40,6 +40,7 @@ class LyingLeaderStory final : public TransactionStory {
     void note_deposition(RaftNode by, std::uint64_t group, const Deposition& deposition);
     void check_accused();
     void check_timestamps();
+    void check_approvals();
     void check_depositions();
 
     const RaftNode liar_node_;  // 0: all are honest

@@ -5,6 +5,7 @@
 #include "common/assert.h"
 #include "runtime/fiber.h"
 #include "sim/replica/sim_signatures.h"
+#include "sim/transactions/cluster_changes.h"
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
 #include "storage/mvcc/change_tracker.h"
@@ -103,11 +104,15 @@ void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
         if (read_member_key(store(), node).value()) continue;
         const std::string address = fmt::format("127.0.0.1:{}", node);
         const SetMember entry{node, address, MemberKey{SimSignatures::key_of(node)}};
-        replica.propose(encode_entry(entry), {}, [](const Status&) {});
+        propose_with_approvals(replica, store(), encode_entry(entry));
     }
     MemberPlan plan;
     plan.group_members = GroupDirectory::read(store()).value().members();
-    for (RaftNode node = 1; node <= nodes; ++node) plan.nodes.insert(node);
+    for (RaftNode node = 1; node <= nodes; ++node) {
+        // The admission of a fifth node needs approvals, and so can fail.
+        if (!needs_keys || node <= 4 || read_member_key(store(), node).value())
+            plan.nodes.insert(node);
+    }
     plan.able = placement_members().take;
     changes_->advance(replica, plan);
 }

@@ -59,10 +59,12 @@ class CountedLiarStory {
 };
 
 /// The replicas reject a replay, but an honest leader may also log a request twice. A leader whose timestamp no follower
-/// appends loses its term without a complaint.
+/// appends loses its term without a complaint, also for a configuration. An honest leader may miss a withdrawn approval.
 bool leads_to_deposition(LeaderLie lie) {
     return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader &&
            lie != LeaderLie::kFalseSignature &&
+           lie != LeaderLie::kUnapprovedChange && lie != LeaderLie::kReplayedApproval &&
+           lie != LeaderLie::kHostileConfiguration &&
            lie != LeaderLie::kHighTimestamp;
 }
 
@@ -118,6 +120,9 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kAdmission, "admission", LeaderLie::kHighTimestamp, 1},
     {SigningGuards::kProgress, "progress", LeaderLie::kCensorGateway, 1},
     {SigningGuards::kProgress, "progress", LeaderLie::kOnlyErrors, 1},
+    {SigningGuards::kApprovals, "approvals", LeaderLie::kUnapprovedChange, 1},
+    {SigningGuards::kApprovals, "approvals", LeaderLie::kReplayedApproval, 1},
+    {SigningGuards::kSystemVoters, "system voters", LeaderLie::kHostileConfiguration, 1},
 };
 
 /// Runs the story in a child process, because a node that cannot apply its log ends the process.
