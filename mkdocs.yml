@@ -60,6 +60,7 @@ nav:
       - guides/changefeeds.md
   - Operations:
       - operations/cluster.md
+      - operations/governance.md
       - operations/health.md
       - operations/failover.md
       - operations/shards.md
