@@ -188,12 +188,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void depose(RaftTerm term, std::string reason);
     /// Returns the timers after which this node complains about the leader.
     LeaderWatch& leader_watch() { return elections_.watch(); }
-    /// Returns a signed attestation, as the leader of `term`, that the log entry at `index` is the commit requested by
-    /// `origin`.
-    SignedAttestation attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
-    /// Checks a leader's attest_commit() result against the log that the same leader has signed, and treats that leader
-    /// as Byzantine if they contradict each other.
-    void dispute_commit(const SignedAttestation& attestation);
     /// Returns an upper bound on the log indexes whose quorum certificate this replica has stored and confirmed.
     RaftIndex certified_index() const { return certified_index_.load(); }
     AppliedPosition applied_position() const;

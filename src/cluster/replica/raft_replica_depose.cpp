@@ -32,23 +32,6 @@ void RaftReplica::watch_leader() {
     elections_.end_turn(turn);
 }
 
-SignedAttestation RaftReplica::attest_commit(RaftTerm term, RaftIndex index,
-                                             const Origin& origin) const {
-    Attestation statement{AttestationKind::kCommitted, self(), term, index};
-    statement.about = name_of_commit(origin);
-    return sign_attestations(gate_.context(), *options_.signing.signatures, {statement}).front();
-}
-
-void RaftReplica::dispute_commit(const SignedAttestation& attestation) {
-    enqueue([this, attestation] {
-        const Attestation& said = attestation.statement;
-        std::optional<Evidence> evidence = evidence_of_entries(said.term, {said.index});
-        if (!evidence) return;
-        evidence->first = attestation;
-        gate_.attestations().accuse(std::move(*evidence));
-    });
-}
-
 // Only two entries of one term prove the lie: the timestamps of an earlier term are not this
 // leader's, and the replicas may have rejected them.
 void RaftReplica::dispute_timestamp(const CommitDecision& decision) {

@@ -17,8 +17,6 @@ enum class AttestationKind : std::uint8_t {
     kVote = 3,  ///< signed by a voter: it votes for `candidate`, and its log ends at `index`
     /// Signed by a replica: it has durably stored a quorum certificate for `index` and `head`
     kCertAck = 4,
-    /// Signed by a leader: the entry at `index` is the commit identified by `about`
-    kCommitted = 5,
     /// Signed by any node: it asks the group to enter `term`, and so to replace the leader of a lower term
     kComplaint = 6,
 };
@@ -33,8 +31,7 @@ struct Attestation {
     Digest head{};
     /// For kAck and kCertAck: the hash of the Raft configuration at `index`
     Digest configuration{};
-    /// For kAck: the hash of the leader's kSegment attestation at `index`, or zeros. For kCommitted: the result of
-    /// name_of_commit().
+    /// For kAck: the hash of the leader's kSegment attestation at `index`, or zeros
     Digest about{};
     RaftNode candidate = 0;       ///< for kVote: the node that the signer votes for
     RaftTerm certified_term = 0;  ///< for kVote: the term of the voter's highest quorum certificate

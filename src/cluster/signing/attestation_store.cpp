@@ -44,9 +44,8 @@ void AttestationStore::add_received(const std::vector<SignedAttestation>& statem
             case AttestationKind::kCertAck:
                 certacks_.add(each);
                 break;
-            case AttestationKind::kCommitted:
             case AttestationKind::kComplaint:
-                break;  // they count only within evidence, and within a TermReport
+                break;  // it counts only within a TermReport
         }
     }
 }

@@ -1,6 +1,5 @@
 #include "cluster/signing/evidence.h"
 
-#include "cluster/commands/checked_commit.h"
 #include "cluster/signing/row_proof.h"
 #include "common/bytes.h"
 
@@ -63,16 +62,6 @@ bool is_signed_log(const Evidence& evidence) {
            evidence.links.front().content == digest_of(evidence.entries.front());
 }
 
-/// A leader's log only grows within its term, and it attests a commit after it has applied it.
-bool attests_other_entry(const Evidence& evidence) {
-    const Attestation& attested = evidence.first.statement;
-    if (attested.kind != AttestationKind::kCommitted ||
-        attested.index != evidence.second.statement.index - evidence.links.size() + 1)
-        return false;
-    const Result<CheckedCommit> entry = CheckedCommit::of_entry(evidence.entries.front());
-    return !entry.ok() || entry->inner.empty() || name_of_commit(entry->origin) != attested.about;
-}
-
 /// A leader assigns a commit its timestamp and its place in the log in one step.
 bool has_falling_timestamps(const Evidence& evidence) {
     const auto is_own = [&](const ChainLink& link) {
@@ -93,20 +82,12 @@ std::optional<std::string> contradiction_in_log(const Evidence& evidence) {
     const Attestation& segment = evidence.second.statement;
     if (first.signer != segment.signer || first.term != segment.term || !is_signed_log(evidence))
         return std::nullopt;
-    if (evidence.entries.size() == 1 && attests_other_entry(evidence))
-        return "reported a commit that is not in its log";
     if (evidence.entries.size() == 2 && has_falling_timestamps(evidence))
         return "gave a commit a timestamp that is not above an earlier one";
     return std::nullopt;
 }
 
 }  // namespace
-
-Digest name_of_commit(const Origin& origin) {
-    ByteWriter writer;
-    writer.put(origin.node).put(origin.number);
-    return digest_of(writer.bytes());
-}
 
 std::optional<std::string> contradiction(const Digest& context, const Evidence& evidence) {
     if (!evidence.entries.empty()) return contradiction_in_log(evidence);

@@ -4,7 +4,6 @@
 
 #include "cluster/signing/attestation.h"
 #include "cluster/signing/hash_chain.h"
-#include "cluster/state/origin.h"
 
 namespace aerolith {
 
@@ -22,15 +21,11 @@ struct Evidence {
     std::vector<ChainLink> links;
     /// The data of the offending log entries, if the fault is in the content of the log. Then `second` is a kSegment
     /// attestation, `links` extend the hash chain from `implied` to its hash, and these entries are among those links,
-    /// starting with the first link. A single entry contradicts the kCommitted attestation `first`; two entries have
-    /// commit timestamps that do not increase.
+    /// starting with the first link. They are two commits whose timestamps do not increase.
     std::vector<std::string> entries{};
 
     RaftNode accused() const { return first.statement.signer; }
 };
-
-/// Returns the hash that identifies a commit request, used as Attestation::about in a kCommitted attestation.
-Digest name_of_commit(const Origin& origin);
 
 /// Returns a description of the misbehaviour, or `nullopt` if the evidence shows none. Does not check signatures.
 std::optional<std::string> contradiction(const Digest& context, const Evidence& evidence);

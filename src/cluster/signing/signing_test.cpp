@@ -187,7 +187,7 @@ TEST_SUITE("signing") {
         CHECK(judge.is_of(2, "text", second));
     }
 
-    TEST_CASE("a false commit and a falling timestamp convict a leader, an honest log does not") {
+    TEST_CASE("a falling timestamp convicts a leader, an honest log does not") {
         const auto commit = [](std::uint64_t number, std::uint64_t timestamp) {
             const std::string inner = encode_entry(WriteTransaction{{timestamp}, {}, {}});
             return CheckedCommit{{2, number}, {}, inner}.entry();
@@ -219,21 +219,7 @@ TEST_SUITE("signing") {
         CHECK(!guilty(showing(2, 3, {log[1], log[1]})));         // one entry twice
         CHECK(!guilty(showing(2, 3, {log[1], commit(9, 1)})));   // not in the log
         CHECK(!guilty(showing(2, 3, {commit(9, 99), log[2]})));  // neither
-
-        const auto attested = [&](Evidence evidence, RaftNode signer, RaftTerm term,
-                                  RaftIndex index, std::uint64_t number) {
-            Attestation said{AttestationKind::kCommitted, signer, term, index};
-            said.about = name_of_commit({2, number});
-            evidence.first = sign_attestations(kContext, signatures_of(signer), {said}).front();
-            return evidence;
-        };
-        CHECK(guilty(attested(showing(2, 3, {log[1]}), 1, 2, 2, 9)));
-        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 1, 2, 2, 2)));        // true
-        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 1, 2, 3, 3)));        // of another index
-        CHECK(!guilty(attested(showing(2, 3, {commit(9, 1)}), 1, 2, 2, 2)));  // not in the log
-        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 1, 3, 2, 9)));        // of another term
-        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 3, 2, 2, 9)));        // of another leader
-        CHECK(!guilty(showing(2, 3, {log[1]})));                              // no attestation
+        CHECK(!guilty(showing(2, 3, {log[1]})));
     }
 
     TEST_CASE("an acknowledgement of another head than its segment's convicts who made it") {

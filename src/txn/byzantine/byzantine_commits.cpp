@@ -206,11 +206,6 @@ bool ByzantineCommits::verify_done(Pending& commit, const Reply& reply) {
     if (outcome.decided.is_set()) return true;
     if (!caught_up.ok() || outcome.missed.load()) return false;
     replica_.depose(reply.term, "it reported a commit that is not in the log");
-    if (const Result<AttestedAnswer> answer = reply.as<AttestedAnswer>(); answer.ok()) {
-        ByteReader reader(answer->attestation);
-        const Result<SignedAttestation> attestation = decode_attestation(reader);
-        if (attestation.ok()) replica_.dispute_commit(*attestation);
-    }
     return false;
 }
 

@@ -52,8 +52,6 @@ struct CommitRequest {
     CommitConditions* conditions = nullptr;
     /// The OID of the role that the entry names in byzantine mode; see CommitAuthor.
     std::uint32_t role = 0;
-    /// If not null, receives the entry's log index from the replica (ProposeOptions::index).
-    std::uint64_t* proposed_at = nullptr;
 };
 
 /// The interface through which transactions get snapshots and commit. It is implemented locally in single-node mode,

@@ -122,7 +122,6 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
     }
     finish_commit(*outcome, prepares, ends, ids);
     TRY(std::move(*outcome));
-    if (request.proposed_at) *request.proposed_at = proposed->proposal.index();
     return proposed->commit;
 }
 

@@ -359,7 +359,7 @@ struct CommitMessage {
     // For two-phase commit; see the fields of the same names in CommitRequest.
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
-    /// The conditions that replicas check in byzantine mode. If set, the reply is an AttestedAnswer.
+    /// The conditions that replicas check in byzantine mode.
     std::optional<CommitConditions> conditions;
     std::optional<CommitAuthor> author;  ///< set together with `conditions`
     /// If not empty, the keys that the transaction writes in all groups; see CommitRequest::written.
@@ -368,11 +368,6 @@ struct CommitMessage {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, is_sorted,
                 entry, prepares, ends_prepared, conditions, author, written);
     }
-};
-struct AttestedAnswer {
-    /// The leader's signed claim that a log entry is this commit; see RaftReplica::attest_commit().
-    std::string attestation;
-    void fields(auto& archive) { archive(attestation); }
 };
 /// In byzantine mode, cancels a commit by consuming its single-use CommitTicket, so that the commit can never take
 /// effect.

@@ -213,7 +213,6 @@ class LeaderTerm {
     bool install_lock(LeaderSession& session, const LockName& lock, LockDuration duration);
     std::string commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
                        CancelToken& cancel);
-    std::string attested(RaftIndex index, const Origin& origin);
 
     struct Registered {
         std::uint64_t incarnation = 0;

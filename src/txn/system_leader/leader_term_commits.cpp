@@ -149,8 +149,6 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     CommitRequest commit;
     commit.entry =
         request.conditions ? std::move(*entry) : encode_entry(OriginatedCommand{origin, *entry});
-    RaftIndex index = 0;
-    if (request.conditions) commit.proposed_at = &index;
     if (!request.written.empty()) commit.written = std::make_shared<WrittenKeys>(request.written);
     commit.sync = request.sync;
     // Followers must learn of the commit at once if a session on another node waits for it, or if it carries
@@ -181,18 +179,11 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
         (void)session.staged.take({from, request.number});
         session.xid = 0;
         sessions_.end_transaction(session);
-        session.commit_answer =
-            request.conditions ? attested(index, origin) : done(TimestampAnswer{*committed});
+        session.commit_answer = done(TimestampAnswer{*committed});
     } else {
         session.commit_answer = failure(committed.error());
     }
     return *session.commit_answer;
-}
-
-std::string LeaderTerm::attested(RaftIndex index, const Origin& origin) {
-    AttestedAnswer answer;
-    encode_attestation(answer.attestation, parts_.byzantine->attest_commit(term_, index, origin));
-    return done(answer);
 }
 
 std::string LeaderTerm::take(RaftNode from, const AbandonRequest& request, CancelToken& cancel) {

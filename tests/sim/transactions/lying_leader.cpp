@@ -168,7 +168,7 @@ std::string LyingLeader::answer(PeerHandler& honest, RaftNode from, std::string 
         (void)wait(never, Deadline::after(std::chrono::seconds(10)), &cancel);
         return encode_reply(Verdict::kStale, {});
     }
-    if (std::optional<std::string> invented = invent_reply(from, kind, request)) return *invented;
+    if (std::optional<std::string> invented = invent_reply(kind, request)) return *invented;
     alter_request(kind, request);
     std::string reply = honest.called(from, request, cancel).value();
     alter_reply(kind, reply);
@@ -183,17 +183,10 @@ bool LyingLeader::censors(RaftNode from, LeaderRequest kind) {
            tells(LeaderLie::kCensorCommits, 1);
 }
 
-std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderRequest kind,
-                                                     std::string_view request) {
+std::optional<std::string> LyingLeader::invent_reply(LeaderRequest kind, std::string_view request) {
     const Timestamp visible = replica_->visible();
-    if (kind == LeaderRequest::kCommit && tells(LeaderLie::kFalseSuccess)) {
-        const auto commit = parse_request<CommitMessage>(request);
-        AttestedAnswer answer;
-        encode_attestation(answer.attestation,
-                           replica_->attest_commit(commit.head.term, replica_->applied_index(),
-                                                   {from, commit.number}));
-        return done_with(visible, answer);
-    }
+    if (kind == LeaderRequest::kCommit && tells(LeaderLie::kFalseSuccess))
+        return done_with(visible, TimestampAnswer{visible});
     if (kind == LeaderRequest::kCommit && tells(LeaderLie::kOnlyErrors, 1))
         return encode_failure(locks_lost_error(), visible);
     if (kind == LeaderRequest::kAbandon && tells(LeaderLie::kLateCommit, 4))

@@ -13,7 +13,7 @@ namespace aerolith::sim {
 /// How a member lies about transactions. Its Raft messages are honest; replica/liar.h falsifies those.
 enum class LeaderLie : std::uint8_t {
     kNone,
-    kFalseSuccess,    ///< reports a commit, with its signature, and logs nothing
+    kFalseSuccess,    ///< reports a commit, and logs nothing
     kFalseFailure,    ///< logs a commit and reports a failure
     kLateCommit,      ///< reports a failure, and logs the commit later
     kReplay,          ///< logs a commit a second time
@@ -91,8 +91,7 @@ class LyingLeader {
     std::string answer(PeerHandler& honest, RaftNode from, std::string request,
                        CancelToken& cancel);
     bool censors(RaftNode from, LeaderRequest kind);
-    std::optional<std::string> invent_reply(RaftNode from, LeaderRequest kind,
-                                            std::string_view request);
+    std::optional<std::string> invent_reply(LeaderRequest kind, std::string_view request);
     void alter_request(LeaderRequest kind, std::string& request);
     void alter_reply(LeaderRequest kind, std::string& bytes);
     std::string garble(std::string bytes);

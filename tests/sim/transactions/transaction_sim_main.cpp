@@ -69,7 +69,7 @@ bool leads_to_deposition(LeaderLie lie) {
 }
 
 bool leaves_proof(LeaderLie lie) {
-    return lie == LeaderLie::kFalseSuccess || lie == LeaderLie::kLowTimestamp;
+    return lie == LeaderLie::kLowTimestamp;
 }
 
 /// Returns false if a lie was never told or never had its consequence, in enough stories to tell.
