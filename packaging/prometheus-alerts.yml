@@ -17,6 +17,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} reaches only {{ $value }} voters: see aerolith cluster status"}
+      - alert: AerolithNodeProvenFaulty
+        expr: aerolith_nodes_convicted > 0
+        labels: {severity: critical}
+        annotations: {summary: "{{ $value }} nodes are proven faulty: see aerolith.evidence and the runbook"}
       - alert: AerolithCommitGroupDown
         expr: aerolith_commit_groups_down > 0
         for: 30s

@@ -35,4 +35,9 @@ Status failpoint(std::string_view name, CancelToken& cancel) {
     return cancel.check();
 }
 
+bool is_failpoint_armed(std::string_view name) {
+    return !failpoint_directory.empty() &&
+           ::access((failpoint_directory + "/" + std::string(name)).c_str(), F_OK) == 0;
+}
+
 }  // namespace aerolith

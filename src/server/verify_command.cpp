@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "cluster/commands/checked_commit.h"
+#include "cluster/signing/fault_proof.h"
 #include "cluster/signing/receipt.h"
 #include "replication/ledger/ledger_entry.h"
 #include "replication/ledger/ledger_verifier.h"
@@ -21,7 +22,7 @@ namespace {
 
 constexpr const char* kVerifyFooter =
     "Works offline and trusts only the cluster's CA certificate, ca.crt. Exits with code 1 if the\n"
-    "receipt is not valid.\n"
+    "receipt or proof is not valid.\n"
     "\n"
     "Example, with a receipt obtained in psql after a COMMIT:\n"
     "  psql ... -Atc \"BEGIN; INSERT ...; COMMIT; SELECT aerolith.receipt()\" > receipt.json\n"
@@ -42,10 +43,26 @@ void print_row(const RowProof& proof, const RowWrite& written) {
         to_hex(written.row), written.commit.value);
 }
 
-Status run_verify(const std::string& receipt_file, const std::string& authority_file) {
+Status run_verify_fault(const std::string& json, const std::string& authority) {
+    const FaultProof proof = TRY(fault_proof_from_json(json));
+    const std::string offence = TRY(verify_fault_proof(proof, authority));
+    const Evidence& evidence = proof.evidence;
+    fmt::print(
+        "The proof is valid: node {} {}.\n"
+        "cluster     {}, group {}\n"
+        "term        {}\n"
+        "signed by   nodes {}\n",
+        evidence.accused(), offence, proof.cluster, evidence.group, evidence.first.statement.term,
+        fmt::join(evidence.signers(), ", "));
+    return {};
+}
+
+Status run_verify(const std::string& file, const std::string& authority_file) {
     Disk& disk = system_disk();
-    const Receipt receipt = TRY(receipt_from_json(TRY(disk.read_file(receipt_file))));
+    const std::string json = TRY(disk.read_file(file));
     const std::string authority = TRY(disk.read_file(authority_file));
+    if (is_fault_proof_json(json)) return run_verify_fault(json, authority);
+    const Receipt receipt = TRY(receipt_from_json(json));
     const std::vector<RaftNode> signers = TRY(verify_receipt(receipt, authority));
     fmt::print(
         "The receipt is valid.\n"
@@ -125,9 +142,9 @@ bool is_about_ledger(const VerifyOptions& options) {
 void add_verify_command(CLI::App& app, int& exit_code) {
     auto options = std::make_shared<VerifyOptions>();
     CLI::App* command = app.add_subcommand(
-        "verify", "Verify a transaction receipt or a ledger proof without contacting the cluster");
+        "verify", "Verify a receipt, a ledger proof or the proof of a fault without contacting the cluster");
     command->footer(kVerifyFooter);
-    command->add_option("file", options->file, "Receipt, or ledger checkpoint, proof or export")
+    command->add_option("file", options->file, "Receipt, proof from aerolith.evidence, or ledger checkpoint, proof or export")
         ->required();
     command->add_option("--ca", options->authority, "CA certificate of the cluster (ca.crt)")
         ->required();

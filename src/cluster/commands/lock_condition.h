@@ -34,6 +34,10 @@ struct LockCondition {
     /// If not empty, the row at this key must also have no live version that is newer than `since`.
     std::string row_key;
 
+    /// Returns whether a newer trace of the same lock with this mode fails the condition.
+    bool excludes(std::uint8_t trace_mode) const {
+        return trace_mode != 0 && trace_mode <= kModes && (conflicts >> trace_mode & 1) != 0;
+    }
     void fields(auto& archive) {
         archive(name, mode, conflicts, since, is_from_commit_group, row_key);
     }

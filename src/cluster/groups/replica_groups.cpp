@@ -52,13 +52,19 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     options.last_contact = [this](RaftNode node) { return liveness_.last_contact(node); };
     if (group == kSystemGroup)  // a GroupCopy polls instead
         options.need_state = [this] { wants_system_snapshot_ = true; };
-    options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
+    options.on_conviction = [this, group](const Evidence& evidence) {
+        share(group, evidence);
+        if (group == kSystemGroup && options_.replica.on_conviction)
+            options_.replica.on_conviction(evidence);
+    };
     auto send = [this, group](RaftNode to, const std::string& frame) {
         stepper_of(group).send(to, group, frame);
     };
     auto replica =
         std::make_shared<RaftReplica>(std::move(options), store_, log_, runtime_, std::move(send));
     if (options_.configure) options_.configure(*replica);
+    if (group != kSystemGroup)
+        for (const auto& [node, evidence] : system_->evidence()) replica->convict(evidence);
     return replica;
 }
 

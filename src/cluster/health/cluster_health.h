@@ -52,6 +52,7 @@ struct ClusterHealth {
     std::map<RaftNode, NodeHealth> nodes;
     /// The system group, followed by the commit groups that are neither lost nor deleted.
     std::vector<GroupHealth> groups;
+    std::uint64_t convicted = 0;  ///< the number of members that are proven faulty
 
     /// Returns nullptr if there is no such group.
     const GroupHealth* find(std::uint64_t group) const;

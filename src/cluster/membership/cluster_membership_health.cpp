@@ -48,6 +48,7 @@ Result<ClusterHealth> ClusterMembership::health() const {
             .is_in_service = states[id] == NodeAdminState() && !evidence.contains(id),
             .is_missing = !is_self && progress[id].is_missing,
             .labels = own_labels};
+        health.convicted += evidence.contains(id);
         if (node.is_in_service) in_service.insert(id);
         if (!node.is_leaving) staying.insert(id);
     }

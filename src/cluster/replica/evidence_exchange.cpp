@@ -12,9 +12,7 @@ Status EvidenceExchange::load(MvccStore& store) {
     if (group_ != kSystemGroup) return {};  // other groups get evidence from the system group
     auto states = store.iterate_state(state_names::kEvidencePrefix);
     for (states->seek(state_names::kEvidencePrefix); states->valid(); states->next()) {
-        Evidence evidence = TRY(decode_evidence(states->value()));
-        recorded_.insert(evidence.accused());
-        stored_evidence_.push_back(std::move(evidence));
+        note_stored(TRY(decode_evidence(states->value())));
     }
     return states->status();
 }
@@ -27,13 +25,24 @@ void EvidenceExchange::note_applied(std::string_view entry) {
     const Result<SetEvidence> command = decode_body<SetEvidence>(reader);
     if (!command.ok()) return;
     Result<Evidence> evidence = decode_evidence(command->evidence);
-    if (evidence.ok()) stored_evidence_.push_back(std::move(evidence).value());
+    if (!evidence.ok()) return;
+    note_stored(std::move(evidence).value());
+    verify_stored();
+}
+
+/// A faulty leader can replace the stored evidence with an invalid one. The next leader then records it again.
+void EvidenceExchange::note_stored(Evidence evidence) {
+    const RaftNode node = evidence.accused();
+    recorded_.erase(node);
+    stored_evidence_.insert_or_assign(node, std::move(evidence));
 }
 
 void EvidenceExchange::verify_stored() {
-    for (const Evidence& evidence : stored_evidence_) gate_.attestations().accuse(evidence);
-    std::erase_if(stored_evidence_, [this](const Evidence& evidence) {
-        return gate_.convicted().contains(evidence.accused());
+    std::erase_if(stored_evidence_, [this](const auto& each) {
+        if (!gate_.signs() || !gate_.attestations().verifies(each.second)) return false;
+        gate_.attestations().convict(each.second);
+        recorded_.insert(each.first);
+        return true;
     });
 }
 
@@ -42,13 +51,14 @@ std::optional<std::string> EvidenceExchange::poll_gossip(std::int64_t now, RaftM
     gossip_at_ = now + 2 * nanos(heartbeat);
     verify_stored();
     std::vector<SignedAttestation> heard = gate_.attestations().recent_attestations();
-    const bool is_news = heard != gossip_ || gate_.convicted().size() != recorded_.size();
+    const bool is_news = heard != gossip_ || gate_.convicted().size() != gossiped_convictions_;
     if (!is_news && now < gossip_again_at_) return std::nullopt;
     repeat_nanos_ = is_news || gate_.is_byzantine_mode()
                         ? kMinRepeatNanos
                         : std::min(2 * repeat_nanos_, kMaxRepeatNanos);
     gossip_again_at_ = now + repeat_nanos_;
     gossip_ = std::move(heard);
+    gossiped_convictions_ = gate_.convicted().size();
     RaftFrame frame;
     frame.sent_at = now;
     frame.certified = gate_.certified();

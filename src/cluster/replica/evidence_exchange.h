@@ -32,11 +32,14 @@ class EvidenceExchange {
     /// mode, it also carries the certificates, and the interval does not grow.
     static constexpr std::int64_t kMinRepeatNanos = 1'000'000'000, kMaxRepeatNanos = 16'000'000'000;
 
+    void note_stored(Evidence evidence);
+
     const std::uint64_t group_;
     SigningGate& gate_;
     std::set<RaftNode> recorded_;  // nodes whose evidence is in the log
-    std::vector<Evidence> stored_evidence_;
+    std::map<RaftNode, Evidence> stored_evidence_;  // not verified yet
     std::vector<SignedAttestation> gossip_;
+    std::size_t gossiped_convictions_ = 0;
     std::int64_t gossip_at_ = 0;
     std::int64_t gossip_again_at_ = 0;
     std::int64_t repeat_nanos_ = kMinRepeatNanos;

@@ -17,6 +17,14 @@ bool is_system_standby(std::uint64_t group, const RaftStatus& status, RaftNode n
     return member && member->role == RaftRole::kStandby;
 }
 
+/// Returns the accusation for a verdict that an honest leader of the system group rules out before it logs an entry.
+std::optional<AttestationKind> provable_offence(CommitVerdict verdict) {
+    if (verdict == CommitVerdict::kRejectedEntry) return AttestationKind::kInvalidEntry;
+    if (verdict == CommitVerdict::kNotSigned) return AttestationKind::kUnsignedCommit;
+    if (verdict == CommitVerdict::kLockConflict) return AttestationKind::kConflictingLocks;
+    return std::nullopt;
+}
+
 }  // namespace
 
 RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore& log,
@@ -476,6 +484,8 @@ void RaftReplica::apply_committed() {
                 depose(rejection.term, "it logged a commit that its gateway has not signed");
             if (rejection.verdict == CommitVerdict::kRejectedEntry)
                 depose(rejection.term, "it logged an entry that the members rejected");
+            if (const std::optional<AttestationKind> offence = provable_offence(rejection.verdict))
+                gate_.attestations().accuse_entry(rejection.index, *offence);
         }
     }
 }

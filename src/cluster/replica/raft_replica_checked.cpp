@@ -43,6 +43,7 @@ void RaftReplica::apply_checked_entries() {
         applied_index_.store(index);
         if (verdict->kind == Kind::kRejected)
             depose(entry.term, "it logged an entry that the members rejected");
+        if (verdict->offence) gate_.attestations().accuse_entry(index, *verdict->offence);
         proposals_.applied(index, entry.term, verdict->kind == Kind::kRejected);
     }
     committed_.erase(committed_.begin(), committed_.begin() + static_cast<std::ptrdiff_t>(done));

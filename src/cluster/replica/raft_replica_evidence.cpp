@@ -11,7 +11,7 @@ Result<std::set<RaftNode>> RaftReplica::accused() const {
     auto states = store_.iterate_state(state_names::kEvidencePrefix);
     for (states->seek(state_names::kEvidencePrefix); states->valid(); states->next()) {
         const Evidence evidence = TRY(decode_evidence(states->value()));
-        if (convicts(gate_.context(), *options_.signing.signatures, evidence))
+        if (is_valid_evidence(options_.signing.cluster, *options_.signing.signatures, evidence))
             accused.insert(evidence.accused());
     }
     TRY(states->status());
@@ -49,8 +49,6 @@ void RaftReplica::record_evidence() {
     if (!core_->leads() || group() != kSystemGroup) return;
     for (const auto& [node, evidence] : gate_.convicted()) {
         if (!evidence_.begin_recording(node)) continue;
-        if (!convicts(gate_.context(), *options_.signing.signatures, evidence))
-            continue;  // found in another group, and verifiable only there
         const std::string bytes = encode_evidence(evidence);
         auto entry = std::make_shared<const std::string>(encode_entry(SetEvidence{node, bytes}));
         waiting_.push_back(

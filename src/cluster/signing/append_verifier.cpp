@@ -59,7 +59,8 @@ bool AppendVerifier::admit_entries(RaftMessage& message, AppendEntries& append) 
         const RaftIndex last = prev + entries.size();
         std::vector<ChainLink> links = log_.links_after(prev, entries);
         const SignedAttestation* said = attestations_.segment(message.term, last, message.from);
-        backed = (said && said->statement.head == links.back().head) ||
+        backed = (said && said->statement.head == links.back().head &&
+                  is_accountable(said->statement, entries)) ||
                  !member_.guards(SigningGuards::kSegments);
         backed = backed && (member_.is_byzantine_mode() ? may_replace(message, prev, entries, links)
                                                         : keeps_certified(prev + 1, links));
@@ -77,6 +78,24 @@ bool AppendVerifier::admit_entries(RaftMessage& message, AppendEntries& append) 
     if (backed && fits && (!entries.empty() || previous_.contains(append.prev_index)))
         matched_ = std::max(matched_, append.prev_index + append.entries.size());
     return backed || member_.refuse();
+}
+
+// After a restart, a node may not know the configurations before its applied index. The entries of the current term
+// follow the leader's, and the unconfirmed ones follow this member's.
+bool AppendVerifier::is_accountable(const Attestation& segment,
+                                    std::span<const RaftEntry> entries) const {
+    if (!member_.is_byzantine_mode()) return true;
+    const RaftEntry* change = nullptr;
+    for (const RaftEntry& entry : entries) {
+        if (entry.term > segment.term) return false;
+        if (entry.kind == RaftEntryKind::kConfiguration) change = &entry;
+    }
+    if (entries.back().term < segment.term || segment.index <= certificates_.confirmed_index())
+        return true;
+    if (const RaftIndex prev = segment.index - entries.size(); !change)
+        return log_.configuration_at(prev).empty() || segment.configuration == log_.members_at(prev);
+    const Result<RaftConfiguration> members = decode_configuration(*change->data);
+    return members.ok() && segment.configuration == digest_of(encode_configuration(*members));
 }
 
 bool AppendVerifier::admit_snapshot(const RaftMessage& message, const InstallSnapshot& install) {

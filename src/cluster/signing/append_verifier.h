@@ -36,6 +36,9 @@ class AppendVerifier {
     RaftNode leader() const { return leader_; }
 
   private:
+    /// Returns whether the segment that ends with `entries` can serve as Evidence: it names the true configuration, and
+    /// no entry has the term of a later leader. Always true in crash mode.
+    bool is_accountable(const Attestation& segment, std::span<const RaftEntry> entries) const;
     /// Returns false if the links would replace a certified entry, or an entry of the same term with different content.
     bool keeps_certified(RaftIndex first, const std::vector<ChainLink>& links) const;
     /// Returns whether the leader's entries may replace conflicting local entries.

@@ -19,6 +19,11 @@ enum class AttestationKind : std::uint8_t {
     kCertAck = 4,
     /// Signed by any node: it asks the group to enter `term`, and so to replace the leader of a lower term
     kComplaint = 6,
+    // Accusations. Signed by a replica: it has applied the entry of `term` at `index`, with chain hash `head`, and found
+    // this fault in it.
+    kInvalidEntry = 7,
+    kUnsignedCommit = 8,
+    kConflictingLocks = 9,
 };
 
 /// A statement by a Raft group member about its log in one term, for which its signature makes it accountable. `head`
@@ -29,7 +34,7 @@ struct Attestation {
     RaftTerm term = 0;
     RaftIndex index = 0;
     Digest head{};
-    /// For kAck and kCertAck: the hash of the Raft configuration at `index`
+    /// For kAck, kCertAck and, in byzantine mode, kSegment: the hash of the Raft configuration at `index`
     Digest configuration{};
     /// For kAck: the hash of the leader's kSegment attestation at `index`, or zeros
     Digest about{};

@@ -10,9 +10,11 @@ void AttestationSender::prepare(const RaftMessage& message) {
             prepared_.push_back(statement);
     };
     auto want_segment = [&](RaftIndex index) {
-        if (log_.chain().head_at(index) &&
-            !attestations_.segment(member_.term, index, member_.self))
-            want(statement_at(AttestationKind::kSegment, index));
+        if (!log_.chain().head_at(index) || attestations_.segment(member_.term, index, member_.self))
+            return;
+        Attestation segment = statement_at(AttestationKind::kSegment, index);
+        if (member_.is_byzantine_mode()) segment.configuration = log_.members_at(index);
+        want(segment);
     };
     if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
         if (!append->entries.empty()) want_segment(append->prev_index + append->entries.size());

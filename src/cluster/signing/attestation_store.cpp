@@ -46,6 +46,11 @@ void AttestationStore::add_received(const std::vector<SignedAttestation>& statem
                 break;
             case AttestationKind::kComplaint:
                 break;  // it counts only within a TermReport
+            case AttestationKind::kInvalidEntry:
+            case AttestationKind::kUnsignedCommit:
+            case AttestationKind::kConflictingLocks:
+                add_accusation(each);
+                break;
         }
     }
 }
@@ -69,17 +74,47 @@ void AttestationStore::add_own(std::vector<SignedAttestation> statements) {
     }
 }
 
-void AttestationStore::accuse(Evidence evidence) {
-    if (!convicted_.contains(evidence.accused()) &&
-        convicts(member_.context, *member_.options.signatures, evidence))
-        convict(std::move(evidence));
+void AttestationStore::accuse_entry(RaftIndex index, AttestationKind offence) {
+    const ChainLink* link = log_.chain().at(index);
+    if (!member_.is_byzantine_mode() || !link) return;
+    const Attestation own{offence, member_.self, link->term, index, link->head};
+    if (std::optional<Evidence> evidence = signed_range(link->term, index, index)) {
+        if (evidence->accused() == member_.self || convicted_.contains(evidence->accused())) return;
+        evidence->members = log_.configuration_at(evidence->second.statement.index);
+        accusations_.open_case(own, std::move(*evidence));
+    }
+    add_accusation(sign_attestations(member_.context, *member_.options.signatures, {own}).front());
 }
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): try_emplace moves it
+void AttestationStore::add_accusation(const SignedAttestation& accusation) {
+    accusations_.add(accusation);
+    if (std::optional<Evidence> proven = accusations_.take_proven(member_.context))
+        accuse(std::move(*proven));
+}
+
+bool AttestationStore::verifies(const Evidence& evidence) const {
+    return is_valid_evidence(member_.options.cluster, *member_.options.signatures, evidence);
+}
+
+void AttestationStore::accuse(Evidence evidence) {
+    if (!convicted_.contains(evidence.accused()) && verifies(evidence)) convict(std::move(evidence));
+}
+
 void AttestationStore::convict(Evidence evidence) {
     if (!member_.guards(SigningGuards::kEvidence)) return;
+    evidence.certificates.clear();
+    for (const RaftNode node : evidence.signers())
+        evidence.certificates[node] = member_.options.signatures->certificate_of(node);
     const RaftNode accused = evidence.accused();
     convicted_.try_emplace(accused, std::move(evidence));
+}
+
+Evidence AttestationStore::evidence_of(const SignedAttestation& first,
+                                       const SignedAttestation& second) const {
+    Evidence evidence{first, second, {}, {}};
+    evidence.group = member_.group;
+    evidence.replication = signed_name(member_.options.replication);
+    return evidence;
 }
 
 const SignedAttestation* AttestationStore::segment(RaftTerm term, RaftIndex index,
@@ -103,8 +138,11 @@ std::optional<Evidence> AttestationStore::signed_range(RaftTerm term, RaftIndex 
     for (auto each = segments_.lower_bound({term, last, 0}); each != segments_.end(); ++each) {
         const Attestation& said = each->second.statement;
         if (said.term != term || said.index - first >= Evidence::kMaxLinks) break;
-        if (!log_.chain().at(said.index) || !log_.agrees(said)) continue;
-        Evidence evidence{each->second, each->second, *log_.chain().head_at(first - 1), {}};
+        if (!log_.chain().at(said.index) || !log_.agrees(said) ||
+            said.configuration != log_.members_at(said.index))
+            continue;
+        Evidence evidence = evidence_of(each->second, each->second);
+        evidence.implied = *log_.chain().head_at(first - 1);
         for (RaftIndex index = first; index <= said.index; ++index)
             evidence.links.push_back(*log_.chain().at(index));
         return evidence;
@@ -114,7 +152,7 @@ std::optional<Evidence> AttestationStore::signed_range(RaftTerm term, RaftIndex 
 
 /// Includes the newest segment of each recent leader, because equivocation may come to light only in a later term.
 std::vector<SignedAttestation> AttestationStore::recent_attestations() const {
-    std::vector<SignedAttestation> heard;
+    std::vector<SignedAttestation> heard = accusations_.signed_by(member_.self);
     std::set<std::pair<RaftTerm, RaftNode>> leaders;
     for (auto each = segments_.rbegin();
          each != segments_.rend() && leaders.size() < kLeadersRemembered; ++each) {
@@ -148,7 +186,8 @@ void AttestationStore::compare_with_chain(const SignedAttestation& segment) {
         const Attestation& longer = other->second.statement;
         if (longer.term != said.term) return;
         if (longer.signer != said.signer || !log_.agrees(longer)) continue;
-        Evidence evidence{segment, other->second, *head, {}};
+        Evidence evidence = evidence_of(segment, other->second);
+        evidence.implied = *head;
         for (RaftIndex index = said.index + 1; index <= longer.index; ++index)
             evidence.links.push_back(*log_.chain().at(index));
         if (contradiction(member_.context, evidence)) convict(std::move(evidence));
@@ -161,7 +200,7 @@ void AttestationStore::note(const SignedAttestation& statement) {
     const Attestation& said = statement.statement;
     const auto [place, is_new] = said_.try_emplace(matter_of(said), statement);
     auto hold_against = [&](const SignedAttestation& other) {
-        Evidence evidence{statement, other, {}, {}};
+        Evidence evidence = evidence_of(statement, other);
         if (said.kind == AttestationKind::kVote &&
             other.statement.kind == AttestationKind::kCertAck)
             std::swap(evidence.first, evidence.second);

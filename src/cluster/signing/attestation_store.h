@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/signing/evidence.h"
+#include "cluster/signing/accusations.h"
 #include "cluster/signing/quorum.h"
 #include "cluster/signing/signed_log.h"
 
@@ -19,6 +19,11 @@ class AttestationStore {
         own_ack_.reset();
         own_certack_.reset();
     }
+    /// Signs an accusation of the applied entry at `index`, for the gossip. The entry's leader is convicted once enough
+    /// members have signed the same. Does nothing in crash mode.
+    void accuse_entry(RaftIndex index, AttestationKind offence);
+    /// Returns whether the evidence is valid, regardless of its group and mode.
+    bool verifies(const Evidence& evidence) const;
     /// Verifies the evidence and, if it is valid, marks the accused node as Byzantine and ignores its messages.
     void accuse(Evidence evidence);
     /// Marks the accused node as Byzantine and ignores its messages from now on. REQUIRES: the evidence has been
@@ -33,7 +38,7 @@ class AttestationStore {
     bool has_said(RaftIndex index) const;
     /// Returns a proof that the leader of `term` signed the log entries from `first` to `last`. Both attestations in
     /// the result are a kSegment attestation that ends at or after `last`, and the links run from `first` to its end.
-    /// Returns `nullopt` if this replica has no such attestation.
+    /// Returns `nullopt` if this replica has no such attestation. REQUIRES: byzantine mode.
     std::optional<Evidence> signed_range(RaftTerm term, RaftIndex first, RaftIndex last) const;
     /// Returns recent attestations to gossip, so that other replicas can detect equivocation.
     std::vector<SignedAttestation> recent_attestations() const;
@@ -49,6 +54,9 @@ class AttestationStore {
   private:
     using Place = std::tuple<RaftTerm, RaftIndex, RaftNode>;
 
+    /// Returns evidence of this group and mode that consists of two attestations.
+    Evidence evidence_of(const SignedAttestation& first, const SignedAttestation& second) const;
+    void add_accusation(const SignedAttestation& accusation);
     void take_segment(const SignedAttestation& segment);
     /// Marks a leader as Byzantine if `segment`, its attestation of a log prefix, contradicts a longer log that it has
     /// also signed.
@@ -68,6 +76,7 @@ class AttestationStore {
     std::map<std::pair<RaftTerm, RaftNode>, SignedAttestation> votes_;  // by voter
     /// Recent attestations of each signer, kept to detect equivocation.
     std::map<std::tuple<RaftNode, AttestationKind, RaftTerm, RaftIndex>, SignedAttestation> said_;
+    Accusations accusations_;
     std::map<RaftNode, Evidence> convicted_;
 };
 

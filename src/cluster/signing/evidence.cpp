@@ -1,5 +1,7 @@
 #include "cluster/signing/evidence.h"
 
+#include "cluster/raft/raft_configuration.h"
+#include "cluster/signing/replication_mode.h"
 #include "cluster/signing/row_proof.h"
 #include "common/bytes.h"
 
@@ -7,7 +9,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::uint8_t kEvidenceVersion = 2;
+constexpr std::uint8_t kEvidenceVersion = 3;
 
 /// Returns the head that `longer` implies at the index of `shorter`, or nullptr if the links do not connect them.
 const Digest* implied_head(const Evidence& evidence, const Attestation& shorter,
@@ -50,7 +52,7 @@ bool hides_certificate(const Attestation& confirmed, const Attestation& vote) {
                std::pair(confirmed.term, confirmed.index);
 }
 
-/// Returns whether the links lead to the segment `second`, and the first one has the first entry.
+/// Returns whether the links lead to the segment `second`.
 bool is_signed_log(const Evidence& evidence) {
     const Attestation& segment = evidence.second.statement;
     if (segment.kind != AttestationKind::kSegment || evidence.links.empty() ||
@@ -58,8 +60,7 @@ bool is_signed_log(const Evidence& evidence) {
         return false;
     Attestation before;
     before.index = segment.index - evidence.links.size();
-    return implied_head(evidence, before, segment) &&
-           evidence.links.front().content == digest_of(evidence.entries.front());
+    return implied_head(evidence, before, segment) != nullptr;
 }
 
 /// A leader assigns a commit its timestamp and its place in the log in one step.
@@ -77,20 +78,69 @@ bool has_falling_timestamps(const Evidence& evidence) {
     return first && second && *second <= *first;
 }
 
-std::optional<std::string> contradiction_in_log(const Evidence& evidence) {
-    const Attestation& first = evidence.first.statement;
+std::optional<std::string> offence_of_accusation(AttestationKind kind) {
+    switch (kind) {
+        case AttestationKind::kInvalidEntry:
+            return "logged an invalid entry";
+        case AttestationKind::kUnsignedCommit:
+            return "logged a commit that its gateway has not signed";
+        case AttestationKind::kConflictingLocks:
+            return "let two transactions commit under conflicting locks";
+        default:
+            return std::nullopt;
+    }
+}
+
+/// The accused leader has signed the configuration, so the witnesses cannot choose f. With f = 0, a single node would
+/// suffice. f + 1 witnesses would not: a faulty node can mislead an honest one with a false snapshot.
+std::optional<std::string> witnessed_offence(const Evidence& evidence) {
     const Attestation& segment = evidence.second.statement;
-    if (first.signer != segment.signer || first.term != segment.term || !is_signed_log(evidence))
+    const ChainLink& entry = evidence.links.front();
+    const std::size_t faulty =
+        max_faulty_voters(ReplicationMode::kByzantine, count_voters(evidence.members));
+    if (entry.term != segment.term || faulty == 0 ||
+        segment.configuration != digest_of(encode_configuration(evidence.members)))
         return std::nullopt;
-    if (evidence.entries.size() == 2 && has_falling_timestamps(evidence))
+    const RaftIndex index = segment.index - evidence.links.size() + 1;
+    Attestation expected{evidence.witnesses.front().statement.kind, 0, entry.term, index,
+                         extend_chain(evidence.implied, index, entry.term, entry.kind, entry.content)};
+    std::set<RaftNode> signers;
+    for (const SignedAttestation& witness : evidence.witnesses) {
+        expected.signer = witness.statement.signer;
+        if (witness.statement != expected || !is_voter(evidence.members, expected.signer) ||
+            expected.signer == segment.signer || !signers.insert(expected.signer).second)
+            return std::nullopt;
+    }
+    return signers.size() > 2 * faulty ? offence_of_accusation(expected.kind) : std::nullopt;
+}
+
+std::optional<std::string> contradiction_in_log(const Evidence& evidence) {
+    if (evidence.first.statement != evidence.second.statement || !is_signed_log(evidence))
+        return std::nullopt;
+    if (evidence.entries.empty()) return witnessed_offence(evidence);
+    if (evidence.witnesses.empty() && evidence.entries.size() == 2 &&
+        evidence.links.front().content == digest_of(evidence.entries.front()) &&
+        has_falling_timestamps(evidence))
         return "gave a commit a timestamp that is not above an earlier one";
     return std::nullopt;
 }
 
+void append_sized(std::string& bytes, std::string_view value) {
+    append_little(bytes, static_cast<std::uint32_t>(value.size()));
+    bytes.append(value);
+}
+
 }  // namespace
 
+std::set<RaftNode> Evidence::signers() const {
+    std::set<RaftNode> nodes{first.statement.signer, second.statement.signer};
+    for (const SignedAttestation& witness : witnesses) nodes.insert(witness.statement.signer);
+    return nodes;
+}
+
 std::optional<std::string> contradiction(const Digest& context, const Evidence& evidence) {
-    if (!evidence.entries.empty()) return contradiction_in_log(evidence);
+    if (!evidence.entries.empty() || !evidence.witnesses.empty())
+        return contradiction_in_log(evidence);
     const Attestation& first = evidence.first.statement;
     const Attestation& second = evidence.second.statement;
     // An acknowledgement includes the hash of the leader's segment that it answers.
@@ -107,14 +157,27 @@ std::optional<std::string> contradiction(const Digest& context, const Evidence& 
 }
 
 bool convicts(const Digest& context, const Signatures& signatures, const Evidence& evidence) {
-    return contradiction(context, evidence) &&
-           has_valid_signature(context, signatures, evidence.first) &&
-           has_valid_signature(context, signatures, evidence.second);
+    const auto is_signed = [&](const SignedAttestation& each) {
+        return has_valid_signature(context, signatures, each);
+    };
+    return contradiction(context, evidence) && is_signed(evidence.first) &&
+           is_signed(evidence.second) && std::ranges::all_of(evidence.witnesses, is_signed);
+}
+
+bool is_valid_evidence(std::string_view cluster, const Signatures& signatures,
+                       const Evidence& evidence) {
+    for (const RaftNode node : evidence.signers()) {
+        if (const auto found = evidence.certificates.find(node); found != evidence.certificates.end())
+            signatures.offer_certificate(node, found->second);
+    }
+    return convicts(evidence.context(cluster), signatures, evidence);
 }
 
 std::string encode_evidence(const Evidence& evidence) {
     std::string bytes;
     append_little(bytes, kEvidenceVersion);
+    append_little(bytes, evidence.group);
+    append_sized(bytes, evidence.replication);
     encode_attestation(bytes, evidence.first);
     encode_attestation(bytes, evidence.second);
     bytes.append(bytes_of(evidence.implied));
@@ -125,9 +188,14 @@ std::string encode_evidence(const Evidence& evidence) {
         bytes.append(bytes_of(link.content));
     }
     append_little(bytes, static_cast<std::uint8_t>(evidence.entries.size()));
-    for (const std::string& entry : evidence.entries) {
-        append_little(bytes, static_cast<std::uint32_t>(entry.size()));
-        bytes.append(entry);
+    for (const std::string& entry : evidence.entries) append_sized(bytes, entry);
+    append_little(bytes, static_cast<std::uint16_t>(evidence.witnesses.size()));
+    for (const SignedAttestation& witness : evidence.witnesses) encode_attestation(bytes, witness);
+    if (!evidence.witnesses.empty()) append_sized(bytes, encode_configuration(evidence.members));
+    append_little(bytes, static_cast<std::uint16_t>(evidence.certificates.size()));
+    for (const auto& [node, pem] : evidence.certificates) {
+        append_little(bytes, node);
+        append_sized(bytes, pem);
     }
     return bytes;
 }
@@ -138,6 +206,8 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
         return Error(SqlState::kProtocolViolation,
                      "evidence against a node has an unknown format version");
     Evidence evidence;
+    evidence.group = TRY(reader.get<std::uint64_t>());
+    evidence.replication = TRY(reader.get_string());
     evidence.first = TRY(decode_attestation(reader));
     evidence.second = TRY(decode_attestation(reader));
     evidence.implied = TRY(reader.get<Digest>());
@@ -154,6 +224,14 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
     }
     for (auto left = TRY(reader.get<std::uint8_t>()); left > 0; --left)
         evidence.entries.emplace_back(TRY(reader.get_string()));
+    for (auto left = TRY(reader.get<std::uint16_t>()); left > 0; --left)
+        evidence.witnesses.push_back(TRY(decode_attestation(reader)));
+    if (!evidence.witnesses.empty())
+        evidence.members = TRY(decode_configuration(TRY(reader.get_string())));
+    for (auto left = TRY(reader.get<std::uint16_t>()); left > 0; --left) {
+        const auto node = TRY(reader.get<RaftNode>());
+        evidence.certificates[node] = TRY(reader.get_string());
+    }
     return evidence;
 }
 

@@ -54,22 +54,29 @@ bool has_entry_of_term(const Receipt& receipt, RaftIndex last, RaftTerm term) {
 
 }  // namespace
 
-Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
-                                             const std::string& authority_pem) {
-    if (TRY(cluster_of_authority(authority_pem)) != receipt.cluster)
-        return invalid("the CA certificate does not belong to cluster \"{}\"", receipt.cluster);
-    if (!receipt.data.empty() && digest_of(receipt.data) != receipt.entry.content)
-        return invalid("the entry data in the receipt does not match its hash");
-    if (receipt.acknowledgements.empty())
-        return invalid("the receipt contains no acknowledgements");
+Result<std::map<RaftNode, PublicKey>> certified_keys(
+    const std::map<RaftNode, std::string>& certificates, const std::string& cluster,
+    const std::string& authority_pem) {
+    if (TRY(cluster_of_authority(authority_pem)) != cluster)
+        return invalid("the CA certificate does not belong to cluster \"{}\"", cluster);
     std::map<RaftNode, PublicKey> keys;
-    for (const auto& [node, pem] : receipt.certificates) {
+    for (const auto& [node, pem] : certificates) {
         const NodeCertificate certificate = TRY(read_node_certificate(pem, authority_pem));
-        if (certificate.node != node || certificate.cluster != receipt.cluster)
+        if (certificate.node != node || certificate.cluster != cluster)
             return invalid("the certificate given for node {} belongs to another node or cluster",
                            node);
         keys[node] = certificate.key;
     }
+    return keys;
+}
+
+Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
+                                             const std::string& authority_pem) {
+    auto keys = TRY(certified_keys(receipt.certificates, receipt.cluster, authority_pem));
+    if (!receipt.data.empty() && digest_of(receipt.data) != receipt.entry.content)
+        return invalid("the entry data in the receipt does not match its hash");
+    if (receipt.acknowledgements.empty())
+        return invalid("the receipt contains no acknowledgements");
     const NodeSignatures signatures(SigningKey::from_seed({}), std::move(keys));
     const Digest context =
         signing_context(receipt.cluster, receipt.group, signed_name(receipt.replication));

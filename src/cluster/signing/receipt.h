@@ -30,6 +30,11 @@ std::string receipt_to_json(const Receipt& receipt);
 /// Parses a receipt without verifying it. Safe for untrusted input.
 Result<Receipt> receipt_from_json(std::string_view json);
 
+/// Returns the keys of the nodes' X.509 certificates. Fails unless `authority_pem` is the CA of `cluster` and has issued
+/// each certificate for its node.
+Result<std::map<RaftNode, PublicKey>> certified_keys(
+    const std::map<RaftNode, std::string>& certificates, const std::string& cluster,
+    const std::string& authority_pem);
 /// Verifies a receipt, including its row proof, without contacting the cluster. Returns the nodes that signed it. The
 /// error names the check that failed.
 Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,

@@ -1,5 +1,7 @@
 #include "cluster/signing/signatures.h"
 
+#include "security/cluster_certificate.h"
+
 namespace aerolith {
 
 void NodeSignatures::learn(RaftNode node, const PublicKey& key, std::string certificate_pem) {
@@ -24,6 +26,18 @@ std::string NodeSignatures::certificate_of(RaftNode node) const {
     std::shared_lock lock(mutex_);
     const auto found = certificates_.find(node);
     return found == certificates_.end() ? "" : found->second;
+}
+
+void NodeSignatures::offer_certificate(RaftNode node, const std::string& pem) const {
+    if (key_of(node)) return;
+    const Result<NodeCertificate> certificate = read_node_certificate(pem, authority_pem_);
+    std::unique_lock lock(mutex_);
+    const auto pin = pinned_.find(node);
+    if (!certificate.ok() || certificate->node != node || pin == pinned_.end() ||
+        pin->second != certificate->key)
+        return;
+    keys_[node] = certificate->key;
+    certificates_[node] = pem;
 }
 
 std::optional<PublicKey> NodeSignatures::key_of(RaftNode node) const {

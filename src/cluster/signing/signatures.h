@@ -26,6 +26,8 @@ class Signatures {
                         const Ed25519Signature& signature) const = 0;
     /// Returns the node's X.509 certificate as PEM, or an empty string if it is not known.
     virtual std::string certificate_of(RaftNode) const { return {}; }
+    /// Offers the X.509 certificate of a node that may never connect again. It may come from an untrusted source.
+    virtual void offer_certificate(RaftNode, const std::string&) const {}
     /// Returns whether `signature` is the node's signature of `bytes`. Returns false if its key is not known yet.
     virtual bool is_of(RaftNode node, std::string_view bytes,
                        const Ed25519Signature& signature) const = 0;
@@ -35,8 +37,10 @@ class Signatures {
 /// verifications, because several attestations share one signature, and a leader verifies each commit twice.
 class NodeSignatures final : public Signatures {
   public:
-    explicit NodeSignatures(const SigningKey& own, std::map<RaftNode, PublicKey> keys = {})
-        : own_(own), keys_(std::move(keys)) {}
+    /// `authority_pem` is the certificate of the cluster's CA, which only offer_certificate() needs.
+    explicit NodeSignatures(const SigningKey& own, std::map<RaftNode, PublicKey> keys = {},
+                            std::string authority_pem = {})
+        : own_(own), authority_pem_(std::move(authority_pem)), keys_(std::move(keys)) {}
 
     /// Records a node's key and certificate. The caller must have verified them against the cluster's authority.
     /// Does nothing if another key is pinned for the node.
@@ -45,6 +49,8 @@ class NodeSignatures final : public Signatures {
     void pin(std::map<RaftNode, PublicKey> keys);
     std::optional<PublicKey> key_of(RaftNode node) const;
     std::string certificate_of(RaftNode node) const override;
+    /// Learns the certificate if the node's key is pinned but not learned, and the CA has certified that key.
+    void offer_certificate(RaftNode node, const std::string& pem) const override;
 
     Ed25519Signature sign(std::string_view bytes) const override { return own_.sign(bytes); }
     Ed25519Signature sign_and_cache(std::string_view bytes) const override;
@@ -67,9 +73,11 @@ class NodeSignatures final : public Signatures {
     }
 
     SigningKey own_;
+    std::string authority_pem_;
     mutable std::shared_mutex mutex_;
-    std::map<RaftNode, PublicKey> keys_, pinned_;
-    std::map<RaftNode, std::string> certificates_;
+    std::map<RaftNode, PublicKey> pinned_;
+    mutable std::map<RaftNode, PublicKey> keys_;
+    mutable std::map<RaftNode, std::string> certificates_;
     mutable std::mutex genuine_mutex_;
     mutable std::vector<Genuine> genuine_ = std::vector<Genuine>(kRemembered);
 };

@@ -44,6 +44,8 @@ class SigningGuards {
         kJustifiedVoters,     ///< the configuration of a commit group must follow the group directory
         kApprovals,     ///< a change of the members, the mode or the version needs f + 1 approvals
         kSystemVoters,  ///< a voter appends only justified configurations of the system group
+        /// A leader logs no commit or `Prepare` whose named locks conflict with those of an earlier one
+        kLocksAtLeader,
         kCount
     };
 

@@ -133,7 +133,9 @@ TEST_SUITE("signing") {
                           say(1, AttestationKind::kSegment, 1, 3, *chain.head_at(3)),
                           *chain.head_at(2),
                           {*chain.at(3)}};
-        CHECK(convicts(kContext, signatures_of(4), evidence));
+        evidence.group = 1;
+        evidence.replication = "crash";
+        CHECK(is_valid_evidence("test", signatures_of(4), evidence));
         const std::string bytes = encode_evidence(evidence);
         const Evidence read = decode_evidence(bytes).value();
         CHECK(convicts(kContext, signatures_of(4), read));
@@ -144,7 +146,7 @@ TEST_SUITE("signing") {
             std::string broken = bytes;
             broken[i] = static_cast<char>(broken[i] ^ 1);
             Result<Evidence> result = decode_evidence(broken);
-            CHECK((!result.ok() || !convicts(kContext, signatures_of(4), *result)));
+            CHECK((!result.ok() || !is_valid_evidence("test", signatures_of(4), *result)));
         }
     }
 

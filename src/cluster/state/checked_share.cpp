@@ -8,8 +8,18 @@
 namespace aerolith {
 
 std::string digest_of_share(std::string_view writes, const std::vector<std::string>& parts,
-                            const SpanSet& reads) {
-    return LoggedWrites::hash(encode_fields(LoggedWrites::hash(writes), parts, reads));
+                            const SpanSet& reads, const std::vector<LockCondition>& locks) {
+    return LoggedWrites::hash(encode_fields(LoggedWrites::hash(writes), parts, reads, locks));
+}
+
+bool have_conflicting_locks(const std::vector<LockCondition>& first,
+                            const std::vector<LockCondition>& second) {
+    for (const LockCondition& one : first) {
+        for (const LockCondition& other : second)
+            if (one.name == other.name && (one.excludes(other.mode) || other.excludes(one.mode)))
+                return true;
+    }
+    return false;
 }
 
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/commands/lock_condition.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/checked_epoch.h"
 
@@ -24,6 +25,9 @@ struct StagedPartSummary {
 
 /// The members' record of a `Prepare` in byzantine mode. It does not change until the system group has decided the commit.
 struct CheckedShare {
+    /// Bounds `locks`, because a member decodes all pending shares for each read.
+    static constexpr std::size_t kMaxLocks = 64;
+
     // Set by the leader
     std::vector<std::string> parts;  ///< the names of the staged parts, without their first byte
     SpanSet reads;                   ///< the keys that a serializable transaction has read
@@ -32,7 +36,9 @@ struct CheckedShare {
     std::string digest{};     ///< see digest_of_share()
     SpanSet staged{};         ///< covers the keys of `parts`
     HandoverClock clock{};
-    void fields(auto& archive) { archive(parts, reads, index, digest, staged, clock); }
+    /// Set by the leader, which vouches for them: the first of the commit's named locks in this group
+    std::vector<LockCondition> locks{};
+    void fields(auto& archive) { archive(parts, reads, index, digest, staged, clock, locks); }
 };
 
 /// Prepared commits by their names.
@@ -40,7 +46,10 @@ using CheckedShares = std::map<std::string, CheckedShare>;
 
 /// Returns the hash of a group's share of a commit. `parts` has LoggedWrites::hash() of each staged part.
 std::string digest_of_share(std::string_view writes, const std::vector<std::string>& parts,
-                            const SpanSet& reads);
+                            const SpanSet& reads, const std::vector<LockCondition>& locks);
+/// Returns whether two transactions cannot hold these locks at the same time.
+bool have_conflicting_locks(const std::vector<LockCondition>& first,
+                            const std::vector<LockCondition>& second);
 
 /// Returns the group's prepared commits, as this node has applied them.
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group);

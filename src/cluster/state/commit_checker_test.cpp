@@ -131,7 +131,7 @@ TEST_CASE("checked commits: verdicts depend on neither batches nor garbage colle
     log.add(kCommitted, 50, kInsert, "g", 0, holding_row(1, 1 << 4, 46));
     log.add(kLockConflict, 51, kInsert, "h", 0, holding_row(4, 0x1e, 46));
     log.add(kCommitted, 52, kInsert, "h", 0, holding_row(1, 1 << 4, 46));
-    log.add(kLockConflict, 53, kInsert, "i", 0, holding_row(0, 0, 50, "h"));
+    log.add(kLockedRowChanged, 53, kInsert, "i", 0, holding_row(0, 0, 50, "h"));
     log.add(kCommitted, 54, WriteEffect::kDelete, "h", 52, holding_row(0, 0, 52, "h"));
     log.add(kCommitted, 55, kInsert, "i", 0, holding_row(0, 0, 50, "h"));
     log.add(kLockUnverifiable, 56, kInsert, "j", 0, holding_row(200, 0, 55));

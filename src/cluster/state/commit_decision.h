@@ -36,6 +36,7 @@ enum class CommitVerdict : std::uint8_t {
     kGatewayRemoved,
     /// The holder of a conflicting lock has committed since the system group's leader granted a LockCondition's lock
     kLockConflict,
+    kLockedRowChanged,  ///< like kLockConflict, where only the version of the locked row shows it
     kGroupLockConflict,  ///< like kLockConflict, for a lock that the leader of a commit group has granted
     /// A LockCondition is malformed, or older than the traces that are kept. That is no fault of a leader.
     kLockUnverifiable,

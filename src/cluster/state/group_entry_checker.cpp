@@ -3,8 +3,10 @@
 #include "cluster/commands/change_ownership.h"
 #include "cluster/commands/command.h"
 #include "cluster/commands/group_commit.h"
+#include "cluster/state/applied_state.h"
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
+#include "cluster/state/lock_traces.h"
 #include "cluster/state/ownership_checker.h"
 #include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
@@ -28,19 +30,22 @@ class GroupEntryChecker {
     Result<GroupEntryVerdict> run() {
         const Kind kind = TRY(check());
         if (kind != Kind::kAccepted || entry_.kind == LogRecordKind::kBarrier)
-            return GroupEntryVerdict{kind};
+            return GroupEntryVerdict{kind, {}, offence_};
         std::ranges::move(added_, std::back_inserter(command_.records));
         if (check_leader_records_ && guards_.on(SigningGuards::kValidEntries) &&
             !check_leader_records_(command_, entry_.index, shares_))
             return GroupEntryVerdict{Kind::kRejected};
         return GroupEntryVerdict{
-            kind, added_.empty() ? std::string(entry_.data) : encode_entry(command_)};
+            kind, added_.empty() ? std::string(entry_.data) : encode_entry(command_), offence_};
     }
 
   private:
     using Record = GroupCommit::Record;
 
-    static Kind accept_if(bool condition) { return condition ? Kind::kAccepted : Kind::kRejected; }
+    Kind reject_and_accuse() {
+        offence_ = AttestationKind::kInvalidEntry;
+        return Kind::kRejected;
+    }
 
     Result<Kind> check() {
         if (entry_.kind != LogRecordKind::kEntry || entry_.data.empty()) return Kind::kAccepted;
@@ -48,12 +53,12 @@ class GroupEntryChecker {
         if (!epoch_ && !begins_entry_checks(entry_.data)) return Kind::kAccepted;
         ByteReader reader(entry_.data);
         const Result<CommandKind> kind = reader.get<CommandKind>();
-        if (!kind.ok()) return Kind::kRejected;
+        if (!kind.ok()) return reject_and_accuse();
         shares_ = TRY(read_checked_shares(store_, entry_.group));
         if (*kind == ChangeOwnership::kId) return check_ownership(reader);
-        if (*kind != GroupCommit::kId) return Kind::kRejected;
+        if (*kind != GroupCommit::kId) return reject_and_accuse();
         Result<GroupCommit> command = decode_body<GroupCommit>(reader);
-        if (!command.ok()) return Kind::kRejected;
+        if (!command.ok()) return reject_and_accuse();
         command_ = std::move(*command);
         if (const std::optional<CheckedEpoch> next = epoch_of_entry(entry_.data))
             return check_epoch(next->changes);
@@ -128,7 +133,8 @@ class GroupEntryChecker {
         const Result<std::string_view> writes = ByteReader(prepare.value).get_string();
         ByteReader reader(description.value);
         const Result<CheckedShare> proposed = decode_body<CheckedShare>(reader);
-        if (!writes.ok() || !are_valid_writes(*writes) || !proposed.ok() || shares_.contains(name))
+        if (!writes.ok() || !are_valid_writes(*writes) || !proposed.ok() || shares_.contains(name) ||
+            proposed->locks.size() > CheckedShare::kMaxLocks)
             return Kind::kRejected;
         CheckedShare share{proposed->parts, proposed->reads, entry_.index};
         std::vector<std::string> digests;
@@ -140,12 +146,29 @@ class GroupEntryChecker {
         }
         const GroupOwnership ownership = TRY(GroupOwnership::read(store_, entry_.group));
         if (!is_within(share, *writes, ownership.owned)) return Kind::kRejected;
-        share.digest = digest_of_share(*writes, digests, share.reads);
+        share.locks = proposed->locks;
+        if (TRY(conflicts_with_earlier_holder(share.locks)))
+            offence_ = AttestationKind::kConflictingLocks;
+        share.digest = digest_of_share(*writes, digests, share.reads, share.locks);
         share.clock = ownership.clock;
         description.value = encode_fields(share);
         shares_[name] = std::move(share);
         list_shares();
         return Kind::kAccepted;
+    }
+
+    /// The leader must have known the pending shares, and the traces up to the last decision that it has resolved.
+    Result<bool> conflicts_with_earlier_holder(const std::vector<LockCondition>& locks) {
+        for (const auto& [name, other] : shares_)
+            if (have_conflicting_locks(locks, other.locks)) return true;
+        for (const LockCondition& lock : locks) {
+            const std::optional<Timestamp> commit = TRY(LockTraces::find_conflict(store_, lock)).commit;
+            std::string applied;
+            if (commit && TRY(store_.get_state(state_names::applied(entry_.group), applied)) &&
+                *commit <= TRY(decode_applied(applied)).commit)
+                return true;
+        }
+        return false;
     }
 
     bool names_parts() const {
@@ -187,10 +210,12 @@ class GroupEntryChecker {
             return Kind::kTooEarly;
         if (decision.kind == GroupDecision::Kind::kDeleted) return Kind::kNeedsSnapshot;
         if (decision.at != command_.commit && guards_.on(SigningGuards::kTimestamps))
-            return Kind::kRejected;
+            return reject_and_accuse();
         if (!guards_.on(SigningGuards::kAbandonment)) return Kind::kAccepted;
-        return accept_if(decision.kind == GroupDecision::Kind::kCommitted ? fits_commit
-                                                                          : fits_abort);
+        if (decision.kind == GroupDecision::Kind::kCommitted ? fits_commit : fits_abort)
+            return Kind::kAccepted;
+        // The parts in the entry depend on the gateway's requests.
+        return share.parts.empty() ? reject_and_accuse() : Kind::kRejected;
     }
 
     /// The keys of prepared commits must not move.
@@ -249,6 +274,7 @@ class GroupEntryChecker {
     std::optional<std::uint64_t> epoch_;
     CheckedShares shares_;
     GroupCommit command_;
+    std::optional<AttestationKind> offence_;
     std::vector<Record> added_;  // the records that the members maintain
 };
 

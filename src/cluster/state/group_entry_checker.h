@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "cluster/signing/attestation.h"
 #include "cluster/signing/signing_guards.h"
 #include "storage/log/log_store.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -18,6 +19,8 @@ struct GroupEntryVerdict {
     };
     Kind kind = Kind::kRejected;
     std::string entry{};  ///< the data to apply instead of the entry's; empty unless it is accepted
+    /// Set if no input can make an honest leader log the entry. It does not affect `kind`, so replicas may differ in it.
+    std::optional<AttestationKind> offence{};
 
     bool is_final() const { return kind == Kind::kAccepted || kind == Kind::kRejected; }
 };

@@ -4,10 +4,9 @@
 
 namespace aerolith {
 
-static CommitVerdict verdict_of_conflict(const LockCondition& lock) {
+static CommitVerdict verdict_of_conflict(const LockCondition& lock, CommitVerdict in_system_group) {
     if (lock.since == Timestamp()) return CommitVerdict::kLockUnverifiable;
-    return lock.is_from_commit_group ? CommitVerdict::kGroupLockConflict
-                                     : CommitVerdict::kLockConflict;
+    return lock.is_from_commit_group ? CommitVerdict::kGroupLockConflict : in_system_group;
 }
 
 // Fibonacci hashing (Knuth, The Art of Computer Programming, section 6.4)
@@ -25,6 +24,22 @@ Result<LockTraces::Bucket> LockTraces::read(std::uint32_t number) {
     return decode_fields<Bucket>(value);
 }
 
+std::optional<Timestamp> LockTraces::Bucket::first_conflict(const LockCondition& lock) const {
+    for (const Trace& trace : traces) {
+        if (trace.name == lock.name && trace.commit > lock.since && lock.excludes(trace.mode))
+            return trace.commit;
+    }
+    return std::nullopt;
+}
+
+Result<LockTraces::Conflict> LockTraces::find_conflict(MvccStore& store, const LockCondition& lock) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::lock_traces(bucket_of(lock.name)), value)))
+        return Conflict();
+    const Bucket bucket = TRY(decode_fields<Bucket>(value));
+    return Conflict{bucket.first_conflict(lock), bucket.evicted > lock.since};
+}
+
 Result<CommitVerdict> LockTraces::check(const CommitConditions& conditions,
                                         const VersionOf& version_of) {
     if (conditions.held_locks.size() > LockCondition::kMaxPerCommit)
@@ -33,17 +48,14 @@ Result<CommitVerdict> LockTraces::check(const CommitConditions& conditions,
         if (lock.name.space > LockCondition::Space::kAdvisory || lock.mode > LockCondition::kModes)
             return CommitVerdict::kLockUnverifiable;
         const Bucket bucket = TRY(read(bucket_of(lock.name)));
-        for (const Trace& trace : bucket.traces) {
-            if (trace.name == lock.name && trace.commit > lock.since &&
-                (lock.conflicts >> trace.mode & 1) != 0)
-                return verdict_of_conflict(lock);
-        }
+        if (bucket.first_conflict(lock))
+            return verdict_of_conflict(lock, CommitVerdict::kLockConflict);
         if (bucket.evicted > lock.since && !conditions.commits_prepared)
             return CommitVerdict::kLockUnverifiable;
         if (lock.row_key.empty()) continue;
         const std::optional<Timestamp> version = TRY(version_of(lock.row_key));
         if (!version) return CommitVerdict::kLockUnverifiable;
-        if (*version > lock.since) return verdict_of_conflict(lock);
+        if (*version > lock.since) return verdict_of_conflict(lock, CommitVerdict::kLockedRowChanged);
     }
     return CommitVerdict::kCommitted;
 }

@@ -23,6 +23,13 @@ class LockTraces {
     /// Returns the number of the bucket that holds the traces of a lock. It determines their place on disk.
     static std::uint32_t bucket_of(const LockCondition::Name& name);
 
+    struct Conflict {
+        std::optional<Timestamp> commit;  ///< of the oldest trace that fails the condition
+        bool may_be_evicted = false;
+    };
+    /// Checks a condition against the traces in the store. Thread-safe.
+    static Result<Conflict> find_conflict(MvccStore& store, const LockCondition& lock);
+
     /// Returns kCommitted if all of CommitConditions::held_locks hold. Fails only if the store fails.
     Result<CommitVerdict> check(const CommitConditions& conditions, const VersionOf& version_of);
     /// Adds the traces of a commit to the batch. Idempotent, because a large commit is applied again after a crash.
@@ -40,6 +47,7 @@ class LockTraces {
         Timestamp evicted;          ///< the commit of the last evicted trace
         std::vector<Trace> traces;  ///< oldest first
 
+        std::optional<Timestamp> first_conflict(const LockCondition& lock) const;
         void fields(auto& archive) { archive(evicted, traces); }
     };
 

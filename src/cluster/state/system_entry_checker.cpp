@@ -178,7 +178,8 @@ class SystemEntryChecker {
         if (command.forgotten.size() * command.nodes.size() > kMaxErasedRecords)
             return Verdict::kIgnored;
         const auto at = ByteReader(command.plan.substr(encode_plan(*plan).size())).get<std::uint64_t>();
-        if (!at.ok()) return reject_unless(TRY(stored_commit_groups(store_)) == 0);
+        // The first commit groups can begin after the leader has made the plan.
+        if (!at.ok()) return ignore_unless(TRY(stored_commit_groups(store_)) == 0);
         return ignore_unless(Timestamp{*at} <= TRY(decided_through(store_)));
     }
 

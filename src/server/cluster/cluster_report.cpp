@@ -145,6 +145,12 @@ Status print_unavailable_tables(const GroupRow& group, NodeClientOptions options
 void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups) {
     const auto down = std::ranges::find_if(
         groups, [&](const GroupRow& group) { return !group.tolerance && group.has_voter(node); });
+    if (node.state == "convicted" && node.role != "leaving")
+        fmt::print(
+            "Node {0} is proven faulty. Save the proof from aerolith.evidence, add a replacement "
+            "node and run\n"
+            "  aerolith cluster decommission --node {0}\n",
+            node.node);
     if (node.is_excluded()) return;
     if (down != groups.end()) {
         if (!node.connected)

@@ -147,6 +147,7 @@ void add_health(const ClusterHealth& health, RaftNode leader, MetricList& list) 
              "Number of voting nodes that this node can reach, including itself.");
     list.add("fault_tolerance", static_cast<std::uint64_t>(std::max(health.fault_tolerance(), 0)),
              "", "Number of further node failures that the weakest group tolerates.");
+    list.add("nodes_convicted", health.convicted, "", "Number of members that are proven faulty.");
     std::uint64_t down = 0, under_replicated = 0;
     for (const GroupHealth& group : health.groups) {
         under_replicated += group.state() == "under-replicated";
@@ -166,8 +167,7 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
     const NodeStorage::Statistics statistics = parts.storage->statistics();
     list.add("log_bytes", statistics.log_bytes, "B",
              "Size of the write-ahead log that crash recovery would read.");
-    list.add("log_segments", statistics.log_segments, "",
-             "Number of write-ahead log segment files.");
+    list.add("log_segments", statistics.log_segments, "", "Number of write-ahead log segments.");
     list.count("log_syncs", statistics.log_syncs, "",
                "Number of times the write-ahead log was synced to disk.");
     list.count("gin_pending_merges", parts.folder ? parts.folder->folds() : 0, "",

@@ -1,5 +1,6 @@
 #include "cluster/membership/cluster_version.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/signing/fault_proof.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -153,10 +154,11 @@ Status produce_evidence(SystemViewContext& context, RowBuilder& row) {
     if (!cluster) return {};
     const RaftReplica& replica = cluster->replica();
     for (const auto& [node, evidence] : replica.evidence()) {
-        const auto offence = contradiction(replica.gate().context(), evidence);
+        const std::string& name = replica.signing().cluster;
+        const auto offence = contradiction(evidence.context(name), evidence);
         if (context.session.roles().is_superuser())  // the proof may quote log entries
-            row.set("proof", to_hex(encode_evidence(evidence)));
-        TRY(row.set("consensus_group", kSystemGroup)
+            row.set("proof", fault_proof_to_json({name, evidence}));
+        TRY(row.set("consensus_group", evidence.group)
                 .set("node", node)
                 .set("violation", offence.value_or("unknown"))
                 .set("term", evidence.first.statement.term)

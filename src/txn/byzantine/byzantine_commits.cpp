@@ -25,6 +25,7 @@ const char* offence_behind(CommitVerdict verdict) {
         case CommitVerdict::kReadChanged:
             return "it did not validate a serializable transaction";
         case CommitVerdict::kLockConflict:
+        case CommitVerdict::kLockedRowChanged:
             return "it granted conflicting locks";
         default:
             return nullptr;
@@ -32,7 +33,8 @@ const char* offence_behind(CommitVerdict verdict) {
 }
 
 Error error_of_verdict(CommitVerdict verdict) {
-    if (verdict == CommitVerdict::kLockConflict || verdict == CommitVerdict::kGroupLockConflict)
+    if (verdict == CommitVerdict::kLockConflict || verdict == CommitVerdict::kLockedRowChanged ||
+        verdict == CommitVerdict::kGroupLockConflict)
         return rejected_commit().detail(std::string(kLockConflictDetail));
     if (verdict == CommitVerdict::kLockUnverifiable)
         return rejected_commit().detail(

@@ -80,8 +80,11 @@ TEST_CASE("named locks: of two holders of a row, the later commit fails if their
                 // The versions that the writes name decide between two writers.
                 const bool fails =
                     row_locks_conflict(first.mode, second.mode) && !(first.write && second.write);
+                const bool is_untraced = !has_groups && first.write && first.mode != kUpdate;
                 CHECK(replica.check(second.conditions(10, has_groups)) ==
-                      (fails ? rejection : CommitVerdict::kCommitted));
+                      (!fails        ? CommitVerdict::kCommitted
+                       : is_untraced ? CommitVerdict::kLockedRowChanged
+                                     : rejection));
                 CHECK(replica.check(second.conditions(20, has_groups)) ==
                       CommitVerdict::kCommitted);
             }

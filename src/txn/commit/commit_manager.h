@@ -52,6 +52,8 @@ struct CommitRequest {
     CommitConditions* conditions = nullptr;
     /// The OID of the role that the entry names in byzantine mode; see CommitAuthor.
     std::uint32_t role = 0;
+    /// CommitPipeline keeps this reference until the entry is applied or lost, even if the wait is cancelled.
+    std::shared_ptr<void> kept_until_decided{};
 };
 
 /// The interface through which transactions get snapshots and commit. It is implemented locally in single-node mode,

@@ -48,13 +48,17 @@ Status CheckedAttempt::add_share(GroupId group, const RequestGroupVote& share) {
     std::vector<std::string> parts;
     for (const std::uint32_t number : share.share->parts)
         parts.push_back(writes_.digest_of_part(number));
-    CheckShare check{id_, digest_of_share(share.share->writes, parts, share.reads), 0,
+    // A leader refuses locks whose traces may be evicted, but COMMIT PREPARED must stay possible.
+    std::vector<LockCondition> named;
+    if (!request_.conditions->commits_prepared)
+        named = locks_.named_in(group, request_.conditions->held_locks, CheckedShare::kMaxLocks);
+    CheckShare check{id_, digest_of_share(share.share->writes, parts, share.reads, named), 0,
                      request_.snapshot};
     AssignedGroups assigned = writes_.assigned_groups(group);
     TRY(assigned.add_writes(host_.map, share.share->writes));
     for (const KeySpan& span : share.reads) assigned.add_span(host_.map, span);
     assigned_[group] = std::move(assigned);
-    open_.emplace(group, OpenShare{share, std::move(check)});
+    open_.emplace(group, OpenShare{share, std::move(check), std::move(named)});
     asked_.insert(group);
     return {};
 }
@@ -65,6 +69,7 @@ Result<bool> CheckedAttempt::request_votes(std::set<GroupId>& accepted) {
     for (const auto& [group, share] : open_) {
         RequestGroupVote& request = requests[group].vote = share.vote;
         request.held = locks_.held_in(group);
+        request.named_locks = share.named_locks;
         // GroupClient calls this node last, and for one group at a time.
         if (const auto own = open_.size() > 1 ? groups_.leader(group) : nullptr)
             (void)own->vote(request, Deadline{0}, cancel_);
@@ -77,7 +82,7 @@ Result<bool> CheckedAttempt::request_votes(std::set<GroupId>& accepted) {
             return false;
         }
         if (vote.kind == Kind::kRefused)
-            return rejected_share(group, "The group has discarded the staged writes.");
+            return rejected_share(group, "The group has discarded the staged writes, or cannot confirm a lock.");
         if (vote.kind == Kind::kLocksMissing) TRY(locks_.relock(group));
         if (vote.kind != Kind::kAccepted) continue;
         was_accepted = true;

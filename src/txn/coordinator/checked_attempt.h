@@ -35,6 +35,7 @@ class CheckedAttempt {
     struct OpenShare {
         const RequestGroupVote& vote;
         CheckShare check;  ///< the next step
+        std::vector<LockCondition> named_locks;
         bool was_accepted = false;
     };
 

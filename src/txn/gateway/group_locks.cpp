@@ -21,6 +21,25 @@ HeldKeyLocks GroupLocks::held_in(GroupId group) {
     return {locks.count(), locks.token, locks.lease.returned};
 }
 
+std::vector<LockCondition> GroupLocks::named_in(GroupId group,
+                                                const std::vector<LockCondition>& conditions,
+                                                std::size_t limit) const {
+    std::vector<LockCondition> named;
+    const auto found = locks_.find(group);
+    if (found == locks_.end() || conditions.empty()) return named;
+    std::vector<std::uint64_t> hashes;
+    for (const Held& each : found->second.held)
+        hashes.push_back(LockManager::row_tag(each.lock.key).low);
+    std::ranges::sort(hashes);
+    for (const LockCondition& lock : conditions) {
+        if (named.size() == limit) break;
+        if (lock.is_from_commit_group && lock.since != Timestamp() &&
+            std::ranges::binary_search(hashes, lock.name.low))
+            named.push_back(lock);
+    }
+    return named;
+}
+
 std::vector<GroupId> GroupLocks::locked_groups() const {
     std::vector<GroupId> groups;
     for (const auto& [group, locks] : locks_)

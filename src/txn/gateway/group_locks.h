@@ -37,6 +37,10 @@ class GroupLocks {
     std::vector<GroupId> locked_groups() const;
     /// Returns the locks for a request to the group, which ends the lease there.
     HeldKeyLocks held_in(GroupId group);
+    /// Returns the first `limit` of the conditions that are for locks in `group`. May omit the older locks of a large
+    /// transaction.
+    std::vector<LockCondition> named_in(GroupId group, const std::vector<LockCondition>& conditions,
+                                        std::size_t limit) const;
     /// Acquires the locks again at a leader that does not have them. Fails with 40001 if that is not safe.
     Status relock(GroupId group);
     /// Fails with 40001 if a lock was lost. For a transaction without writes, on which no group votes.

@@ -18,7 +18,11 @@ Status GroupLeader::recover_checks() {
     is_checked_ = epoch.has_value();
     if (epoch != wanted_checked_epoch(*replica_)) mode_change_ = ModeChange::kDue;
     CheckedShares shares = TRY(read_checked_shares(host_.store, group()));
-    for (const auto& [id, commit] : pending_) commit->reads = shares[commit->id.name()].reads;
+    for (const auto& [id, commit] : pending_) {
+        const CheckedShare& share = shares[commit->id.name()];
+        commit->reads = share.reads;
+        commit->named_locks = share.locks;
+    }
     return {};
 }
 
@@ -36,6 +40,7 @@ void GroupLeader::follow_mode() {
 
 GroupCommit::Record GroupLeader::checked_share_record(const PendingCommit& commit) {
     CheckedShare share{{}, commit.reads};
+    share.locks = commit.named_locks;
     for (const std::uint32_t number : commit.share.parts)
         share.parts.push_back(encode_fields(commit.id.transaction, number));
     return {checked_records::kShare + commit.id.name(), encode_fields(share)};

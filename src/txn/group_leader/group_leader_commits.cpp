@@ -1,9 +1,13 @@
 
 #include "cluster/shards/group_directory.h"
+#include "cluster/state/group_decisions.h"
+#include "cluster/state/lock_traces.h"
+#include "cluster/state/snapshot_transfer.h"
 #include "common/mutex_held.h"
 #include "storage/mvcc/clone_store.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/group_leader/leader_records.h"
+#include "txn/protocol/injected_lies.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
@@ -16,6 +20,23 @@ static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
                                 other.phase >= PendingCommit::Phase::kApplying);
 }
 
+/// Checks named locks against the traces of the commits up to `resolved`, as the members do before they accuse the
+/// leader. Returns kUndecided if this node's replica of the system group may lack some of those traces.
+static Result<GroupVote::Kind> check_lock_traces(MvccStore& store,
+                                                 const std::vector<LockCondition>& locks,
+                                                 Timestamp resolved) {
+    using Kind = GroupVote::Kind;
+    const std::uint64_t replacements = store.replacements();
+    if (TRY(decided_through(store)) < resolved) return Kind::kUndecided;
+    for (const LockCondition& lock : locks) {
+        const LockTraces::Conflict conflict = TRY(LockTraces::find_conflict(store, lock));
+        if (conflict.commit || conflict.may_be_evicted) return Kind::kRefused;
+    }
+    if (TRY(is_installing_snapshot(store)) || store.replacements() != replacements)
+        return Kind::kUndecided;
+    return Kind::kAccepted;
+}
+
 PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
     DEBUG_ASSERT(is_held(mutex_));
     const auto conflicts = [&](const PendingCommit& other) {
@@ -25,6 +46,10 @@ PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
     if (commit.share.prepared_id || commit.is_large() || pending_.may_write_any(commit.keys)) {
         for (const auto& [id, other] : pending_)
             if (conflicts(*other)) return other;
+    }
+    if (!commit.named_locks.empty() && checks_named_locks(*replica_)) {
+        for (const auto& [id, other] : pending_)
+            if (have_conflicting_locks(commit.named_locks, other->named_locks)) return other;
     }
     return next_large_ && !commit.is_large() && conflicts(*next_large_) ? next_large_ : nullptr;
 }
@@ -39,6 +64,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
     commit->share = request.share.value_or(CommitShare());
     commit->epoch = request.epoch;
     commit->reads = request.reads;
+    commit->named_locks = request.named_locks;
     commit->certification = request.certification;
     commit->expires = std::min(request.expires, timestamp_after(request.id.began, kCommitLifetime));
     TRY(commit->index_keys());
@@ -52,6 +78,12 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
     const auto cannot_share = [&](const SharedSpan& clone) {
         return is_checked_ || clone.at < std::max(ownership_.horizon, host_.store.horizon()) ||
                !host_.store.clones().shares().may_share(clone.source_keys());
+    };
+    // A `Resolve` that is not applied yet needs no wait: this node has read its decision.
+    const auto check_named_locks = [&]() -> Result<Kind> {
+        if (commit->named_locks.empty() || !checks_named_locks(*replica_)) return Kind::kAccepted;
+        if (is_changing_ownership_) return Kind::kUndecided;
+        return check_lock_traces(host_.store, commit->named_locks, replica_->visible());
     };
     for (Lock lock(mutex_); is_current();) {
         const GroupVote undecided{Kind::kUndecided, newest_};
@@ -104,6 +136,9 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             if (commit->is_large() && !next_large_) next_large_ = commit;
             (void)await(lock, *other, yields ? earlier(patience, deadline) : deadline, cancel);
             if (next_large_ == commit) std::exchange(next_large_, nullptr)->wake();
+        } else if (const Kind kind = TRY(check_named_locks()); kind != Kind::kAccepted) {
+            if (kind == Kind::kUndecided) return undecided;
+            refuse(std::exchange(commit, nullptr), kind);
         } else if (!admit(std::exchange(commit, nullptr), request.held)) {
             return GroupVote{Kind::kLocksMissing, newest_};
         } else if (!is_checked_) {
@@ -206,6 +241,7 @@ void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
     commit->staged = {};
     commit->keys.clear();
     commit->records.clear();
+    commit->named_locks.clear();
     commit->time.timestamp = {UINT64_MAX};
     pending_.add(commit);
     // The time is at or above the resolved timestamp, which tells the gateway whether a vote may have been forgotten.

@@ -3,6 +3,7 @@
 #include "storage/cache/index_summary.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/local_rows/execute_row_read.h"
+#include "txn/protocol/injected_lies.h"
 #include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
@@ -91,7 +92,7 @@ Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys&
         const auto others = locks_.conflicts(holder, wanted);
         if (wanted.granted != Timestamp() && (!others.empty() || !TRY(may_relock(wanted)))) break;
         if (request.read_at && (!others.empty() || has_pending_write(wanted.key))) break;
-        if (others.empty()) {
+        if (others.empty() || tells_lie(*replica_, lies::kGrantRowLocks)) {
             locks_.grant(holder, wanted);
             continue;
         }

@@ -15,7 +15,8 @@ bool may_prepare_checked(const PendingCommit& commit, const SpanSet& owned) {
     const auto is_owned = [&](const KeySpan& span) { return owned.covers(span); };
     // A sole participant would commit without a decision.
     return has_valid_ids(commit) && (commit.share.participants.size() > 1 || commit.is_large()) &&
-           commit.records.empty() && are_valid_writes(commit.share.writes) &&
+           commit.records.empty() && commit.named_locks.size() <= CheckedShare::kMaxLocks &&
+           are_valid_writes(commit.share.writes) &&
            std::ranges::all_of(commit.staged, is_owned);
 }
 

@@ -125,7 +125,8 @@ Result<std::unique_ptr<ClusterNode>> ClusterNode::open(ClusterNodeOptions option
 Result<std::shared_ptr<NodeSignatures>> ClusterNode::read_signatures(Disk& disk) const {
     const NodeIdentity identity(options_.data_directory);
     SigningKey key = TRY(SigningKey::from_pem(TRY(disk.read_file(identity.key_file()))));
-    auto signatures = std::make_shared<NodeSignatures>(key);
+    auto signatures = std::make_shared<NodeSignatures>(
+        key, std::map<RaftNode, PublicKey>(), TRY(disk.read_file(identity.authority_file())));
     signatures->learn(configuration_.node, key.public_key(),
                       TRY(disk.read_file(identity.certificate_file())));
     return signatures;
@@ -146,6 +147,15 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         options_.report(Severity::kWarning,
                         fmt::format("deposing node {}, the leader of group {} in term {}: {}",
                                     deposition.leader, group, deposition.term, deposition.reason));
+    };
+    replica.on_conviction = [this](const Evidence& evidence) {
+        if (!options_.report) return;
+        const auto offence = contradiction(evidence.context(configuration_.cluster), evidence);
+        options_.report(Severity::kError,
+                        fmt::format("node {} is proven faulty: in term {} of group {}, it {}; save "
+                                    "the proof from aerolith.evidence, and replace the node",
+                                    evidence.accused(), evidence.first.statement.term,
+                                    evidence.group, offence.value_or("")));
     };
     groups.before_install = [this] {
         digests_->on_snapshot_install();

@@ -12,7 +12,7 @@ struct PrepareShare {
     static constexpr GroupMessage kKind = GroupMessage::kPrepareShare;
     using Answer = GroupVote;
     RequestGroupVote vote;
-    void fields(auto& archive) { archive(vote, vote.reads); }
+    void fields(auto& archive) { archive(vote, vote.reads, vote.named_locks); }
 };
 
 // Any member serves the following requests from its own replica, and fails if that lags. See MemberQuorum.

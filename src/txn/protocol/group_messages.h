@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/commands/change_ownership.h"
+#include "cluster/commands/lock_condition.h"
 #include "cluster/shards/group_balance.h"
 #include "common/tenant.h"
 #include "txn/locks/lock_modes.h"
@@ -298,6 +299,7 @@ struct RequestGroupVote {
     }
 
     SpanSet reads{};  ///< see CheckedShare; only a PrepareShare transmits them
+    std::vector<LockCondition> named_locks{};  ///< see CheckedShare::locks; transmitted like `reads`
 };
 
 struct ResolveCommit {

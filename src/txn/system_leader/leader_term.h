@@ -17,6 +17,7 @@
 #include "txn/rows/committed_rows.h"
 #include "txn/sequences/sequence_table.h"
 #include "txn/system_leader/leader_sessions.h"
+#include "txn/system_leader/proposed_locks.h"
 #include "txn/system_leader/registration_gate.h"
 #include "txn/system_leader/term_replica.h"
 
@@ -227,6 +228,7 @@ class LeaderTerm {
     PreparedLocks prepared_;
     SequenceTable sequences_;
     XidRegistry xids_{sequences_, replica_};
+    ProposedLocks proposed_locks_;
     CommitPipeline commits_;
     LeaderSessions sessions_;
     RegistrationGate gate_;

@@ -6,7 +6,9 @@
 #include "cluster/state/commit_author.h"
 #include "runtime/timeout_scale.h"
 #include "storage/spill/spill_space.h"
+#include "txn/byzantine/byzantine_commits.h"
 #include "txn/commit/read_spans.h"
+#include "txn/protocol/injected_lies.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term.h"
 
@@ -33,6 +35,31 @@ Result<std::string> entry_if_signed(const LeaderComponents& parts, const Checked
     return error(SqlState::kInvalidAuthorizationSpecification,
                  "could not commit: the request of node {} lacks the signature of a member",
                  commit.origin.node);
+}
+
+/// Returns the registration of the commit's named locks, or nullptr if it needs none. Fails with 40001 on a conflict.
+Result<std::shared_ptr<void>> admit_named_locks(const LeaderComponents& parts, ProposedLocks& proposed,
+                                                const std::optional<CommitConditions>& conditions) {
+    if (!conditions || conditions->held_locks.empty() || !checks_named_locks(*parts.byzantine))
+        return std::shared_ptr<void>();
+    const std::uint64_t replacements = parts.store.replacements();
+    std::shared_ptr<void> registration = TRY(proposed.admit(parts.store, conditions->held_locks));
+    // A snapshot installation may have hidden traces.
+    if (!parts.byzantine->has_rows() || parts.store.replacements() != replacements)
+        return no_leader_error();
+    if (!registration) return locks_lost_error().detail(std::string(kLockConflictDetail));
+    return registration;
+}
+
+/// Logs the invalid entries that failpoints request. `entry` is a valid CheckedCommit.
+void log_injected_lies(const RaftReplica& node, Replica& log, const std::string& entry) {
+    if (tells_lie(node, lies::kUnsignedCommit)) {
+        CheckedCommit forged = CheckedCommit::of_entry(entry).value();
+        ++forged.origin.number;
+        log.propose(forged.entry(), {}, [](const Status&) {});
+    }
+    if (tells_lie(node, lies::kMalformedEntry))
+        log.propose(entry.substr(0, sizeof(CommandKind) + 1), {}, [](const Status&) {});
 }
 
 }  // namespace
@@ -144,9 +171,14 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
         if (cancel.is_cancelled()) sessions_.discard_parts(session);
         return failure(entry.error());
     }
+    Result<std::shared_ptr<void>> registration =
+        admit_named_locks(parts_, proposed_locks_, request.conditions);
+    if (!registration.ok()) return failure(registration.error());
+    if (parts_.byzantine) log_injected_lies(*parts_.byzantine, replica_, *entry);
     session.commit_number = request.number;
     session.commit_answer.reset();
     CommitRequest commit;
+    commit.kept_until_decided = std::move(*registration);
     commit.entry =
         request.conditions ? std::move(*entry) : encode_entry(OriginatedCommand{origin, *entry});
     if (!request.written.empty()) commit.written = std::make_shared<WrittenKeys>(request.written);

@@ -4,10 +4,19 @@
 #include "common/fast_paths.h"
 #include "runtime/timeout_scale.h"
 #include "txn/gateway/commit_groups.h"
+#include "txn/protocol/injected_lies.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/system_leader/leader_term.h"
 
 namespace aerolith {
+
+/// Returns the requested lock, unless a failpoint makes the leader record row locks in a mode that conflicts with none.
+static LockName lock_to_record(const LeaderComponents& parts, LockName lock) {
+    if (parts.byzantine && lock.lock_class == LockClass::kRow &&
+        tells_lie(*parts.byzantine, lies::kGrantRowLocks))
+        lock.mode = static_cast<std::uint8_t>(RowLockMode::kKeyShare);
+    return lock;
+}
 
 std::string LeaderTerm::for_session(
     RaftNode from, const SessionHead& head, const std::function<std::string(LeaderSession&)>& work,
@@ -46,7 +55,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
         advisory != (request.kind != AcquireKind::kPlain))
         return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
-        const LockName& lock = request.lock;
+        const LockName lock = lock_to_record(parts_, request.lock);
         const bool of_session = request.kind == AcquireKind::kSessionAdvisory;
         if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
             return failure(bounded.error());
@@ -81,7 +90,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRowsRequest& request,
         AcquireRowsAnswer answer;
         for (const LockName& row : request.locks) {
             Result<LockOutcome> outcome =
-                locks_.acquire(session.owner, row.tag(), row.mode, WaitPolicy::kNoWait, cancel);
+                locks_.acquire(session.owner, row.tag(), lock_to_record(parts_, row).mode, WaitPolicy::kNoWait, cancel);
             if (!outcome.ok() || *outcome == LockOutcome::kNotAvailable) break;
             session.record_acquisition(request.number + answer.locked++);
         }

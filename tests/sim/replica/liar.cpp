@@ -305,6 +305,7 @@ void Liar::rewrite(RaftFrame& frame, const RaftReplica& honest) {
     said.term = again.term;
     said.index = forged.last_index();
     said.head = *forged.head_at(said.index);
+    said.configuration = honest.gate().log().members_at(said.index);
     sign_again(frame, std::move(said));
     append.commit = 0;
     frame.messages.push_back(std::move(again));
@@ -336,6 +337,7 @@ void Liar::equivocate(RaftFrame& frame, RaftMessage& message, AppendEntries& app
     said.head = *forged_.head_at(said.index);
     Attestation ack = said;
     ack.kind = AttestationKind::kAck;
+    said.configuration = honest.gate().log().members_at(said.index);
     sign_again(frame, std::move(said));
     // Together with the victim's own it is a certificate among three.
     std::erase_if(frame.statements, [&](const SignedAttestation& each) {

@@ -1,10 +1,11 @@
-// The JSON form of a receipt. Binary values are hexadecimal strings, and X.509 certificates are PEM.
+// The JSON forms of a Receipt and a FaultProof. Binary values are hexadecimal strings, and X.509 certificates are PEM.
 #include <simdjson.h>
 
 #include <boost/algorithm/hex.hpp>
 #include <ranges>
 
 #include "cluster/raft/raft_configuration.h"
+#include "cluster/signing/fault_proof.h"
 #include "cluster/signing/receipt.h"
 
 namespace aerolith {
@@ -12,6 +13,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::string_view kFormat = "aerolith receipt 1";
+constexpr std::string_view kFaultFormat = "aerolith evidence 1";
 
 Error malformed_receipt() {
     return Error(SqlState::kInvalidParameterValue, "the input is not a valid receipt");
@@ -88,6 +90,38 @@ Result<RowProof> row_from_json(const Object& object) {
     return row;
 }
 
+std::string certificates_to_json(const std::map<RaftNode, std::string>& certificates) {
+    return joined(certificates, [](const auto& each) {
+        return fmt::format("\"{}\":{}", each.first, json_string(each.second));
+    });
+}
+
+Result<std::map<RaftNode, std::string>> certificates_from_json(const Object& object) {
+    std::map<RaftNode, std::string> certificates;
+    for (const auto& [name, value] : TRY(field<Object>(object, "certificates"))) {
+        std::string_view pem;
+        if (value.get(pem) != simdjson::SUCCESS) return malformed_receipt();
+        certificates[std::strtoull(std::string(name).c_str(), nullptr, 10)] = pem;
+    }
+    return certificates;
+}
+
+Result<FaultProof> parse_fault_proof(std::string_view json) {
+    simdjson::dom::parser parser;
+    Object object;
+    simdjson::padded_string padded(json);
+    if (parser.parse(padded).get(object) != simdjson::SUCCESS) return malformed_receipt();
+    FaultProof proof;
+    proof.cluster = TRY(field<std::string_view>(object, "cluster"));
+    const std::string bytes = TRY(from_hex(TRY(field<std::string_view>(object, "evidence"))));
+    proof.evidence = TRY(decode_evidence(bytes));
+    proof.evidence.certificates = TRY(certificates_from_json(object));
+    if (TRY(field<std::string_view>(object, "format")) != kFaultFormat ||
+        TRY(field<std::uint64_t>(object, "node")) != proof.evidence.accused())
+        return malformed_receipt();
+    return proof;
+}
+
 }  // namespace
 
 std::string receipt_to_json(const Receipt& receipt) {
@@ -107,9 +141,7 @@ std::string receipt_to_json(const Receipt& receipt) {
                                    encode_attestation(bytes, statement);
                                    return json_string(to_hex(bytes));
                                }),
-                        joined(receipt.certificates, [](const auto& each) {
-                            return fmt::format("\"{}\":{}", each.first, json_string(each.second));
-                        }));
+                        certificates_to_json(receipt.certificates));
     if (receipt.row) json += R"(,"row":)" + row_to_json(*receipt.row);
     return json + "}";
 }
@@ -147,14 +179,31 @@ Result<Receipt> receipt_from_json(std::string_view json) {
         ByteReader reader(bytes);
         receipt.acknowledgements.push_back(TRY(decode_attestation(reader)));
     }
-    for (const auto& [name, value] : TRY(field<Object>(object, "certificates"))) {
-        std::string_view pem;
-        if (value.get(pem) != simdjson::SUCCESS) return malformed_receipt();
-        receipt.certificates[std::strtoull(std::string(name).c_str(), nullptr, 10)] = pem;
-    }
+    receipt.certificates = TRY(certificates_from_json(object));
     Object row;
     if (object["row"].get(row) == simdjson::SUCCESS) receipt.row = TRY(row_from_json(row));
     return receipt;
+}
+
+std::string fault_proof_to_json(const FaultProof& proof) {
+    Evidence evidence = proof.evidence;
+    const std::string certificates = certificates_to_json(std::exchange(evidence.certificates, {}));
+    return fmt::format(
+        R"({{"format":"{}","cluster":{},"node":{},"evidence":"{}","certificates":{{{}}}}})",
+        kFaultFormat, json_string(proof.cluster), evidence.accused(),
+        to_hex(encode_evidence(evidence)), certificates);
+}
+
+// The table of a row receipt can have any name.
+bool is_fault_proof_json(std::string_view json) {
+    return json.find(json_string(kFaultFormat)) != json.npos &&
+           json.find(json_string(kFormat)) == json.npos;
+}
+
+Result<FaultProof> fault_proof_from_json(std::string_view json) {
+    Result<FaultProof> proof = parse_fault_proof(json);
+    if (proof.ok()) return proof;
+    return Error(SqlState::kInvalidParameterValue, "the input is not a valid proof of a fault");
 }
 
 }  // namespace aerolith
