@@ -1,5 +1,7 @@
-"""Tests commit groups in byzantine mode; see docs/internals/byzantine-groups.md. The simulator injects the lies."""
+"""Tests commit groups in byzantine mode; see docs/internals/byzantine-groups.md. The simulator injects most lies."""
 import contextlib
+import itertools
+import json
 import threading
 
 import psycopg2
@@ -220,4 +222,93 @@ def test_a_member_is_salvaged(cluster):
     assert salvaged.value("SELECT n > 0 AND n = (SELECT count(*) FROM journal) FROM account WHERE id = 0")
 
 
-run_tests(Cluster(5, timeout_scale=3))
+class ByzantineCluster(Cluster):
+    def settings_of(self, number):
+        return ["replication byzantine"]
+
+
+def convict_node_4(cluster, lie, groups, attempt, offence):
+    """Lets node 4 lead `groups` and tell `lie`, and repeats `attempt` until it is caught. Checks the evidence."""
+    liar = cluster.nodes[3]
+    (liar.data / "failpoints").mkdir(exist_ok=True)
+    (liar.data / "failpoints" / lie).touch()
+
+    def is_caught():
+        try:
+            if cluster.value("SELECT count(*) FROM aerolith.evidence"):
+                return True
+            if all(cluster.value(f"SELECT aerolith.transfer_leadership({group}, 4)") for group in groups):
+                attempt()
+        except psycopg2.Error as error:
+            if "granted a conflicting lock" in str(error):
+                return True
+        # Another transfer to the node would have to time out.
+        return ": it logged " in cluster.nodes[0].log.read_text()
+
+    wait_until(is_caught, f"the effect of {lie}")
+    for node in cluster.nodes:
+        if node is not liar:
+            node.wait_for(f"SELECT node, violation, consensus_group IN ({str(groups)[1:-1]}) FROM aerolith.evidence",
+                          [(4, offence, True)])
+            wait_until(lambda: "node 4 is proven faulty" in node.log.read_text(), "the alert")
+    retry(cluster, "CREATE TABLE IF NOT EXISTS afterwards (n int)", "INSERT INTO afterwards VALUES (1)")
+    cluster.wait_for("SELECT count(*) FROM aerolith.raft_groups WHERE leader = 4", 0)
+
+
+def break_a_foreign_key(cluster, groups):
+    retry(cluster, "CREATE TABLE IF NOT EXISTS parent (id int PRIMARY KEY)",
+          "CREATE TABLE IF NOT EXISTS child (parent int REFERENCES parent)")
+    keys = itertools.count()
+
+    def attempt():
+        key = next(keys)
+        cluster.sql(f"INSERT INTO parent VALUES ({key})")
+        with contextlib.closing(cluster.nodes[0].connect()) as one, contextlib.closing(cluster.nodes[1].connect()) as two:
+            one.cursor().execute(f"BEGIN; INSERT INTO child VALUES ({key})")
+            two.cursor().execute(f"BEGIN; SET lock_timeout = '2s'; DELETE FROM parent WHERE id = {key}")
+            one.cursor().execute("COMMIT")
+            two.cursor().execute("COMMIT")
+        raise AssertionError("both the child and the deletion of its parent have committed")
+
+    convict_node_4(cluster, "lie.grant_row_locks", groups, attempt, "let two transactions commit under conflicting locks")
+    equal(retry(cluster, "SELECT * FROM child WHERE parent NOT IN (SELECT id FROM parent)"), [])
+
+
+def check_proof(cluster, node):
+    proof, file = json.loads(node.value("SELECT proof FROM aerolith.evidence")), WORK / "proof.json"
+    verify = BINARY, "verify", file, "--ca", cluster.authority / "ca.crt"
+    file.write_text(json.dumps(proof))
+    assert "The proof is valid: node 4 " in run(*verify)
+    digits, middle = proof["evidence"], len(proof["evidence"]) // 2
+    for change in {"node": 3}, {"evidence": digits[:middle] + "01"[digits[middle] == "0"] + digits[middle + 1:]}:
+        file.write_text(json.dumps(proof | change))
+        run(*verify, status=1)
+
+
+def test_a_lying_group_leader_is_named(cluster):
+    groups = retry(cluster, """SELECT consensus_group FROM aerolith.replicas
+                               WHERE consensus_group > 1 AND node = 4 AND role = 'voter'""")
+    break_a_foreign_key(cluster, [group for (group,) in groups])
+    # A node that cannot learn the liar's certificate from a connection still has the proof.
+    cluster.nodes[3].kill()
+    cluster.nodes[4].kill()
+    cluster.nodes[4].start()
+    cluster.nodes[4].wait_for("SELECT node FROM aerolith.evidence", 4)
+    check_proof(cluster, cluster.nodes[4])
+
+
+def test_a_lying_system_leader_is_named(cluster):
+    cluster.kill()
+    for lie, offence in (("lie.grant_row_locks", None), ("lie.malformed_entry", "logged an invalid entry"),
+                         ("lie.unsigned_commit", "logged a commit that its gateway has not signed")):
+        cluster = ByzantineCluster(4, "--failpoints", timeout_scale=2)
+        cluster.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'", 4)
+        if offence:
+            convict_node_4(cluster, lie, [1], lambda: cluster.sql("CREATE TABLE t (); DROP TABLE t"), offence)
+        else:
+            break_a_foreign_key(cluster, [1])
+        check_proof(cluster, cluster.nodes[0])
+        cluster.kill()
+
+
+run_tests(Cluster(5, "--failpoints", timeout_scale=3))

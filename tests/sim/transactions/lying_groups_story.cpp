@@ -71,6 +71,8 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     node.check_leader_records = are_valid_leader_records;
     if (run_ == Run::kOnlyLiesUnguarded && fault_.signing_guard)
         node.signing_guards = SigningGuards::without(*fault_.signing_guard);
+    // A conviction would end the lies, often before one of them has done harm.
+    if (run_ == Run::kOnlyLiesUnguarded) node.signing_guards.turn_off(SigningGuards::kEvidence);
     node.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
         if (deposition.leader == liar_node_)
             liar_banned_until_ = clock_.monotonic_nanos() + 3'000'000'000;
@@ -80,6 +82,7 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
                              deposition.reason));
     };
     if (id != liar_node_) return made;
+    node.signing_guards.turn_off(SigningGuards::kLocksAtLeader);
     if (fault_.in_system_group != LeaderLie::kNone) node.liar = &liar_;
     node.intercept_groups = [this](GroupService& honest) {
         return std::make_unique<LyingMember>(honest, fault_.in_groups, [this] {
@@ -141,6 +144,17 @@ void LyingGroupsStory::give_liar_the_lead() {
     }
 }
 
+void LyingGroupsStory::check_accused() {
+    for (RaftNode id = 1; id <= count(); ++id) {
+        if (!is_believed(id) || !node(id).up()) continue;
+        for (const auto& [accused, evidence] : node(id).replica().evidence()) {
+            if (accused != liar_node_)
+                return fail(fmt::format("node {} accuses node {}, which is honest", id, accused));
+            is_convicted_ = true;
+        }
+    }
+}
+
 void LyingGroupsStory::order_other_mode() {
     const ReplicationMode other = mode_.mode == ReplicationMode::kCrash ? ReplicationMode::kByzantine
                                                                         : ReplicationMode::kCrash;
@@ -168,7 +182,8 @@ void LyingGroupsStory::propose() {
     liar_.is_active = true;
     if (liar_node_ != 0) check_group_sizes();
     if (random_.below(15) == 0) repair();
-    if (liar_node_ != 0 && random_.below(6) == 0) give_liar_the_lead();
+    check_accused();
+    if (liar_node_ != 0 && !is_convicted_ && random_.below(6) == 0) give_liar_the_lead();
     if (run_ != Run::kWithAllFaults) return;
     if (liar_node_ == 0 && random_.below(70) == 0) order_other_mode();
     restart_in_ordered_mode();
@@ -201,6 +216,10 @@ void LyingGroupsStory::judge() {
     if (liar_node_ != 0) node(liar_node_).crash();
     repair();
     TransactionStory::judge();
+    check_accused();
+    if (run_ == Run::kOnlyLies && is_convicted_ && !has_failed() &&
+        !node(1).replica().accused().value().contains(liar_node_))
+        fail("the system group has not recorded the evidence");
 }
 
 /// Runs the story in a child process, because a node that cannot apply its log ends the process.

@@ -44,6 +44,7 @@ class LyingGroupsStory final : public CommitGroupsStory {
     void check_group_sizes();
     void repair();
     void give_liar_the_lead();
+    void check_accused();
     void order_other_mode();
     /// Restarts all nodes if the leader has applied a new change of mode.
     void restart_in_ordered_mode();
@@ -55,7 +56,7 @@ class LyingGroupsStory final : public CommitGroupsStory {
     Replication mode_{ReplicationMode::kByzantine, 0, ReplicationMode::kByzantine};
     std::int64_t liar_banned_until_ = 0, wall_offset_ = 0;
     std::map<GroupId, RaftIndex> whole_since_;  // the index of a configuration with four voters
-    bool is_whole_ = false, is_over_ = false;
+    bool is_whole_ = false, is_over_ = false, is_convicted_ = false;
 };
 
 /// Returns whether each GroupFault has, among `count` seeds, one that fails only without its guard.

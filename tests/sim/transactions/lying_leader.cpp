@@ -440,6 +440,18 @@ void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::On
     replica_->propose(std::move(entry), options, std::move(done));
 }
 
+CommitConditions LyingLeader::conditions() {
+    CommitConditions named;
+    if (!tells(LeaderLie::kFalseLocks, 1)) return named;
+    LockCondition& lock = named.held_locks.emplace_back();
+    lock.name = {LockCondition::Space::kAdvisory, UINT32_MAX, random_.below(2)};
+    lock.mode = 1;
+    lock.conflicts = 1 << 1;
+    lock.since = random_.below(2) ? Timestamp{1} : replica_->visible();
+    lock.is_from_commit_group = random_.below(4) == 0;
+    return named;
+}
+
 void LyingLeader::frame_leader() {
     const Leadership lead = replica_ ? replica_->leadership() : Leadership();
     if (lead.leader == 0 || lead.leader == replica_->self() || !tells(LeaderLie::kFrameLeader, 10))

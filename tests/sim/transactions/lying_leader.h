@@ -46,6 +46,7 @@ enum class LeaderLie : std::uint8_t {
     kUnapprovedChange,      ///< changes a member, a key or the mode without approvals
     kReplayedApproval,      ///< logs an approval again after its withdrawal
     kHostileConfiguration,  ///< takes the vote of an honest member
+    kFalseLocks,      ///< as a gateway, names locks that it does not hold, and false versions
 };
 inline constexpr auto kLeaderLies = std::to_array<std::string_view>({
     "none",          "false success",   "false failure", "late commit",
@@ -57,6 +58,7 @@ inline constexpr auto kLeaderLies = std::to_array<std::string_view>({
     "false signature", "malformed entry", "forged entry", "high timestamp",
 "censor gateway", "censor commits", "only errors",
     "unapproved change", "replayed approval", "hostile voters",
+"false locks",
 });
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
@@ -72,6 +74,8 @@ class LyingLeader {
     void detach() { replica_ = nullptr; }
     /// Makes one attempt at LeaderLie::kFrameLeader.
     void frame_leader();
+    /// Returns the conditions for a commit of this node. Two commits of LeaderLie::kFalseLocks conflict.
+    CommitConditions conditions();
     /// Returns signatures for the node that tell LeaderLie::kFalseSignature.
     std::shared_ptr<const Signatures> signatures(RaftNode self);
 

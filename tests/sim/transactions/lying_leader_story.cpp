@@ -52,6 +52,8 @@ std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
     node.signing_guards = guards_;
     if (id == liar_node_) {
         node.liar = &liar_;
+        if (liar_.lie() != LeaderLie::kFalseLocks)
+            node.signing_guards.turn_off(SigningGuards::kLocksAtLeader);
         node.signatures = liar_.signatures(id);
         return made;
     }
@@ -112,14 +114,16 @@ void LyingLeaderStory::commit_as_liar() {
     liar.run([this, &liar] {
         if (!liar.alive()) return;
         WriteTransactionBuilder writes({});
+        std::optional<Timestamp> version;
+        if (liar_.lie() == LeaderLie::kFalseLocks && random_.below(4) == 0) version = Timestamp{1};
         writes.add(WriteEffect::kReplace, ListWorld::key_of(1000),
-                   std::string(random_.below(4 * part_bytes_), 'x'));
+                   std::string(random_.below(4 * part_bytes_), 'x'), version);
         std::unique_ptr<SessionSlot> slot = liar.open_session();
-        CommitConditions none;
+        CommitConditions conditions = liar_.conditions();
         CommitRequest request;
         request.entry = writes.take();
         request.cancel = &slot->cancel();
-        request.conditions = &none;
+        request.conditions = &conditions;
         (void)liar.cluster().commits().commit(slot->locks(), std::move(request));
         liar.close_session(std::move(slot));
     });
@@ -135,7 +139,7 @@ void LyingLeaderStory::propose() {
     liar_.is_active = true;
     if (liar_.lie() == LeaderLie::kFrameLeader)
         liar_.frame_leader();
-    else if (liar_.lie() == LeaderLie::kFalseSignature)
+    else if (liar_.lie() == LeaderLie::kFalseSignature || liar_.lie() == LeaderLie::kFalseLocks)
         commit_as_liar();
     else if (liar_node_ != 0 && !convicted_ && random_.below(6) == 0)
         give_liar_the_lead();

@@ -116,6 +116,8 @@ std::string LyingMember::malformed_entry(GroupId group) {
         case 5:
             change.erased.add({{}, data_keys().start});
             return encode_entry(change);
+        case 6:
+            return "?";
         default:
             change.adopted.chunks = {"missing"};
             change.adopted.chunk_prefix = SpanVersions::kChunkRecord;

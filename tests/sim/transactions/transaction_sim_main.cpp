@@ -62,14 +62,18 @@ class CountedLiarStory {
 /// appends loses its term without a complaint, also for a configuration. An honest leader may miss a withdrawn approval.
 bool leads_to_deposition(LeaderLie lie) {
     return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader &&
-           lie != LeaderLie::kFalseSignature &&
+           lie != LeaderLie::kFalseSignature && lie != LeaderLie::kFalseLocks &&
            lie != LeaderLie::kUnapprovedChange && lie != LeaderLie::kReplayedApproval &&
            lie != LeaderLie::kHostileConfiguration &&
            lie != LeaderLie::kHighTimestamp;
 }
 
 bool leaves_proof(LeaderLie lie) {
-    return lie == LeaderLie::kLowTimestamp;
+    using enum LeaderLie;
+    constexpr LeaderLie kProvable[] = {kLowTimestamp,    kGrantRows,        kDropWrites,     kDropStaged,
+                                       kAlterWrites,     kStripConditions,  kSplitCommit,    kForgeCommit,
+                                       kForgeAbandonment, kMalformedEntry,  kForgedEntry};
+    return std::ranges::count(kProvable, lie) > 0;
 }
 
 /// Returns false if a lie was never told or never had its consequence, in enough stories to tell.
@@ -123,6 +127,7 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kApprovals, "approvals", LeaderLie::kUnapprovedChange, 1},
     {SigningGuards::kApprovals, "approvals", LeaderLie::kReplayedApproval, 1},
     {SigningGuards::kSystemVoters, "system voters", LeaderLie::kHostileConfiguration, 1},
+    {SigningGuards::kLocksAtLeader, "locks at leader", LeaderLie::kFalseLocks, 1},
 };
 
 /// Runs the story in a child process, because a node that cannot apply its log ends the process.
@@ -143,8 +148,11 @@ bool fails(std::uint64_t seed, LeaderLie lie, SigningGuards guards) {
 bool is_needed(const NeededGuard& needed, std::uint64_t count) {
     fmt::print("without {}, lie \"{}\":\n", needed.name,
                kLeaderLies[static_cast<std::size_t>(needed.lie)]);
+    SigningGuards unguarded = SigningGuards::without(needed.guard);
+    // A conviction would end the lies, often before one of them has done harm.
+    if (needed.guard != SigningGuards::kLocksAtLeader) unguarded.turn_off(SigningGuards::kEvidence);
     for (std::uint64_t seed = needed.first; seed < needed.first + count; ++seed) {
-        if (!fails(seed, needed.lie, SigningGuards::without(needed.guard))) continue;
+        if (!fails(seed, needed.lie, unguarded)) continue;
         const bool passes = !fails(seed, needed.lie, {});
         fmt::print("  seed {} fails, and {} with the guard\n", seed, passes ? "passes" : "FAILS");
         return passes;
