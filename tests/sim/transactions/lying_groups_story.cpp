@@ -72,7 +72,7 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     if (run_ == Run::kOnlyLiesUnguarded && fault_.signing_guard)
         node.signing_guards = SigningGuards::without(*fault_.signing_guard);
     // A conviction would end the lies, often before one of them has done harm.
-    if (run_ == Run::kOnlyLiesUnguarded) node.signing_guards.turn_off(SigningGuards::kEvidence);
+    if (run_ == Run::kOnlyLiesUnguarded) node.signing_guards.disable(SigningGuards::kEvidence);
     node.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
         if (deposition.leader == liar_node_)
             liar_banned_until_ = clock_.monotonic_nanos() + 3'000'000'000;
@@ -82,7 +82,7 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
                              deposition.reason));
     };
     if (id != liar_node_) return made;
-    node.signing_guards.turn_off(SigningGuards::kLocksAtLeader);
+    node.signing_guards.disable(SigningGuards::kLocksAtLeader);
     if (fault_.in_system_group != LeaderLie::kNone) node.liar = &liar_;
     node.intercept_groups = [this](GroupService& honest) {
         return std::make_unique<LyingMember>(honest, fault_.in_groups, [this] {

@@ -53,7 +53,7 @@ std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
     if (id == liar_node_) {
         node.liar = &liar_;
         if (liar_.lie() != LeaderLie::kFalseLocks)
-            node.signing_guards.turn_off(SigningGuards::kLocksAtLeader);
+            node.signing_guards.disable(SigningGuards::kLocksAtLeader);
         node.signatures = liar_.signatures(id);
         return made;
     }

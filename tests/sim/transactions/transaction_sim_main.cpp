@@ -150,7 +150,7 @@ bool is_needed(const NeededGuard& needed, std::uint64_t count) {
                kLeaderLies[static_cast<std::size_t>(needed.lie)]);
     SigningGuards unguarded = SigningGuards::without(needed.guard);
     // A conviction would end the lies, often before one of them has done harm.
-    if (needed.guard != SigningGuards::kLocksAtLeader) unguarded.turn_off(SigningGuards::kEvidence);
+    if (needed.guard != SigningGuards::kLocksAtLeader) unguarded.disable(SigningGuards::kEvidence);
     for (std::uint64_t seed = needed.first; seed < needed.first + count; ++seed) {
         if (!fails(seed, needed.lie, unguarded)) continue;
         const bool passes = !fails(seed, needed.lie, {});
