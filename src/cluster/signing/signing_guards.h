@@ -46,6 +46,7 @@ class SigningGuards {
         kSystemVoters,  ///< a voter appends only justified configurations of the system group
         /// A leader logs no commit or `Prepare` whose named locks conflict with those of an earlier one
         kLocksAtLeader,
+        kDecisionAuthor,  ///< only the gateway of a `Prepare` can commit it
         kCount
     };
 

@@ -48,6 +48,13 @@ Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uin
     return std::optional<std::string>(TRY(ByteReader(value).get_string()));
 }
 
+std::set<std::uint32_t> indexes_of_writes(std::string_view writes) {
+    std::set<std::uint32_t> indexes;
+    for (ByteReader reader(writes); !reader.at_end();)
+        indexes.insert(load_big<std::uint32_t>(read_write(reader).value().key.data()));
+    return indexes;
+}
+
 Result<std::optional<SpanSet>> spans_of_writes(std::string_view writes, const SpanSet& owned) {
     std::map<std::string_view, std::pair<std::string_view, std::string_view>> bounds;
     for (ByteReader reader(writes); !reader.at_end();) {

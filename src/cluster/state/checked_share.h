@@ -3,6 +3,7 @@
 #include "cluster/commands/lock_condition.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/checked_epoch.h"
+#include "cluster/state/committed_share.h"
 
 namespace aerolith {
 
@@ -20,7 +21,8 @@ inline constexpr char kPartSummary[] = "w";
 struct StagedPartSummary {
     std::string digest;  ///< LoggedWrites::hash()
     SpanSet spans;       ///< see spans_of_writes()
-    void fields(auto& archive) { archive(digest, spans); }
+    std::set<std::uint32_t> indexes{};
+    void fields(auto& archive) { archive(digest, spans, indexes); }
 };
 
 /// The members' record of a `Prepare` in byzantine mode. It does not change until the system group has decided the commit.
@@ -36,9 +38,11 @@ struct CheckedShare {
     std::string digest{};     ///< see digest_of_share()
     SpanSet staged{};         ///< covers the keys of `parts`
     HandoverClock clock{};
+    std::uint64_t gateway = 0;  ///< see gateway_of_commit()
+    ShareScope scope{};
     /// Set by the leader, which vouches for them: the first of the commit's named locks in this group
     std::vector<LockCondition> locks{};
-    void fields(auto& archive) { archive(parts, reads, index, digest, staged, clock, locks); }
+    void fields(auto& archive) { archive(parts, reads, index, digest, staged, clock, gateway, scope, locks); }
 };
 
 /// Prepared commits by their names.
@@ -56,6 +60,9 @@ Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group)
 /// Returns the writes in a record of the kind kPrepare or LoggedParts::kWritesRecord, or nullopt if the record does not exist.
 Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uint64_t group,
                                                       std::string_view record);
+
+/// Returns the ids of the indexes that the writes change. REQUIRES: are_valid_writes().
+std::set<std::uint32_t> indexes_of_writes(std::string_view writes);
 
 /// Returns the `owned` keys from the first to the last written key of each index, or nullopt if a written key is not owned.
 Result<std::optional<SpanSet>> spans_of_writes(std::string_view writes, const SpanSet& owned);

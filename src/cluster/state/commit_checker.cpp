@@ -4,6 +4,8 @@
 #include "cluster/commands/list.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/commit_author.h"
+#include "cluster/state/group_decisions.h"
+#include "cluster/state/write_rules.h"
 #include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
@@ -44,6 +46,11 @@ Result<SpanSet> forbidden_keys(MvccStore& store) {
     return TRY(stored_commit_groups(store)) > 0 ? keys_outside_system_group() : SpanSet();
 }
 
+/// Returns whether checks read the written row from the store, where the writes of their own batch are missing.
+bool is_read_by_commit_checks(const EncodedWrite& write) {
+    return write.key.starts_with(kDecisionIndexPrefix) && write.effect != WriteEffect::kInsertNew;
+}
+
 }  // namespace
 
 Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock) {
@@ -61,7 +68,14 @@ Result<Timestamp> closed_timestamp(MvccStore& store) {
 bool CommitChecker::needs_own_batch(std::string_view entry) {
     const Result<CheckedCommit> command = CheckedCommit::of_entry(entry);
     if (!command.ok() || !command->conditions.reads.empty()) return true;
-    return is_entry_of(CommitParts::kId, command->inner);
+    if (command->inner.empty()) return false;
+    const Result<std::string_view> writes = writes_of(command->inner);
+    if (!writes.ok()) return true;  // it has parts
+    for (ByteReader reader(*writes); !reader.at_end();) {
+        const Result<EncodedWrite> write = read_write(reader);
+        if (!write.ok() || is_read_by_commit_checks(*write)) return true;
+    }
+    return false;
 }
 
 Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner) {
@@ -108,6 +122,8 @@ Result<CommitDecision> CommitChecker::apply(std::string_view entry, std::uint64_
         decision.verdict = CommitVerdict::kTicketUsed;
     else
         decision.verdict = TRY(check(command.conditions, *content));
+    if (decision.verdict == CommitVerdict::kCommitted && !is_resumed)
+        TRY(check_authority(command, *content, decision));
 
     const bool commits = decision.verdict == CommitVerdict::kCommitted;
     if (has_ticket) {
@@ -146,6 +162,16 @@ Result<CommitVerdict> CommitChecker::check(const CommitConditions& conditions,
     return traces_.check(conditions, [&](std::string_view key) -> Result<std::optional<Timestamp>> {
         if (TRY(forbidden_keys(store_)).contains(key)) return std::optional<Timestamp>();
         return std::optional(TRY(newest_version(key)));
+    });
+}
+
+Status CommitChecker::check_authority(const CheckedCommit& command, const Content& content,
+                                      CommitDecision& decision) {
+    return for_all_writes(content, [&](std::string_view writes) -> Status {
+        if (decision.verdict == CommitVerdict::kCommitted)
+            decision.verdict =
+                TRY(check_decision_author(store_, writes, command.origin.node, guards_));
+        return {};
     });
 }
 

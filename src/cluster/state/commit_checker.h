@@ -33,7 +33,7 @@ class CommitChecker {
         : store_(store), context_(context), signing_(signing), guards_(signing.guards) {}
 
     /// Returns whether the entry must be alone in its apply batch, because its check reads transaction parts or ranges
-    /// of rows from the store.
+    /// of rows from the store, or because it writes rows that checks read from there.
     static bool needs_own_batch(std::string_view entry);
 
     /// Checks and applies the CheckedCommit at context.index(). A condition that does not hold is reported in
@@ -56,6 +56,9 @@ class CommitChecker {
     Status for_all_writes(const Content& content,
                           const std::function<Status(std::string_view writes)>& then);
     Result<CommitVerdict> check(const CommitConditions& conditions, const Content& content);
+    /// Changes the verdict of `decision` if the gateway may not make the commit's writes.
+    Status check_authority(const CheckedCommit& command, const Content& content,
+                           CommitDecision& decision);
     Result<bool> is_in_order(Timestamp commit);
     Result<bool> holds(const ReadCondition& read, Timestamp snapshot);
     Result<bool> versions_hold(std::string_view writes);

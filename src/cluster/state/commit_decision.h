@@ -40,6 +40,8 @@ enum class CommitVerdict : std::uint8_t {
     kGroupLockConflict,  ///< like kLockConflict, for a lock that the leader of a commit group has granted
     /// A LockCondition is malformed, or older than the traces that are kept. That is no fault of a leader.
     kLockUnverifiable,
+    kDecisionDeleted,  ///< the commit decides a `Prepare` whose abort has been deleted meanwhile
+    kNotAuthorized,    ///< the gateway may not make one of the writes. That is no fault of a leader.
     // For entries of any kind, which have no origin and use no ticket
     kIgnoredEntry,   ///< SystemEntryVerdict::kIgnored
     kRejectedEntry,  ///< SystemEntryVerdict::kRejected

@@ -1,8 +1,11 @@
 #include "cluster/state/group_decisions.h"
 
 #include "cluster/commands/command.h"
+#include "cluster/shards/group_directory.h"
 #include "cluster/state/applied_state.h"
+#include "cluster/state/checked_share.h"
 #include "cluster/state/commit_checker.h"
+#include "cluster/state/member_keys.h"
 #include "cluster/state/snapshot_transfer.h"
 
 namespace aerolith {
@@ -25,6 +28,16 @@ std::string handover_mark_key(std::uint64_t group, std::uint64_t count) {
     return decision_index_key('h', {group, ~count});
 }
 
+std::string resolved_mark_key(std::uint64_t group, std::uint64_t node) {
+    return decision_index_key('r', {group, node});
+}
+
+std::uint64_t gateway_of_commit(std::string_view name) {
+    constexpr std::size_t kNodeAt = sizeof(std::uint32_t);
+    if (name.size() < kNodeAt + sizeof(std::uint64_t)) return 0;
+    return load_big<std::uint64_t>(name.data() + kNodeAt);
+}
+
 std::uint64_t number_of_decision_key(std::string_view key) {
     return load_big<std::uint64_t>(key.data() + key.size() - sizeof(std::uint64_t));
 }
@@ -43,24 +56,55 @@ Result<Timestamp> decided_through(MvccStore& store) {
     return std::max(commit, TRY(closed_timestamp(store)));
 }
 
-// Readers call this last, to detect a concurrent deletion. The row cache could still lack that.
-Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group) {
+static Result<std::uint64_t> read_decision_mark(MvccStore& store, const std::string& key) {
     std::string value;
-    if (!TRY(store.engine().get(Family::kRows, deleted_decisions_key(group), value)) ||
+    if (!TRY(store.engine().get(Family::kRows, key, value)) ||
         value.size() != VersionHead::kBytes + sizeof(std::uint64_t))
         return std::uint64_t{0};
     return load_little<std::uint64_t>(value.data() + VersionHead::kBytes);
 }
 
+// Readers call this last, to detect a concurrent deletion. The row cache could still lack that.
+Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group) {
+    return read_decision_mark(store, deleted_decisions_key(group));
+}
+
+Result<std::uint64_t> read_resolved_mark(MvccStore& store, std::uint64_t group,
+                                         std::uint64_t node) {
+    return read_decision_mark(store, resolved_mark_key(group, node));
+}
+
+Result<bool> is_resolved_by_quorum(MvccStore& store, std::uint64_t group, std::uint64_t index) {
+    std::size_t members = 0, resolved = 0;
+    for (const auto& [node, key] : TRY(read_member_keys(store))) {
+        if (TRY(is_removed_member(store, node))) continue;
+        ++members;
+        if (TRY(read_resolved_mark(store, group, node)) >= index) ++resolved;
+    }
+    const GroupDirectory directory = TRY(GroupDirectory::read(store));
+    if (const GroupSpec* spec = directory.find(group); spec && !spec->members.empty())
+        members = spec->members.size();
+    return members > 0 && resolved > 2 * ((members - 1) / 3);
+}
+
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
-                                          std::uint64_t index) {
+                                          const CheckedShare& share) {
     using Kind = GroupDecision::Kind;
     RowBuffer row;
-    const MvccStore::Version version = TRY(store.latest(decision_key(group, index), row));
-    if (index <= TRY(last_deleted_decision(store, group))) return GroupDecision{Kind::kDeleted, {}};
+    const MvccStore::Version version = TRY(store.latest(decision_key(group, share.index), row));
+    if (share.index <= TRY(last_deleted_decision(store, group)))
+        return GroupDecision{Kind::kDeleted, {}};
     if (!version.found || version.deleted) return GroupDecision();
-    return GroupDecision{row.view() == kCommitDecision ? Kind::kCommitted : Kind::kAborted,
-                         version.commit};
+    const Result<CommittedShare> named = decode_fields<CommittedShare>(row.view());
+    const bool commits = named.ok() && named->gateway == share.gateway &&
+                         named->digest == share.digest && named->scope.covers(share.scope);
+    return GroupDecision{commits ? Kind::kCommitted : Kind::kAborted, version.commit};
+}
+
+Result<bool> is_prepare_decided(MvccStore& store, std::uint64_t group, std::uint64_t index) {
+    RowBuffer row;
+    const MvccStore::Version version = TRY(store.latest(decision_key(group, index), row));
+    return (version.found && !version.deleted) || index <= TRY(last_deleted_decision(store, group));
 }
 
 Result<std::uint64_t> last_decided_index(MvccStore& store, std::uint64_t group, Timestamp at) {

@@ -1,21 +1,29 @@
 #pragma once
 
+#include "cluster/state/committed_share.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 
 // The rows in which the system group decides the commits of the commit groups in byzantine mode; see
 // docs/internals/byzantine-groups.md. Numbers in keys are u64 BE.
-//   system index 32: 'd' group index -> kCommitDecision, or empty: the outcome of the `Prepare` at this log index
+//   system index 32: 'd' group index -> a CommittedShare, or empty to abort: the outcome of the `Prepare` at this log index
 //                    'f' group       -> a log index (u64 LE); the group's decisions up to it are deleted
 //                    'h' group ~count -> empty; a commit has depended on this handover of the group
+//                    'r' group node  -> a log index (u64 LE); this member has durably resolved each `Prepare` up to it
+
+struct CheckedShare;
 
 inline constexpr std::string_view kDecisionIndexPrefix{"\0\0\0\x20", 4};
-inline constexpr std::string_view kCommitDecision = "c";
+/// The prefix of the system group's votes, which is followed by the name of a commit.
+inline constexpr std::string_view kVoteIndexPrefix{"\0\0\0\x1e", 4};
 
 std::string decision_key(std::uint64_t group, std::uint64_t index);
 std::string deleted_decisions_key(std::uint64_t group);
 std::string handover_mark_key(std::uint64_t group, std::uint64_t count);
+std::string resolved_mark_key(std::uint64_t group, std::uint64_t node);
+/// Returns the node in the name of a commit (CommitId::name()), or 0 if the name is too short.
+std::uint64_t gateway_of_commit(std::string_view name);
 /// Returns the log index of a decision_key().
 std::uint64_t number_of_decision_key(std::string_view key);
 
@@ -26,9 +34,16 @@ struct GroupDecision {
     Timestamp at;  ///< the system group's commit that has decided it, for kCommitted and kAborted
 };
 
-/// Returns the stored outcome of the `Prepare` at `index`. Its commit may not be visible yet.
+/// Returns the stored outcome of a `Prepare`. Its commit may not be visible yet. A decision to commit counts as an abort
+/// unless it names the share's gateway and digest, and covers its scope.
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
-                                          std::uint64_t index);
+                                          const CheckedShare& share);
+/// Returns whether the `Prepare` at `index` has a decision, or had one that is deleted.
+Result<bool> is_prepare_decided(MvccStore& store, std::uint64_t group, std::uint64_t index);
+/// Returns the value of a resolved_mark_key(), or 0.
+Result<std::uint64_t> read_resolved_mark(MvccStore& store, std::uint64_t group, std::uint64_t node);
+/// Returns whether 2f + 1 nodes have marked the group's log as resolved up to `index`, for the group's f.
+Result<bool> is_resolved_by_quorum(MvccStore& store, std::uint64_t group, std::uint64_t index);
 /// Returns the newest commit that this node has applied in the system group, so that no further decision is at or below
 /// it. Returns 0 while the node installs a snapshot.
 Result<Timestamp> last_system_commit(MvccStore& store);

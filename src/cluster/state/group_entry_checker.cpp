@@ -3,6 +3,7 @@
 #include "cluster/commands/change_ownership.h"
 #include "cluster/commands/command.h"
 #include "cluster/commands/group_commit.h"
+#include "cluster/commands/write_transaction.h"
 #include "cluster/state/applied_state.h"
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
@@ -11,6 +12,7 @@
 #include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
 #include "cluster/state/write_rules.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 namespace {
@@ -123,8 +125,8 @@ class GroupEntryChecker {
         const auto spans =
             spans_of_writes(*writes, TRY(GroupOwnership::read(store_, entry_.group)).owned);
         if (!spans.ok() || !*spans) return false;
-        added_.back().value =
-            encode_fields(StagedPartSummary{LoggedWrites::hash(*writes), **spans});
+        added_.back().value = encode_fields(
+            StagedPartSummary{LoggedWrites::hash(*writes), **spans, indexes_of_writes(*writes)});
         return true;
     }
 
@@ -137,11 +139,14 @@ class GroupEntryChecker {
             proposed->locks.size() > CheckedShare::kMaxLocks)
             return Kind::kRejected;
         CheckedShare share{proposed->parts, proposed->reads, entry_.index};
+        share.gateway = gateway_of_commit(name);
+        share.scope.indexes = indexes_of_writes(*writes);
         std::vector<std::string> digests;
         for (const std::string& part : share.parts) {
             const std::optional<StagedPartSummary> summary = TRY(summary_of(part));
             if (!summary || share_with(part)) return Kind::kRejected;
             digests.push_back(summary->digest);
+            share.scope.indexes.insert(summary->indexes.begin(), summary->indexes.end());
             for (const KeySpan& span : summary->spans) share.staged.add(span);
         }
         const GroupOwnership ownership = TRY(GroupOwnership::read(store_, entry_.group));
@@ -151,6 +156,7 @@ class GroupEntryChecker {
             offence_ = AttestationKind::kConflictingLocks;
         share.digest = digest_of_share(*writes, digests, share.reads, share.locks);
         share.clock = ownership.clock;
+        if (share.scope.indexes.contains(kLedgerBlockIndex)) TRY(add_changed_ledgers(share, *writes));
         description.value = encode_fields(share);
         shares_[name] = std::move(share);
         list_shares();
@@ -169,6 +175,47 @@ class GroupEntryChecker {
                 return true;
         }
         return false;
+    }
+
+    /// Adds the ledgers to the share's scope in which it changes a block that exists, or that a pending share writes.
+    Status add_changed_ledgers(CheckedShare& share, std::string_view writes) {
+        std::set<std::string, std::less<>> pending;
+        for (const auto& [name, other] : shares_) {
+            if (!other.scope.indexes.contains(kLedgerBlockIndex)) continue;
+            const std::string other_writes = TRY(writes_of_share(name));
+            TRY(for_each_block(other, other_writes, [&](const EncodedWrite& write) {
+                pending.emplace(write.key);
+                return Status();
+            }));
+        }
+        RowBuffer row;
+        return for_each_block(share, writes, [&](const EncodedWrite& write) -> Status {
+            const MvccStore::Version stored = TRY(store_.latest(write.key, row));
+            if ((!stored.found || stored.deleted) && !pending.contains(write.key)) return {};
+            const bool deletes =
+                write.effect == WriteEffect::kDelete || write.effect == WriteEffect::kMove;
+            (deletes ? share.scope.truncated_ledgers : share.scope.rewritten_ledgers)
+                .insert(load_big<std::uint32_t>(write.key.data() + sizeof(kLedgerBlockIndex)));
+            return {};
+        });
+    }
+
+    /// Visits the share's writes to ledger blocks. `writes` are those of its `Prepare`.
+    Status for_each_block(const CheckedShare& share, std::string_view writes,
+                          const std::function<Status(const EncodedWrite&)>& visit) {
+        const auto visit_all = [&](std::string_view encoded) -> Status {
+            for (ByteReader reader(encoded); !reader.at_end();) {
+                const EncodedWrite write = TRY(read_write(reader));
+                if (is_ledger_block_key(write.key)) TRY(visit(write));
+            }
+            return {};
+        };
+        for (const std::string& part : share.parts) {
+            const std::optional<std::string> staged =
+                TRY(read_record_writes(store_, entry_.group, LoggedParts::kWritesRecord + part));
+            if (staged) TRY(visit_all(*staged));
+        }
+        return visit_all(writes);
     }
 
     bool names_parts() const {
@@ -205,7 +252,7 @@ class GroupEntryChecker {
     Result<Kind> check_outcome(const CheckedShare& share, bool fits_commit, bool fits_abort) {
         const std::uint64_t replacements = store_.replacements();
         if (TRY(last_system_commit(store_)) < command_.commit) return Kind::kTooEarly;
-        const GroupDecision decision = TRY(read_group_decision(store_, entry_.group, share.index));
+        const GroupDecision decision = TRY(read_group_decision(store_, entry_.group, share));
         if (TRY(is_installing_snapshot(store_)) || store_.replacements() != replacements)
             return Kind::kTooEarly;
         if (decision.kind == GroupDecision::Kind::kDeleted) return Kind::kNeedsSnapshot;

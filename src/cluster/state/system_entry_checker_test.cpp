@@ -7,6 +7,7 @@
 #include "cluster/replica/append_rules.h"
 #include "cluster/signing/any_signature_for_test.h"
 #include "cluster/state/checked_epoch.h"
+#include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/state_machine.h"
 #include "storage/memory_store.h"
@@ -101,12 +102,33 @@ TEST_CASE("checked system log: a decision never changes, and its deletion is rec
     const std::string key = decision_key(2, 7), mark = deleted_decisions_key(2);
     const std::string six = encode_fields(std::uint64_t{6}), seven = encode_fields(std::uint64_t{7});
     const EncodedWrite deletion{WriteEffect::kDelete, std::nullopt, key, {}, {}};
-    CHECK(log.commit(log.transaction({{WriteEffect::kInsertNew, Timestamp(), key, "c", {}}})) ==
-          "applied");
+    const EncodedWrite abort{WriteEffect::kInsertNew, Timestamp(), key, {}, {}};
+    CHECK(log.commit(log.transaction({abort})) == "applied");
+    CHECK(log.commit(log.transaction({deletion, replacement_of(mark, seven)})) == "ignored");
+    CHECK(log.commit(log.transaction({replacement_of(resolved_mark_key(2, 3), seven)})) == "failed");
+    CHECK(log.commit(log.transaction({replacement_of(resolved_mark_key(2, 2), seven)})) == "applied");
     CHECK(log.commit(log.transaction({replacement_of(key)})) == "ignored");
     CHECK(log.commit(log.transaction({deletion, replacement_of(mark, six)})) == "ignored");
     CHECK(log.commit(log.transaction({deletion, replacement_of(mark, seven)})) == "applied");
     CHECK(log.commit(log.transaction({replacement_of(mark, six)})) == "ignored");
+    CHECK(log.commit(log.transaction({abort})) == "failed");
+}
+
+TEST_CASE("checked system log: a decision commits only the share that its gateway describes") {
+    using Kind = GroupDecision::Kind;
+    CheckedSystemLog log;
+    CheckedShare share{{}, {}, 0, "digest", {}, {}, 2, {{20'000, 20'001}}};
+    const auto decide = [&](const CommittedShare& named) {
+        const std::string key = decision_key(2, ++share.index), row = encode_fields(named);
+        log.commit(log.transaction({{WriteEffect::kInsertNew, Timestamp(), key, row, {}}}));
+        return read_group_decision(log.store, 2, share).value().kind;
+    };
+    CHECK(decide({2, "digest", share.scope}) == Kind::kCommitted);
+    CHECK(decide({2, "other", share.scope}) == Kind::kAborted);
+    CHECK(decide({2, "digest", {{20'000}}}) == Kind::kAborted);
+    share.gateway = 3;
+    CHECK(decide({2, "digest", share.scope}) == Kind::kAborted);
+    CHECK(decide({3, "digest", share.scope}) == Kind::kUndecided);
 }
 
 TEST_CASE("checked system log: the checks end only after a change of mode") {

@@ -55,6 +55,8 @@ bool DecisionWrites::add(std::string_view writes) {
             if (!replaces || write.row.size() != sizeof(std::uint64_t) ||
                 !marked_.emplace(group, load_little<std::uint64_t>(write.row.data())).second)
                 return false;
+        } else if (write.key == resolved_mark_key(group, number)) {
+            if (!replaces || write.row.size() != sizeof(std::uint64_t)) return false;
         } else if (write.key != handover_mark_key(group, ~number) || !replaces) {
             return false;
         }
@@ -66,8 +68,38 @@ Result<bool> DecisionWrites::are_allowed(MvccStore& store) const {
     for (const auto& [group, index] : deleted_)
         if (!marked_.contains(group) || marked_.at(group) < index) return false;
     for (const auto& [group, index] : marked_)
-        if (index < TRY(last_deleted_decision(store, group))) return false;
+        if (index < TRY(last_deleted_decision(store, group)) ||
+            !TRY(is_resolved_by_quorum(store, group, index)))
+            return false;
     return true;
+}
+
+Result<CommitVerdict> check_decision_author(MvccStore& store, std::string_view writes,
+                                            std::uint64_t gateway, SigningGuards guards) {
+    constexpr std::size_t kGroupAt = kDecisionIndexPrefix.size() + 1;
+    for (ByteReader reader(writes); !reader.at_end();) {
+        const EncodedWrite write = TRY(read_write(reader));
+        if (write.effect == WriteEffect::kDelete) continue;
+        bool is_own = true;
+        if (write.key.starts_with(kVoteIndexPrefix)) {
+            is_own = gateway_of_commit(write.key.substr(kVoteIndexPrefix.size())) == gateway &&
+                     decode_fields<std::vector<std::uint64_t>>(write.row).ok();
+        } else if (write.key.starts_with(kDecisionIndexPrefix) &&
+                   write.key.size() == kGroupAt + 2 * sizeof(std::uint64_t)) {
+            const auto group = load_big<std::uint64_t>(write.key.data() + kGroupAt);
+            const std::uint64_t number = number_of_decision_key(write.key);
+            if (write.key == resolved_mark_key(group, number)) is_own = number == gateway;
+            if (write.key == decision_key(group, number)) {
+                if (number <= TRY(last_deleted_decision(store, group)))
+                    return CommitVerdict::kDecisionDeleted;
+                const Result<CommittedShare> share = decode_fields<CommittedShare>(write.row);
+                is_own = write.row.empty() || (share.ok() && share->gateway == gateway);
+            }
+        }
+        if (!is_own && guards.on(SigningGuards::kDecisionAuthor))
+            return CommitVerdict::kNotAuthorized;
+    }
+    return CommitVerdict::kCommitted;
 }
 
 }  // namespace aerolith

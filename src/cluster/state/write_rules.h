@@ -3,6 +3,8 @@
 #include <map>
 #include <string_view>
 
+#include "cluster/signing/signing_guards.h"
+#include "cluster/state/commit_decision.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
@@ -25,12 +27,18 @@ class DecisionWrites {
     bool add(std::string_view writes);
     /// Returns whether are_allowed() depends on the store.
     bool deletes() const { return !deleted_.empty() || !marked_.empty(); }
-    /// Returns whether the commit marks the decisions that it deletes as deleted, and takes no such mark back.
+    /// Returns whether the commit marks the decisions that it deletes as deleted, takes no such mark back, and
+    /// moves none beyond the part of the log that the group's members have resolved.
     Result<bool> are_allowed(MvccStore& store) const;
 
   private:
     // By group: the highest index of a deleted decision, and the new value of deleted_decisions_key()
     std::map<std::uint64_t, std::uint64_t> deleted_, marked_;
 };
+
+/// Returns kNotAuthorized if the writes of a commit that `gateway` has signed contain another node's decision to commit,
+/// vote or resolved mark, and kDecisionDeleted if they decide a `Prepare` again. Otherwise returns kCommitted.
+Result<CommitVerdict> check_decision_author(MvccStore& store, std::string_view writes,
+                                            std::uint64_t gateway, SigningGuards guards);
 
 }  // namespace aerolith

@@ -6,17 +6,6 @@
 
 namespace aerolith {
 
-// A deletion is a barrier (see TableLockCondition) on a table number that stands for the group.
-constexpr std::uint8_t kAbortDeletionMode = 1;
-
-static std::uint32_t decisions_table_number(GroupId group) {
-    return static_cast<std::uint32_t>(UINT32_MAX - group);
-}
-
-TableLockCondition no_abort_deleted(GroupId group, Timestamp since) {
-    return {decisions_table_number(group), 0, 1u << kAbortDeletionMode, since};
-}
-
 Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
                           const std::vector<std::string>& keys, CancelToken& cancel) {
     std::vector<LockManager::Wanted> rows;
@@ -35,8 +24,7 @@ static Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex 
     SystemLockOwner owner(host.locks);
     owner.lock_timeout = kGroupWaitSlice;
     TRY(lock_decision_rows(groups, owner, {key}, cancel));
-    if (TRY(read_group_decision(host.store, group, index)).kind !=
-            GroupDecision::Kind::kUndecided ||
+    if (TRY(is_prepare_decided(host.store, group, index)) ||
         host.system.visible() == Timestamp() || host.store.replacements() != replacements)
         return {};
     WriteTransactionBuilder writes({});
@@ -52,10 +40,10 @@ Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const Co
     if (!commit || commit->id != id) return {};
     const CheckedShares shares = TRY(read_checked_shares(store, leader.group()));
     if (!shares.contains(id.name())) return {};
-    const RaftIndex index = shares.at(id.name()).index;
-    if (aborts && TRY(read_group_decision(store, leader.group(), index)).kind == Kind::kUndecided)
-        TRY(abort_if_undecided(groups, leader.group(), index, cancel));
-    const GroupDecision decision = TRY(read_group_decision(store, leader.group(), index));
+    const CheckedShare& share = shares.at(id.name());
+    if (aborts && !TRY(is_prepare_decided(store, leader.group(), share.index)))
+        TRY(abort_if_undecided(groups, leader.group(), share.index, cancel));
+    const GroupDecision decision = TRY(read_group_decision(store, leader.group(), share));
     if (decision.kind == Kind::kCommitted || decision.kind == Kind::kAborted)
         leader.log_decision(commit, decision.kind == Kind::kCommitted, decision.at);
     return {};
@@ -72,15 +60,13 @@ Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& ca
     const KeySpan span{decision_key(group, deleted + 1), decision_key(group, UINT64_MAX)};
     WriteTransactionBuilder writes({});
     RaftIndex last = 0;
-    Timestamp oldest, newest_abort;
+    Timestamp oldest;
     auto rows = host.store.engine().iterate(Family::kRows, span.start, span.end);
     rows->seek(span.start);
     for (std::size_t count = 0; rows->valid() && count < kMaxRows; rows->next(), ++count) {
         const Timestamp decided = TRY(read_version_head(rows->value())).timestamp;
         if (count == 0) oldest = decided;
         if (now < timestamp_after(decided, (count == 0 ? 2 : 1) * kCommitLifetime)) break;
-        if (rows->value().substr(VersionHead::kBytes) != kCommitDecision)
-            newest_abort = std::max(newest_abort, decided);
         last = number_of_decision_key(rows->key());
         writes.add(WriteEffect::kDelete, rows->key(), {});
     }
@@ -98,24 +84,26 @@ Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& ca
     const Timestamp replaced = TRY(host.store.latest(key, row)).commit;
     if (TRY(last_deleted_decision(host.store, group)) != deleted) return {};
     writes.add(WriteEffect::kReplace, key, ByteWriter().put(last).take(), replaced);
-    CommitConditions conditions;
-    conditions.locks.push_back(
-        {decisions_table_number(group), kAbortDeletionMode, 0, newest_abort});
-    CommitRequest request;
-    request.entry = writes.take();
-    request.cancel = &cancel;
-    request.conditions = &conditions;
-    return host.system_commits().commit(owner, std::move(request));
+    return commit_in_system_group(host, owner, std::move(writes), cancel);
 }
 
 // After a crash, the system group's replica could apply the deletion before this one has replayed its log.
 Result<bool> confirm_resolved(CommitGroups& groups, GroupId group, const ConfirmResolved& request,
-                              CancelToken&) {
+                              CancelToken& cancel) {
     const MemberState state = TRY(MemberState::read(groups, group));
     const auto is_open = [&](const auto& each) { return each.second.index <= request.index; };
     if (state.applied_before < request.index || std::ranges::any_of(state.shares, is_open))
         return GroupClient::unavailable(group);
-    if (request.flushes) TRY(groups.host().store.engine().flush());
+    const CommitGroupsHost& host = groups.host();
+    const RaftNode self = host.system.self();
+    if (!request.flushes || TRY(read_resolved_mark(host.store, group, self)) >= request.index)
+        return true;
+    TRY(host.store.engine().flush());
+    WriteTransactionBuilder mark({});
+    mark.add(WriteEffect::kReplace, resolved_mark_key(group, self),
+             ByteWriter().put(request.index).take());
+    SystemLockOwner owner(host.locks);
+    TRY(commit_in_system_group(host, owner, std::move(mark), cancel));
     return true;
 }
 

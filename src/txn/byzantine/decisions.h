@@ -13,9 +13,6 @@ class LockOwner;
 /// Locks rows of the system group with one request, so that honest nodes never race for a decision.
 Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
                           const std::vector<std::string>& keys, CancelToken& cancel);
-/// Returns the condition that no abort in the group that was decided after `since` is deleted. Without it, a delayed
-/// commit could insert its decision after all.
-TableLockCondition no_abort_deleted(GroupId group, Timestamp since);
 
 /// Makes the leader log the outcome of a prepared commit if the system group has decided it. With `aborts`, first has
 /// the system group abort it, unless it is decided.

@@ -38,7 +38,7 @@ class ShareCheck {
                                   groups_.host().find(group_)->leadership().leader != 0;
             return GroupClient::unavailable(group_);
         }
-        CheckShare::Answer answer{State::kValid, share.index, share.clock};
+        CheckShare::Answer answer{State::kValid, share.index, share.clock, {}, share.scope};
         if (guards(SigningGuards::kVersions) && !TRY(are_versions_current()))
             answer.state = State::kRowChanged;
         if (!TRY(are_reads_current())) answer.state = State::kReadChanged;
@@ -69,8 +69,7 @@ class ShareCheck {
     Result<std::optional<CommitId>> undecided_id(const std::string& name,
                                                  const CheckedShare& share) {
         std::string value;
-        if (TRY(read_group_decision(store_, group_, share.index)).kind !=
-                GroupDecision::Kind::kUndecided ||
+        if (TRY(is_prepare_decided(store_, group_, share.index)) ||
             !TRY(store_.get_state(
                 state_names::group_record(group_, checked_records::kPrepare + name), value)))
             return std::optional<CommitId>();

@@ -123,6 +123,8 @@ Result<bool> CheckedAttempt::complete_step(GroupId group, const CheckShare::Answ
         prepared_.try_emplace(group, answer).first->second.index != answer.index)
         return rejected_share(group, "The group's leader has logged a different transaction.");
     OpenShare& share = open_.at(group);
+    decisions_.try_emplace(group,
+                           CommittedShare{id_.transaction.node, share.check.digest, answer.scope});
     if (++share.check.step <= share.vote.share->parts.size()) return true;
     open_.erase(group);
     return false;
@@ -132,13 +134,9 @@ Result<bool> CheckedAttempt::lock_decisions() {
     std::vector<std::string> keys;
     for (const auto& [group, share] : prepared_) keys.push_back(decision_key(group, share.index));
     TRY(lock_decision_rows(groups_, owner_, keys, cancel_));
-    undecided_at_ = host_.system.visible();
+    // Only this node can commit a share, so any decision is an abort.
     for (const auto& [group, share] : prepared_) {
-        const GroupDecision decision = TRY(read_group_decision(host_.store, group, share.index));
-        if (decision.kind == GroupDecision::Kind::kCommitted)
-            return Error(SqlState::kTransactionResolutionUnknown,
-                         "another node has committed a part of the transaction");
-        has_given_way_ = decision.kind != GroupDecision::Kind::kUndecided;
+        has_given_way_ = TRY(is_prepare_decided(host_.store, group, share.index));
         if (has_given_way_) return false;
     }
     return true;
@@ -150,9 +148,8 @@ Status CheckedAttempt::add_decisions() {
         append_write(request_.entry, {WriteEffect::kInsertNew,
                                       Timestamp(),
                                       decision_key(group, share.index),
-                                      kCommitDecision,
+                                      encode_fields(decisions_.at(group)),
                                       {}});
-        request_.conditions->locks.push_back(no_abort_deleted(group, undecided_at_));
         for (GroupId each = 0; each < share.clock.counts.size(); ++each)
             handovers.raise(each, share.clock.of(each));
     }

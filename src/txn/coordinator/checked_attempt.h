@@ -66,7 +66,7 @@ class CheckedAttempt {
     std::map<GroupId, OpenShare> open_;
     std::map<GroupId, AssignedGroups> assigned_;
     std::map<GroupId, CheckShare::Answer> prepared_;
-    Timestamp undecided_at_;
+    std::map<GroupId, CommittedShare> decisions_;
     bool has_given_way_ = false;
 };
 

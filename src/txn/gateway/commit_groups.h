@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/state/group_decisions.h"
 #include "txn/gateway/catalog_lease.h"
 #include "txn/gateway/gateway_commits.h"
 #include "txn/gateway/group_rows.h"
@@ -134,7 +135,7 @@ Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
 
 /// Returns the key, in system index 30, of the row that is the system group's vote for the commit with this name.
 inline std::string system_vote_key(std::string_view name) {
-    return std::string("\0\0\0\x1e", 4).append(name);
+    return std::string(kVoteIndexPrefix).append(name);
 }
 
 }  // namespace aerolith

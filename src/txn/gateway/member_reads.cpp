@@ -89,7 +89,7 @@ Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_larg
         handovers < TRY(last_marked_handover(host.store, group)))
         return GroupClient::unavailable(group);
     for (const auto& [name, share] : state.shares) {
-        const GroupDecision decision = TRY(read_group_decision(host.store, group, share.index));
+        const GroupDecision decision = TRY(read_group_decision(host.store, group, share));
         if (decision.kind == GroupDecision::Kind::kDeleted) return GroupClient::unavailable(group);
         if (decision.kind != GroupDecision::Kind::kCommitted || decision.at > snapshot) continue;
         awaits_large_commit = !share.parts.empty() && host.find(group)->leadership().leader != 0;

@@ -241,6 +241,13 @@ class ApplyFuzz {
         return {shares.begin()->first, shares.begin()->second.index};
     }
 
+    /// Returns the decision that commits some_share().
+    std::string some_decision() {
+        const CheckedShares shares = read_checked_shares(single_.store, kFirstCommitGroup).value();
+        const CheckedShare share = shares.empty() ? CheckedShare() : shares.begin()->second;
+        return encode_fields(CommittedShare{1, share.digest, share.scope});
+    }
+
     std::string commit_entry() {
         const std::string decision = decision_key(kFirstCommitGroup, some_share().second);
         std::string writes;
@@ -261,11 +268,12 @@ class ApplyFuzz {
             case 4:
             case 5:
                 append_write(writes,
-                             {WriteEffect::kInsertNew, Timestamp(), decision, kCommitDecision, {}});
+                             {WriteEffect::kInsertNew, Timestamp(), decision, some_decision(), {}});
                 return checked(transaction(writes));
             case 6:
                 append_write(writes, {WriteEffect::kReplace, std::nullopt,
-                                      deleted_decisions_key(kFirstCommitGroup),
+                                      next(2) == 0 ? resolved_mark_key(kFirstCommitGroup, 1)
+                                                   : deleted_decisions_key(kFirstCommitGroup),
                                       encode_fields(std::uint64_t{next(4)}), {}});
                 append_write(writes, {WriteEffect::kDelete, std::nullopt, decision, {}, {}});
                 return checked(transaction(writes));
@@ -368,7 +376,8 @@ class ApplyFuzz {
         const auto writes = read_record_writes(single_.store, kFirstCommitGroup, record).value();
         GroupCommit entry;
         entry.records = {{record, {}}, {GroupLeader::kVoteRecord + name, encode_fields(GroupVote())}};
-        entry.commit = read_group_decision(single_.store, kFirstCommitGroup, index).value().at;
+        entry.commit =
+            read_group_decision(single_.store, kFirstCommitGroup, {{}, {}, index}).value().at;
         entry.logged = LoggedWrites{0, LoggedWrites::hash(writes.value_or(""))};
         if (next(4) == 0) entry.staged = staged_part(kFirstCommitGroup);
         return encode_entry(entry);

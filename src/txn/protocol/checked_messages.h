@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/state/committed_share.h"
 #include "txn/protocol/group_messages.h"
 
 namespace aerolith {
@@ -41,7 +42,8 @@ struct CheckShare {
         HandoverClock clock;
         CommitId
             younger{};  ///< for kAwaitsYounger: the undecided attempt that the gateway must abort
-        void fields(auto& archive) { archive(state, index, clock, younger); }
+        ShareScope scope{};  ///< for the decision
+        void fields(auto& archive) { archive(state, index, clock, younger, scope); }
     };
 };
 
@@ -83,7 +85,7 @@ struct ConfirmResolved {
     static constexpr GroupMessage kKind = GroupMessage::kConfirmResolved;
     using Answer = bool;
     RaftIndex index = 0;
-    bool flushes = false;  ///< makes that durable
+    bool flushes = false;  ///< makes that durable, and commits the member's resolved_mark_key()
     void fields(auto& archive) { archive(index, flushes); }
 };
 

@@ -22,6 +22,7 @@ constexpr GroupFault kGroupFaults[] = {
     {"remove voters", GroupLie::kRemoveVoters, {}, SigningGuards::kJustifiedVoters},
     {"shrink groups", GroupLie::kShrinkGroups, {}, SigningGuards::kJustifiedPlacement},
     {"grant rows", GroupLie::kGrantRows, {}, SigningGuards::kVersions},
+    {"forged decision", GroupLie::kForgedDecision, {}, SigningGuards::kDecisionAuthor},
     {"stale snapshot", {}, LeaderLie::kStaleSnapshot, SigningGuards::kReadQuorum},
     {"grant tables", {}, LeaderLie::kGrantTables, SigningGuards::kTableLocks},
     {"skip validation", {}, LeaderLie::kSkipValidation, SigningGuards::kReads},

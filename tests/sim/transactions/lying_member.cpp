@@ -4,6 +4,7 @@
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/handover_proof.h"
+#include "txn/byzantine/decisions.h"
 
 namespace aerolith::sim {
 
@@ -28,6 +29,11 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
     if (kind == PrepareShare::kKind && lie_ == GroupLie::kMalformedEntry && honest_.leader(group) &&
         tells_())
         honest_.groups().host().find(group)->propose(malformed_entry(group), {}, [](auto&) {});
+    if (kind == PrepareShare::kKind && lie_ == GroupLie::kForgedDecision && tells_()) {
+        Result<std::string> vote = honest_.called(from, request, cancel);
+        (void)forge_decision(group, TRY(decode_fields<PrepareShare>(reader.rest())).vote.id, cancel);
+        return vote;
+    }
     if (kind == PrepareShare::kKind || kind == CheckShare::kKind) abuse_leadership(group);
     if (kind == AdoptKeys::kKind && lie_ == GroupLie::kFalseAdoption && honest_.leader(group) &&
         tells_()) {
@@ -81,7 +87,7 @@ void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
     const CheckedShares shares = read_checked_shares(host.store, group).value();
     if (!commit || !shares.contains(id.name()) || !tells_()) return;
     const GroupDecision decision =
-        read_group_decision(host.store, group, shares.at(id.name()).index).value();
+        read_group_decision(host.store, group, shares.at(id.name())).value();
     const bool drops_writes =
         lie_ == GroupLie::kFalseResolve && decision.kind == GroupDecision::Kind::kCommitted;
     GroupCommit entry;
@@ -89,6 +95,23 @@ void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
     entry.commit = drops_writes ? decision.at : Timestamp{commit->time.timestamp.value - 1};
     if (!drops_writes) entry.logged = LoggedWrites{0, LoggedWrites::hash(commit->share.writes)};
     host.find(group)->propose(encode_entry(entry), {}, [](const Status&) {});
+}
+
+Status LyingMember::forge_decision(GroupId group, const CommitId& id, CancelToken& cancel) {
+    const CommitGroupsHost& host = honest_.groups().host();
+    const CheckedShares shares = TRY(read_checked_shares(host.store, group));
+    if (!shares.contains(id.name()) || id.transaction.node == host.system.self()) return {};
+    const CheckedShare& share = shares.at(id.name());
+    const std::string key = decision_key(group, share.index);
+    SystemLockOwner owner(host.locks);
+    owner.lock_timeout = kGroupWaitSlice;
+    TRY(lock_decision_rows(honest_.groups(), owner, {key}, cancel));
+    if (TRY(is_prepare_decided(host.store, group, share.index))) return {};
+    const RaftNode named = host.runtime.random.below(2) == 0 ? share.gateway : host.system.self();
+    WriteTransactionBuilder writes({});
+    writes.add(WriteEffect::kInsertNew, key,
+               encode_fields(CommittedShare{named, share.digest, share.scope}), Timestamp());
+    return commit_in_system_group(host, owner, std::move(writes), cancel);
 }
 
 std::string LyingMember::malformed_entry(GroupId group) {

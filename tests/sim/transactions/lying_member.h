@@ -13,6 +13,7 @@ enum class GroupLie : std::uint8_t {
     kFalseRows,      ///< reports that no row exists
     kFalseHandover,  ///< hands over keys without their rows, and reports adoptions that it has not logged
     kGrantRows,      ///< grants row locks that others hold
+    kForgedDecision,  ///< commits the share of another gateway, in that node's name or its own
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
     kCensor,         ///< fails every request to lock or to prepare
     kFalseAdoption,   ///< logs an adoption without its rows
@@ -41,6 +42,7 @@ class LyingMember final : public PeerHandler {
     std::optional<std::string> alter_request(GroupMessage kind, GroupId group,
                                              std::string_view body);
     void forge_outcome(GroupId group, const CommitId& id);
+    Status forge_decision(GroupId group, const CommitId& id, CancelToken& cancel);
     std::string malformed_entry(GroupId group);
     /// Tells the lies for which the node only has to lead a group.
     void abuse_leadership(GroupId group);
