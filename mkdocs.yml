@@ -75,6 +75,7 @@ nav:
       - operations/access.md
       - operations/resource-groups.md
       - operations/quotas.md
+      - operations/organizations.md
       - operations/overload.md
       - operations/memory.md
       - operations/security.md

@@ -38,7 +38,7 @@ std::vector<IndexId> RelationDescriptor::storages() const {
 std::string_view RelationDescriptor::option(std::string_view option_name) const {
     for (std::string_view each : options)
         if (each.substr(0, each.find('=')) == option_name)
-            return each.substr(option_name.size() + 1);
+            return each.substr(std::min(each.size(), option_name.size() + 1));
     return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include "runtime/job_retention.h"
 #include "runtime/wait.h"
+#include "txn/byzantine/node_organizations.h"
 #include "txn/node/cluster_node.h"
 
 namespace aerolith {
@@ -54,10 +55,13 @@ Status JobScheduler::step() {
     for (const StoredJob& job : stored) {
         if (job.record.has_ended())
             finished.push_back(&job.record);
-        else if (job.record.state != JobState::kPaused && is_left(job))
+        else if (job.record.state != JobState::kPaused && TRY(is_left(job)))
             TRY(take_over(job));
     }
-    if (!host_.leads()) return {};
+    if (!host_.leads()) {
+        if (!TRY(has_organizations())) return {};
+        finished.clear();
+    }
     const auto erase = [](std::optional<StoredJob>& found) {
         found.reset();
         return Status();
@@ -75,14 +79,22 @@ void JobScheduler::start(std::unique_ptr<DurableJob> job) {
     }));
 }
 
-bool JobScheduler::is_left(const StoredJob& job) {
+Result<bool> JobScheduler::has_organizations() const {
+    return !TRY(read_node_organizations(host_.storage.store())).empty();
+}
+
+Result<bool> JobScheduler::is_left(const StoredJob& job) {
     if (jobs().is_running(job.record.number)) return false;
     const ClusterNode* cluster = host_.storage.cluster();
-    if (job.node == self_ || !cluster) return true;
-    if (!host_.leads() || std::ranges::count(cluster->connected_members(), job.node) > 0) {
-        missed_.erase(job.node);
-        return false;
-    }
+    if (!cluster) return true;
+    std::optional<std::vector<std::uint64_t>> able;
+    if (TRY(has_organizations())) able = TRY(host_.nodes_for(job.origin));
+    const bool can_stay = !able || std::ranges::count(*able, job.node) > 0;
+    if (job.node == self_ && can_stay) return true;
+    const bool adopts = able ? !able->empty() && able->front() == self_ : host_.leads();
+    const bool is_connected = std::ranges::count(cluster->connected_members(), job.node) > 0;
+    if (is_connected || !(able || adopts)) missed_.erase(job.node);
+    if (!adopts || is_connected) return adopts && !can_stay;
     return missed_.try_emplace(job.node, Deadline::after(kTimeout)).first->second.passed();
 }
 

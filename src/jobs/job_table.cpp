@@ -6,7 +6,6 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kJobIndex = 6;
 constexpr std::uint8_t kFormat = 1;
 
 std::string prefix() {
@@ -21,7 +20,9 @@ std::string key_of(std::uint64_t number) {
     return key;
 }
 
-Result<StoredJob> decode_job(std::string_view row) {
+}  // namespace
+
+Result<StoredJob> decode_stored_job(std::string_view row) {
     FieldReader reader(row);
     std::uint8_t format = 0;
     StoredJob job;
@@ -30,15 +31,13 @@ Result<StoredJob> decode_job(std::string_view row) {
     return Error(SqlState::kDataCorrupted, "could not decode a stored job: the record is corrupt");
 }
 
-}  // namespace
-
 Result<std::vector<StoredJob>> JobTable::list() const {
     const KeySpan span = KeySpan::of_prefix(prefix());
     std::vector<StoredJob> jobs;
     const auto rows = transactions_.store().engine().iterate(Family::kRows, span.start, span.end);
     for (rows->seek(span.start); rows->valid(); rows->next())
         if (!TRY(read_version_head(rows->value())).deleted)
-            jobs.push_back(TRY(decode_job(rows->value().substr(VersionHead::kBytes))));
+            jobs.push_back(TRY(decode_stored_job(rows->value().substr(VersionHead::kBytes))));
     TRY(rows->status());
     return jobs;
 }
@@ -49,7 +48,7 @@ Result<std::optional<StoredJob>> JobTable::hold(Transaction& transaction, std::u
     TRY(transaction.lock_row(key, mode));
     RowBuffer row;
     if (!TRY(transaction.latest(key, row)).exists()) return std::optional<StoredJob>();
-    return std::optional(TRY(decode_job(row.view())));
+    return std::optional(TRY(decode_stored_job(row.view())));
 }
 
 Status JobTable::change(Transaction& transaction, std::uint64_t number, const Change& change) {

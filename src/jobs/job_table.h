@@ -10,6 +10,8 @@
 //   system index 6: key = job number(u64, big endian), value = format version 1, then the fields of a StoredJob
 namespace aerolith {
 
+inline constexpr std::uint32_t kJobIndex = 6;
+
 /// The database, roles, settings and statement of the session that started a job. A session that resumes the job is set
 /// up with the same values.
 struct JobOrigin {
@@ -46,6 +48,9 @@ struct StoredJob {
         archive(record, origin, node, claim, idle_claims, table, task, progress);
     }
 };
+
+/// Decodes a row of the job table. Fails with XX001.
+Result<StoredJob> decode_stored_job(std::string_view row);
 
 /// Reads and updates the stored jobs. Thread-safe.
 class JobTable {

@@ -20,7 +20,7 @@ void set_failpoint_directory(std::string directory);
 /// tests/harness/README.md lists the names.
 Status failpoint(std::string_view name, CancelToken& cancel);
 
-/// Returns whether `name` is armed, without waiting. For the failpoints that make a node misbehave.
+/// Returns whether `name` is armed, for a failpoint that changes the server's behaviour instead of pausing it.
 bool is_failpoint_armed(std::string_view name);
 
 }  // namespace aerolith

@@ -13,6 +13,7 @@
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/used_storages.h"
+#include "ddl/organizations/commit_rules.h"
 #include "functions/registry.h"
 #include "jobs/job_scheduler.h"
 #include "replication/stream/change_stream.h"
@@ -175,7 +176,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     auto parts = std::make_unique<Parts>();
     options.storage.catalog = {
         [catalogs = &parts->catalogs](const auto* keys) { catalogs->begin_change(keys); },
-        [catalogs = &parts->catalogs] { catalogs->end_change(); }, read_used_storages};
+        [catalogs = &parts->catalogs] { catalogs->end_change(); }, read_used_storages,
+        make_commit_authority};
     // Installing a snapshot removes rows. A statement that may have missed rows must not report success: see
     // SessionImpl::check_end().
     options.storage.before_install = [parts = parts.get()] {

@@ -12,8 +12,9 @@ class NodeHooks {
   public:
     virtual ~NodeHooks() = default;
 
-    /// Appends the jobs to start to `due`. `stored` lists all stored jobs. Called periodically on the leader, by one
-    /// thread. After an error, the next call must do the remaining work.
+    /// Appends the jobs to start to `due`. `stored` lists all stored jobs. One thread calls it periodically on the
+    /// leader, or with organizations on every node; see starts_jobs_of().
+    /// After an error, the next call must do the remaining work.
     virtual Status add_due_jobs(std::span<const StoredJob> /*stored*/,
                                 std::vector<std::unique_ptr<DurableJob>>& /*due*/, CancelToken&) {
         return {};

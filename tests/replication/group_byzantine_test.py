@@ -6,7 +6,8 @@ import threading
 
 import psycopg2
 
-from servers import BINARY, WORK, Cluster, Database, Node, equal, is_failover_error, run, run_tests, wait_until
+from servers import (BINARY, WORK, Cluster, Database, Node, TrustingCluster, equal, is_failover_error, run, run_tests,
+                     wait_until)
 from temporary_tables import check_temporary_tables
 
 PLACED = "WITH (placement = 'region=east')"  # on all nodes but the last
@@ -66,6 +67,8 @@ def change_mode(cluster, mode):
 def test_a_placement_activates_the_groups(cluster):
     for number in range(1, 5):
         retry(cluster, f"ALTER NODE {number} SET (region = 'east')")
+    for number, organization in enumerate(("operator", "acme", "acme", "globex", "globex"), 1):
+        retry(cluster, f"ALTER NODE {number} SET (organization = '{organization}')")
     change_mode(cluster, "byzantine")
     outsider = cluster.nodes[4]
     retry(outsider, "CREATE TABLE IF NOT EXISTS journal (n int)")
@@ -196,6 +199,40 @@ def test_receipts_and_digests(cluster):
     equal(cluster.sql("SELECT * FROM aerolith.digests WHERE NOT agrees"), [])
 
 
+def test_a_node_has_only_the_authority_of_its_roles(cluster):
+    operator, faulty = cluster.nodes[0], cluster.nodes[1]
+    for role, organization in ("alice", "acme"), ("bob", "globex"):
+        operator.sql(f"""CREATE ROLE {role} LOGIN; CREATE SCHEMA AUTHORIZATION {role};
+                         GRANT USAGE ON SCHEMA {role} TO PUBLIC;
+                         ALTER ROLE {role} SET aerolith.organization = '{organization}'""")
+    unrestricted = "SELECT node FROM aerolith.node_authority WHERE is_unrestricted ORDER BY 1"
+    equal(len(operator.sql(unrestricted)), 5)
+    operator.sql("ALTER ROLE postgres SET aerolith.organization = 'operator'")
+    equal(operator.sql(unrestricted), [(1,)])
+
+    alice, bob = faulty.database("postgres", "alice"), cluster.nodes[4].database("postgres", "bob")
+    bob.sql("CREATE TABLE price (id serial PRIMARY KEY, n int)", "INSERT INTO price (n) VALUES (10), (20)",
+            "GRANT SELECT, REFERENCES ON price TO alice")
+    alice.sql("CREATE TABLE item (id serial PRIMARY KEY, price int REFERENCES bob.price ON DELETE CASCADE)",
+              "CREATE INDEX ON item (price); TRUNCATE item", "ALTER TABLE item ADD note text",
+              "CREATE TEMP TABLE cart AS SELECT id FROM bob.price", "INSERT INTO item (price) SELECT id FROM cart",
+              "DROP TABLE cart", "ALTER ROLE alice PASSWORD 'new'")
+    bob.sql("DELETE FROM price WHERE n = 20")
+    equal(alice.value("SELECT count(*) FROM item"), 1)
+    alice.fails("42501", "ALTER ROLE alice RESET aerolith.organization")
+    assert "Connect to node 2 or 3" in operator.database("postgres", "alice").fails(None, "SELECT 1")
+
+    skipped = faulty.data / "failpoints/privileges.skipped"
+    skipped.parent.mkdir(exist_ok=True)
+    skipped.touch()
+    assert 'rows of relation "price"' in alice.fails("42501", "UPDATE bob.price SET n = 0")
+    assert 'change to role "alice"' in alice.fails("42501", "ALTER ROLE alice SUPERUSER")
+    skipped.unlink()
+    equal(bob.sql("UPDATE price SET n = n + 1 RETURNING n"), [(11,)])
+    alice.sql("DROP TABLE item")
+    operator.sql("ALTER ROLE postgres RESET aerolith.organization")
+
+
 def test_commits_survive_changes_of_mode_and_a_crash(cluster):
     outsider = cluster.nodes[4]
     outsider.sql("BEGIN; UPDATE account SET n = 9 WHERE id = 9", "PREPARE TRANSACTION 'kept'")
@@ -311,4 +348,4 @@ def test_a_lying_system_leader_is_named(cluster):
         cluster.kill()
 
 
-run_tests(Cluster(5, "--failpoints", timeout_scale=3))
+run_tests(TrustingCluster(5, "--failpoints", timeout_scale=3))

@@ -6,6 +6,7 @@
 #include "cluster/replica/raft_storage.h"
 #include "cluster/state/group_entry_checker.h"
 #include "cluster/state/state_machine.h"
+#include "ddl/organizations/commit_rules.h"
 #include "txn/group_leader/leader_records.h"
 
 namespace aerolith {
@@ -75,6 +76,7 @@ Result<SalvagedLog> salvage_member(std::string cluster, MvccStore& store, LogSto
     const auto verifier = std::make_shared<NodeSignatures>(SigningKey::from_seed({}));
     StateMachine machine(kSystemGroup, store,
                          {.cluster = std::move(cluster), .signatures = verifier});
+    machine.set_catalog_hooks({{}, {}, {}, make_commit_authority});
     TRY(machine.load());
     const std::vector<LogRecord> entries =
         entries_after(machine.applied(), kSystemGroup, logs[kSystemGroup].persisted);

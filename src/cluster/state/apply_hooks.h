@@ -1,11 +1,13 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "cluster/state/commit_authority.h"
 #include "common/result.h"
 
 namespace aerolith {
@@ -19,6 +21,8 @@ struct CatalogHooks {
     std::function<void()> end;
     /// Returns the ids of the indexes that can have rows. If it is empty, all ids count as used.
     std::function<Result<std::set<std::uint32_t>>(MvccStore&)> used_indexes{};
+    /// Creates the check of the gateways' authority. If it is null, they may write anything. All replicas must agree.
+    std::unique_ptr<CommitAuthority> (*make_authority)(MvccStore&) = nullptr;
 };
 
 /// Reports that a journal has new notifications. Must not block.

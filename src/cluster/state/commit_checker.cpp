@@ -3,6 +3,7 @@
 #include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/shards/group_ownership.h"
+#include "cluster/shards/shard_map.h"
 #include "cluster/state/commit_author.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/write_rules.h"
@@ -48,7 +49,13 @@ Result<SpanSet> forbidden_keys(MvccStore& store) {
 
 /// Returns whether checks read the written row from the store, where the writes of their own batch are missing.
 bool is_read_by_commit_checks(const EncodedWrite& write) {
-    return write.key.starts_with(kDecisionIndexPrefix) && write.effect != WriteEffect::kInsertNew;
+    const std::string_view key = write.key;
+    if (key.starts_with(kDecisionIndexPrefix)) return write.effect != WriteEffect::kInsertNew;
+    if (key.starts_with(kJournalIndexPrefix) || key.starts_with(kVoteIndexPrefix) ||
+        is_unstamped_ledger_head(key) || key.size() < sizeof(std::uint32_t))
+        return false;
+    const auto index = load_big<std::uint32_t>(key.data());
+    return index < kFirstUserIndexId || index == kLedgerBlockIndex;
 }
 
 }  // namespace
@@ -167,12 +174,21 @@ Result<CommitVerdict> CommitChecker::check(const CommitConditions& conditions,
 
 Status CommitChecker::check_authority(const CheckedCommit& command, const Content& content,
                                       CommitDecision& decision) {
-    return for_all_writes(content, [&](std::string_view writes) -> Status {
+    const std::uint64_t node = command.origin.node;
+    TRY(for_all_writes(content, [&](std::string_view writes) -> Status {
         if (decision.verdict == CommitVerdict::kCommitted)
-            decision.verdict =
-                TRY(check_decision_author(store_, writes, command.origin.node, guards_));
+            decision.verdict = TRY(check_decision_author(store_, writes, node, guards_));
         return {};
-    });
+    }));
+    if (decision.verdict != CommitVerdict::kCommitted || !authority_) return {};
+    ByteReader body(content.parts.inner.substr(sizeof(CommandKind)));
+    const WriteTransaction transaction = TRY(WriteTransaction::decode(body));
+    const SignedCommit commit{
+        node, command.author.role, content.commit, transaction.dropped_indexes,
+        [&](const SignedCommit::Visitor& visit) { return for_all_writes(content, visit); }};
+    decision.detail = TRY(authority_->find_violation(commit));
+    if (!decision.detail.empty()) decision.verdict = CommitVerdict::kNotAuthorized;
+    return {};
 }
 
 Result<bool> CommitChecker::is_in_order(Timestamp commit) {

@@ -7,6 +7,7 @@
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/commit_parts.h"
 #include "cluster/signing/signing_member.h"
+#include "cluster/state/commit_authority.h"
 #include "cluster/state/lock_traces.h"
 
 namespace aerolith {
@@ -28,12 +29,19 @@ Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
 /// the journals, which each node discards at its own time. Not thread-safe.
 class CommitChecker {
   public:
-    /// `signing` must outlive this object. REQUIRES: the batch of `context` has no other kind of entry.
-    CommitChecker(MvccStore& store, ApplyContext& context, const SigningOptions& signing)
-        : store_(store), context_(context), signing_(signing), guards_(signing.guards) {}
+    /// `signing` and `authority`, which may be null, must outlive this object.
+    /// REQUIRES: the batch of `context` has no other kind of entry.
+    CommitChecker(MvccStore& store, ApplyContext& context, const SigningOptions& signing,
+                  CommitAuthority* authority)
+        : store_(store),
+          context_(context),
+          signing_(signing),
+          guards_(signing.guards),
+          authority_(authority) {}
 
     /// Returns whether the entry must be alone in its apply batch, because its check reads transaction parts or ranges
-    /// of rows from the store, or because it writes rows that checks read from there.
+    /// of rows from the store, or because it writes rows that checks read from there. Those are all
+    /// system rows and ledger blocks, except for the ones that ordinary commits add.
     static bool needs_own_batch(std::string_view entry);
 
     /// Checks and applies the CheckedCommit at context.index(). A condition that does not hold is reported in
@@ -72,6 +80,7 @@ class CommitChecker {
     ApplyContext& context_;
     const SigningOptions& signing_;
     const SigningGuards guards_;
+    CommitAuthority* const authority_;
     // The state as the batch has left it so far; the store does not have it yet.
     std::map<std::string, std::uint64_t> slots_;
     std::map<std::uint32_t, LastHolders> tables_;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "cluster/state/origin.h"
 
@@ -59,6 +60,7 @@ struct CommitDecision {
     std::uint64_t index = 0;  ///< index of the log entry
     std::uint64_t term = 0;  ///< term of the log entry
     CommitVerdict verdict = CommitVerdict::kCommitted;
+    std::string detail{};  ///< for the client, if the verdict is kNotAuthorized
 };
 
 }  // namespace aerolith

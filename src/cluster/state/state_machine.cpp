@@ -130,6 +130,7 @@ Status StateMachine::adopt(AppliedState state) {
 
 /// The hooks bracket the change of visibility, so that catalog reads in between are not cached.
 void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* catalog_keys) {
+    if (authority_) authority_->invalidate(catalog_keys);
     const bool catalog = (!catalog_keys || !catalog_keys->empty()) && catalog_hooks_.begin;
     if (catalog) catalog_hooks_.begin(catalog_keys);
     visible_.store(timestamp.value);
@@ -205,7 +206,7 @@ Result<std::size_t> StateMachine::apply_batch(std::span<const LogRecord> entries
     bool map_changed = false;
     std::optional<CommitChecker> checker;
     std::vector<CommitDecision> decisions;
-    if (is_checked(entries[0])) checker.emplace(store_, context, signing_);
+    if (is_checked(entries[0])) checker.emplace(store_, context, signing_, authority_.get());
     std::size_t count = 0;
     while (count < entries.size() && !batch.has_shares()) {
         const LogRecord& entry = entries[count++];

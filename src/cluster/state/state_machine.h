@@ -74,6 +74,7 @@ class StateMachine {
     void set_catalog_hooks(CatalogHooks hooks) {
         DEBUG_ASSERT(!has_applied_);
         catalog_hooks_ = std::move(hooks);
+        if (catalog_hooks_.make_authority) authority_ = catalog_hooks_.make_authority(store_);
     }
     /// REQUIRES: no entry has been applied yet.
     void set_notified(OnNotified notified) {
@@ -132,6 +133,7 @@ class StateMachine {
     bool has_applied_ = false;  // whether any entry has been applied since construction
     OriginRegistry* origins_ = nullptr;
     CatalogHooks catalog_hooks_;
+    std::unique_ptr<CommitAuthority> authority_;
     OnNotified notified_;
     DigestHooks digest_hooks_;
     std::function<void()> on_shard_map_;

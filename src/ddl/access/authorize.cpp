@@ -4,6 +4,7 @@
 #include "catalog/languages.h"
 #include "catalog/toast_tables.h"
 #include "ddl/names.h"
+#include "runtime/failpoint.h"
 
 namespace aerolith {
 
@@ -31,12 +32,16 @@ Error permission_denied(const RelationDescriptor& relation) {
     return permission_denied(relation_kind_name(relation.kind), relation.name);
 }
 
+bool skips_privilege_checks() {
+    return is_failpoint_armed("privileges.skipped");
+}
+
 bool is_superuser(CatalogView& context) {
-    return authority_of(context).is_superuser(context.current_role());
+    return authority_of(context).is_superuser(context.current_role()) || skips_privilege_checks();
 }
 
 bool acts_as_owner(Oid owner, CatalogView& context) {
-    return authority_of(context).owns(context.current_role(), owner);
+    return authority_of(context).owns(context.current_role(), owner) || skips_privilege_checks();
 }
 
 Status require_superuser(std::string_view action, CatalogView& context) {

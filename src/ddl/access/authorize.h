@@ -6,6 +6,8 @@
 
 namespace aerolith {
 
+/// Returns whether a test makes this node act as a faulty gateway, which ignores ownership and table privileges.
+bool skips_privilege_checks();
 bool is_superuser(CatalogView& context);
 /// Returns whether the current role has the privileges of `owner`.
 bool acts_as_owner(Oid owner, CatalogView& context);

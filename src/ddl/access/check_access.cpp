@@ -74,7 +74,8 @@ Status check_revealed_columns(Oid role, const RelationDescriptor& relation,
 Status check_relation(Oid role, const RelationAccess& access, const Catalog& catalog,
                       const AccessChecker& authority) {
     const auto check = [&](const RelationDescriptor& relation) -> Status {
-        if (!is_allowed(role, relation, access, authority)) return permission_denied(relation);
+        if (!is_allowed(role, relation, access, authority) && !skips_privilege_checks())
+            return permission_denied(relation);
         return check_revealed_columns(role, relation, access, catalog, authority);
     };
     if (const RelationPtr relation = catalog.relation(access.relation)) return check(*relation);

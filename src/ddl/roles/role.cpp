@@ -15,6 +15,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
+#include "ddl/organizations/node_roles.h"
 #include "ddl/statement_context.h"
 #include "ddl/subscriptions/subscription_store.h"
 #include "functions/text/text_functions.h"
@@ -337,6 +338,10 @@ Result<std::string> execute_create_role(const ast::CreateRoleStatement& statemen
     set_shared_quotas(
         inherited.settings, context.catalog(),
         creator_quotas(context.catalog(), context.current_role(), context.session_role()));
+    if (const RoleDescriptor* creator = context.catalog().role(context.session_role());
+        creator && !is_superuser(context) && !organization_of_role(*creator).empty())
+        inherited.settings.push_back(
+            fmt::format("{}={}", kOrganizationSetting, organization_of_role(*creator)));
     if (!inherited.settings.empty()) role.settings.push_back(std::move(inherited));
     for (const ast::RoleOption& option : statement.options)
         TRY(apply_option(option, role, context));

@@ -77,7 +77,10 @@ bool PendingListMerger::step() {
         }
         const std::size_t admitted = traffic.admitted;
         lock.unlock();
-        const bool is_done = run_round(index, is_busy).ok();
+        // A node whose roles cannot write the table leaves its list to the nodes that can.
+        const Status round = run_round(index, is_busy);
+        const bool is_done =
+            round.ok() || round.error().state() == SqlState::kInsufficientPrivilege;
         lock.lock();
         if (is_done) traffic.admitted -= admitted;
         traffic.is_open = is_busy;

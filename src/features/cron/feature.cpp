@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/fair_share.h"
+#include "ddl/organizations/node_roles.h"
 #include "extensions/extensions.h"
 #include "features/cron/cron_run.h"
 #include "features/cron/cron_session.h"
@@ -15,7 +16,7 @@
 namespace aerolith {
 namespace {
 
-/// Decides when the jobs of pg_cron start, in every database that has the extension. Runs at the leader. Not
+/// Decides when the jobs of pg_cron start, in every database that has the extension. Acts on one node. Not
 /// thread-safe: only the JobScheduler's thread uses it. Times are in seconds since 1970.
 class CronScheduler final : public NodeHooks {
   public:
@@ -82,6 +83,7 @@ Status CronScheduler::run_round(std::vector<std::unique_ptr<DurableJob>>& due,
     const SettingFiles& settings = *node.setting_files;
     Round round{find_zone(settings.value("cron.timezone")).value_or(Zone())};
     const CatalogPtr shared = TRY(node.catalog(kPostgresDatabase));
+    if (!starts_jobs_of(kPostgresDatabase, kBootstrapRole, *shared, *node.storage)) return {};
     for (const auto& [oid, database] : shared->databases())
         if (database->allow_connections &&
             std::ranges::count(database->extensions, "pg_cron", &ExtensionDescriptor::name) > 0)

@@ -3,6 +3,7 @@
 
 #include "catalog/catalog.h"
 #include "catalog/incremental_view.h"
+#include "ddl/organizations/node_roles.h"
 #include "features/incremental_views/view_job.h"
 #include "features/support/stream_jobs.h"
 #include "jobs/durable_job.h"
@@ -88,6 +89,7 @@ class ViewScheduler final : public NodeHooks {
                 const std::size_t reserved = owner && owner->superuser ? 0 : held[view->owner];
                 if (next_start_.contains(oid) || maintained.size() + reserved >= kMaxStreamJobs)
                     continue;
+                if (!starts_jobs_of(database, view->owner, *shared, *node_.storage)) continue;
                 ++held[view->owner];
                 const JobOrigin origin{
                     database, view->owner, view->owner, {}, "incremental view: " + view->name};

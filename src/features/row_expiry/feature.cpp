@@ -1,6 +1,7 @@
 #include <map>
 
 #include "catalog/catalog.h"
+#include "ddl/organizations/node_roles.h"
 #include "features/row_expiry/row_expiry.h"
 #include "jobs/cron_schedule.h"
 #include "jobs/durable_job.h"
@@ -62,10 +63,13 @@ class ExpiryScheduler final : public NodeHooks {
                     overdue.insert({next, {database, &table}});
             }
         }
+        const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
         for (const auto& [time, entry] : overdue) {
             if (running.size() >= kMaxRunning) break;
             const auto [database, table] = entry;
             if (running.count(table->descriptor->owner) >= kMaxRunningPerOwner) continue;
+            if (!starts_jobs_of(database, table->descriptor->owner, *shared, *node_.storage))
+                continue;
             running.insert(table->descriptor->owner);
             table->last_start = now;
             due.push_back(make_expiry_job(*table->descriptor, database, true, *node_.storage));

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "ddl/organizations/node_roles.h"
 #include "features/support/stream_jobs.h"
 #include "replication/watches/watch_slot.h"
 #include "session/instance_parts.h"
@@ -22,6 +23,7 @@ class SlotCleaner final : public NodeHooks {
         if (!next_sweep_.passed()) return {};
         next_sweep_ = Deadline::after(std::chrono::seconds(5));
         const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+        if (!starts_jobs_of(kInvalidOid, kInvalidOid, *shared, *node_.storage)) return {};
         constexpr std::chrono::minutes kMinute{1}, kCursorLifetime{10};
         std::vector<SlotStatus> slots = TRY(node_.changes->slots());
         std::ranges::sort(slots, {}, [](const SlotStatus& slot) {

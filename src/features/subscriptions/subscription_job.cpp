@@ -1,6 +1,7 @@
 #include "features/subscriptions/subscription_job.h"
 
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/organizations/node_roles.h"
 #include "features/subscriptions/apply_worker.h"
 #include "features/subscriptions/change_applier.h"
 #include "features/subscriptions/publisher.h"
@@ -355,6 +356,8 @@ Status add_subscription_jobs(std::span<const StoredJob> stored, Instance::Parts&
     const auto subscriptions =
         TRY(local_subscription_records<SubscriptionRecord>(node.storage->transactions()));
     if (subscriptions.empty()) return {};
+    const CatalogPtr shared = TRY(node.catalog(kPostgresDatabase));
+    if (!starts_jobs_of(kPostgresDatabase, kBootstrapRole, *shared, *node.storage)) return {};
     std::vector<JobRecord> known = jobs().list();  // includes the jobs that are not stored yet
     for (const StoredJob& job : stored) known.push_back(job.record);
     for (const SubscriptionRecord& subscription : subscriptions) {

@@ -4,6 +4,7 @@
 #include "replication/stream/slot_reader.h"
 #include "replication/stream/slot_rows.h"
 #include "security/secure_random.h"
+#include "txn/cleanup/slot_holds.h"
 
 namespace aerolith {
 namespace {
@@ -72,7 +73,6 @@ Result<std::unique_ptr<ChangeReader>> WatchSlot::read(Timestamp start) const {
 }
 
 Result<std::string> WatchSlot::token_key() {
-    constexpr IndexId kWatchKeyIndex = 33;
     const std::string key = index_prefix(kWatchKeyIndex) + "tokens";
     const auto session = transactions_.attach_session(0, &user_.cancel);
     const auto transaction = transactions_.begin(*session);

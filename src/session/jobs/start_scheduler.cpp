@@ -1,5 +1,6 @@
 #include "session/jobs/start_scheduler.h"
 
+#include "ddl/organizations/node_roles.h"
 #include "session/feature.h"
 #include "session/instance.h"
 #include "session/instance_parts.h"
@@ -22,9 +23,14 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
         parts.analyzer->add_due_jobs(stored, due);
         return Result<decltype(due)>(std::move(due));
     };
+    const auto nodes_for = [&parts](const JobOrigin& origin)
+        -> Result<std::optional<std::vector<std::uint64_t>>> {
+        const CatalogPtr shared = TRY(parts.catalog(kPostgresDatabase));
+        return nodes_for_jobs(origin.database, origin.session_role, *shared, *parts.storage);
+    };
     return std::make_shared<JobScheduler>(JobScheduler::Host{
         *parts.storage, [&parts] { return parts.has_joined.load() && !parts.terminating.load(); },
-        std::move(leads), run, std::move(report), due_jobs});
+        std::move(leads), run, std::move(report), due_jobs, nodes_for});
 }
 
 }  // namespace aerolith

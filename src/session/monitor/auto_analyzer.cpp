@@ -4,6 +4,7 @@
 #include "common/metered.h"
 #include "ddl/bulk/table_job.h"
 #include "ddl/maintenance/row_sample.h"
+#include "ddl/organizations/node_roles.h"
 #include "executor/parallel/restricted_eval.h"
 #include "session/instance_parts.h"
 #include "types/boolean/boolean.h"
@@ -174,7 +175,9 @@ Result<bool> AutoAnalyzer::is_unchanged(Oid database, const RelationDescriptor& 
 Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
     constexpr std::uint64_t kMinBytesForDurableJob = 4u << 20;
     if (!TRY(store(database, *table, nullptr))) return {};
-    if (has_statistics_expressions(table->oid, *TRY(node_.catalog(database)))) {
+    const CatalogPtr catalog = TRY(node_.catalog(database));
+    if (has_statistics_expressions(table->oid, *catalog)) {
+        if (!starts_jobs_of(database, table->owner, *catalog, *node_.storage)) return {};
         const std::lock_guard lock(due_mutex_);
         due_[{database, table->oid}] = table;
         return {};

@@ -1,6 +1,7 @@
 #include "session/state/oid_allocation.h"
 
 #include "ddl/catalog/system_sequences.h"
+#include "ddl/organizations/oid_ranges.h"
 #include "runtime/statement_cancel.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -13,18 +14,6 @@
 
 namespace aerolith {
 namespace {
-
-constexpr IndexId kOidCounterIndex = 8;
-
-/// The counter row of byzantine mode. Backups and the other modes know only the OID sequence, so the sequence must stay
-/// ahead of the counter: last <= reserved <= logged.
-struct OidCounter {
-    std::int64_t last = 0;      // the highest OID that may be in use
-    std::int64_t reserved = 0;  // the last value that was taken from the sequence
-    std::int64_t logged = 0;    // logged_oid() when the row was written
-
-    void fields(auto& archive) { archive(last, reserved, logged); }
-};
 
 Error oid_sequence_not_advanced() {
     return Error(SqlState::kSerializationFailure, "the leader did not advance the OID sequence");
@@ -63,9 +52,7 @@ Status advance_oid_sequence(OidCounter& counter, NodeStorage& storage, Transacti
 
 Result<SequenceValues> take_from_oid_counter(NodeStorage& storage, std::int64_t count,
                                              Transaction& transaction) {
-    std::string key;
-    append_big(key, kOidCounterIndex);
-    key += "oids";
+    const std::string key(kOidCounterKey);
     TRY(transaction.lock_row(key, RowLockMode::kUpdate));
     TRY(transaction.begin_statement());
     OidCounter counter;
@@ -88,6 +75,7 @@ Result<SequenceValues> take_from_oid_counter(NodeStorage& storage, std::int64_t 
     FieldWriter writer;
     writer(counter);
     TRY(transaction.put(key, writer.take(), PutKind::kReplace));
+    TRY(record_oid_range(values.first, counter.last, storage, transaction));
     TRY(transaction.commit());
     return values;
 }

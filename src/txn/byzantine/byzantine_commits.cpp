@@ -32,7 +32,14 @@ const char* offence_behind(CommitVerdict verdict) {
     }
 }
 
-Error error_of_verdict(CommitVerdict verdict) {
+Error error_of_decision(const CommitDecision& decision) {
+    const CommitVerdict verdict = decision.verdict;
+    if (verdict == CommitVerdict::kNotAuthorized)
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied: the replicas rejected the commit of node {}",
+                     decision.origin.node)
+            .detail(decision.detail)
+            .hint("Run the transaction at a node that has the authority; see aerolith.node_authority.");
     if (verdict == CommitVerdict::kLockConflict || verdict == CommitVerdict::kLockedRowChanged ||
         verdict == CommitVerdict::kGroupLockConflict)
         return rejected_commit().detail(std::string(kLockConflictDetail));
@@ -228,7 +235,7 @@ Status ByzantineCommits::conclude(Pending& commit) {
         replica_.depose(decision.term, offence);
     if (decision.verdict == CommitVerdict::kAbandoned && commit.failure)
         return std::move(*commit.failure);
-    return error_of_verdict(decision.verdict);
+    return error_of_decision(decision);
 }
 
 Result<Timestamp> ByzantineCommits::snapshot(CancelToken& cancel) {

@@ -13,6 +13,8 @@ namespace aerolith {
 class MvccStore;
 
 inline constexpr std::string_view kSlotIndexPrefix{"\0\0\0\x15", 4};
+/// The system index of the key that signs the positions of API watches.
+inline constexpr std::uint32_t kWatchKeyIndex = 33;
 /// LockTag::high of the session-level locks on slots. No advisory lock of a user has this value.
 inline constexpr std::uint32_t kSlotLocks = 3;
 

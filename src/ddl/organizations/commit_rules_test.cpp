@@ -1,0 +1,213 @@
+#include "ddl/organizations/commit_rules.h"
+
+#include <doctest/doctest.h>
+
+#include "ddl/organizations/node_authority.h"
+#include "ddl/organizations/oid_ranges.h"
+#include "jobs/job_table.h"
+#include "storage/memory_store.h"
+#include "storage/mvcc/ledger_keys.h"
+
+namespace aerolith {
+namespace {
+
+/// Node 1 belongs to acme, which has the role alice. Node 2 belongs to globex, which has bob and the superuser.
+struct Consortium {
+    using Rows = std::map<std::string, std::optional<std::string>>;
+    static constexpr Oid kAlice = 20'001, kBob = 20'002, kOrders = 20'010, kPrices = 20'020,
+                         kNew = 30'000;
+    MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
+    std::unique_ptr<CommitAuthority> authority = make_commit_authority(store);
+    Timestamp now = Timestamp::start_of_millisecond(1'700'000'000'000'000);
+
+    Consortium() {
+        ApplyBatch labels(store, false);
+        labels.put_state(state_names::labels(1), "organization=acme");
+        labels.put_state(state_names::labels(2), "organization=globex");
+        REQUIRE(labels.commit().ok());
+        DatabaseDescriptor database;
+        database.oid = kPostgresDatabase;
+        database.owner = kBootstrapRole;
+        const SchemaDescriptor schema{kPublicSchema, "public", kBootstrapRole,
+                                      Acl{{kAlice, kBootstrapRole, privilege::kCreate}}, {}};
+        RoleDescriptor superuser = role(kBootstrapRole, "globex");
+        superuser.superuser = true;
+        const OidRange range{kNew, kNew + 15, 1};
+        apply({row(ObjectClass::kDatabase, database), row(ObjectClass::kSchema, schema),
+               row(superuser), row(role(kAlice, "acme")), row(role(kBob, "globex")),
+               row(table(kOrders, kAlice)), row(table(kPrices, kBob)),
+               {range.key(), encode_fields(range)},
+               {std::string(kOidCounterKey), encode_fields(OidCounter{kNew + 15})}});
+    }
+
+    static RoleDescriptor role(Oid oid, const std::string& organization) {
+        RoleDescriptor made;
+        made.oid = oid;
+        made.name = std::to_string(oid);
+        made.can_login = true;
+        made.settings = {{kInvalidOid, {"aerolith.organization=" + organization}}};
+        return made;
+    }
+    /// The table's index id is `oid + 1`.
+    static RelationDescriptor table(Oid oid, Oid owner) {
+        RelationDescriptor made;
+        made.oid = oid;
+        made.schema = kPublicSchema;
+        made.name = std::to_string(oid);
+        made.owner = owner;
+        made.storage = oid + 1;
+        return made;
+    }
+    static Rows::value_type row(ObjectClass kind, const auto& descriptor) {
+        std::size_t memory = 0;
+        const Oid database = is_shared(kind) ? kInvalidOid : kPostgresDatabase;
+        return {DescriptorAddress{database, kind, descriptor.oid}.key(),
+                encode_descriptor(descriptor, memory)};
+    }
+    static Rows::value_type row(const RoleDescriptor& role) { return row(ObjectClass::kRole, role); }
+    static Rows::value_type row(const RelationDescriptor& table) {
+        return row(ObjectClass::kRelation, table);
+    }
+    /// Returns the decision for a share that writes the rows of a table().
+    static Rows::value_type write_to(Oid table) {
+        return {decision_key(2, 7), encode_fields(CommittedShare{1, "digest", {{table + 1}}})};
+    }
+
+    void apply(const Rows& rows) {
+        ApplyBatch batch(store, false);
+        std::vector<std::string> keys;
+        ++now.value;
+        for (const auto& [key, value] : rows) {
+            REQUIRE(batch.write(WriteEffect::kReplace, key, *value, now).ok());
+            keys.push_back(key);
+        }
+        REQUIRE(batch.commit().ok());
+        authority->invalidate(&keys);
+    }
+    bool allows(std::uint64_t node, const Rows& rows, Oid dropped = 0, Oid author = kInvalidOid) {
+        std::string writes;
+        for (const auto& [key, value] : rows)
+            append_write(writes, {value ? WriteEffect::kReplace : WriteEffect::kDelete, std::nullopt,
+                                  key, value.value_or(""), {}});
+        const std::string ids = encode_fields(dropped);
+        const SignedCommit commit{node, author, now, ids,
+                                  [&](const SignedCommit::Visitor& visit) { return visit(writes); }};
+        const std::string violation = authority->find_violation(commit).value();
+        CHECK(make_commit_authority(store)->find_violation(commit).value() == violation);
+        return violation.empty();
+    }
+};
+
+TEST_CASE_FIXTURE(Consortium, "node authority: a node writes only the tables of its roles") {
+    CHECK(allows(1, {write_to(kOrders)}, 0, kAlice));
+    CHECK(!allows(1, {write_to(kOrders)}, 0, kBob));
+    CHECK(!allows(1, {write_to(kPrices)}));
+    CHECK(!allows(1, {row(table(kPrices, kBob)), write_to(kPrices)}));
+    CHECK(!allows(1, {}, kPrices + 1));
+    CHECK(!allows(1, {write_to(kNew + 100)}));
+    CHECK(!allows(1, {}, kNew + 100));
+    CHECK(allows(2, {write_to(kOrders)}));
+    RelationDescriptor prices = table(kPrices, kBob);
+    prices.acl = Acl{{kAlice, kBob, privilege::kTruncate}};
+    CHECK(!allows(1, {row(prices)}));
+    apply({row(prices)});
+    CHECK(allows(1, {write_to(kPrices)}));
+    prices.storage = kNew;
+    CHECK(allows(1, {row(prices)}, kPrices + 1));
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: only its owner can open a table to indirect writes") {
+    RelationDescriptor prices = table(kPrices, kBob);
+    FunctionDescriptor function;
+    function.oid = kNew;
+    function.schema = kPublicSchema;
+    function.owner = kBob;
+    function.security_definer = true;
+    REQUIRE(!allows(1, {write_to(kPrices)}));
+    Rows change;
+    SUBCASE("a SECURITY DEFINER function") {
+        change = {row(ObjectClass::kFunction, function)};
+    }
+    SUBCASE("a parent") {
+        prices.parents = {kOrders};
+        change = {row(prices)};
+    }
+    SUBCASE("a cascading foreign key") {
+        ConstraintDescriptor& key = prices.constraints.emplace_back();
+        key.kind = 'f';
+        key.referenced_table = kOrders;
+        key.on_delete = 'c';
+        change = {row(prices)};
+    }
+    CHECK(!allows(1, change));
+    apply(change);
+    CHECK(allows(1, {write_to(kPrices)}));
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: a new table takes nothing from others") {
+    const auto allows_table = [&](const auto& change) {
+        RelationDescriptor created = table(kNew, kAlice);
+        change(created);
+        return allows(1, {row(created), write_to(kNew)});
+    };
+    CHECK(allows_table([](RelationDescriptor&) {}));
+    CHECK(!allows_table([](RelationDescriptor& made) { made.owner = kBob; }));
+    CHECK(!allows_table([](RelationDescriptor& made) { made.storage = kPrices + 1; }));
+    CHECK(!allows_table([](RelationDescriptor& made) { made.storage = kNew + 100; }));
+    CHECK(!allows_table([](RelationDescriptor& made) { made.name = std::to_string(kPrices); }));
+    CHECK(!allows_table([](RelationDescriptor& made) { made.parents = {kPrices}; }));
+    CHECK(!allows_table([](RelationDescriptor& made) { made.schema = kPgCatalogSchema; }));
+    CHECK(!allows(1, {{row(table(kNew, kAlice)).first, "garbage"}}));
+    CHECK(!allows(1, {{std::string(kOidCounterKey), encode_fields(OidCounter{kNew})}}));
+    apply({{row(table(kOrders, kAlice)).first, "garbage"}});
+    CHECK(!allows(1, {write_to(kOrders)}));
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: a node cannot gain roles") {
+    const auto allows_alice = [&](const auto& change) {
+        RoleDescriptor alice = role(kAlice, "acme");
+        change(alice);
+        return allows(1, {row(alice)});
+    };
+    CHECK(allows_alice([](RoleDescriptor& alice) { alice.password = "new"; }));
+    CHECK(!allows(1, {row(role(kNew, "acme"))}));
+    RoleDescriptor creator = role(kAlice, "acme");
+    creator.create_role = true;
+    apply({row(creator)});
+    CHECK(allows(1, {row(role(kNew, "acme"))}));
+    CHECK(!allows(1, {row(role(kBob, "acme"))}));
+    CHECK(!allows_alice([](RoleDescriptor& alice) { alice.superuser = true; }));
+    CHECK(!allows_alice([](RoleDescriptor& alice) { alice.member_of = {{kBob}}; }));
+    CHECK(!allows_alice([](RoleDescriptor& alice) { alice.settings.clear(); }));
+    for (const Oid owner : {kAlice, kBob}) {
+        StoredJob job;
+        job.origin = {kPostgresDatabase, owner, owner};
+        const std::string key = with_big_endian(with_big_endian({}, kJobIndex), std::uint64_t{1});
+        CHECK(allows(1, {{key, encode_fields(std::uint8_t{1}, job)}}) == (owner == kAlice));
+    }
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: the sealed history of a ledger only grows") {
+    const auto key = [](LedgerRow kind) {
+        return ledger_key(kPostgresDatabase, kind, std::uint64_t{0});
+    };
+    const std::string tile = key(LedgerRow::kTile), block = key(LedgerRow::kBlock);
+    const std::string database =
+        DescriptorAddress{kInvalidOid, ObjectClass::kDatabase, kPostgresDatabase}.key();
+    apply({{tile, "one"}, {block, "entry"}});
+    CHECK(allows(1, {{tile, "one two"}}));
+    CHECK(!allows(2, {{tile, "two"}}));
+    CHECK(!allows(2, {}, kLedgerIndex));
+    CHECK(allows(2, {{block, "erased"}}));
+    CHECK(!allows(1, {{block, "erased"}}));
+    CHECK(!allows(2, {{block, std::nullopt}}));
+    const CommittedShare deletion{2, "digest", {{kLedgerBlockIndex}, {}, {kPostgresDatabase}}};
+    CHECK(!allows(2, {{decision_key(2, 7), encode_fields(deletion)}}));
+    const Rows drop{{block, std::nullopt}, {tile, std::nullopt}, {database, std::nullopt}};
+    CHECK(allows(2, drop));
+    apply({{key(LedgerRow::kRetention), "2037-12-31"}});
+    CHECK(!allows(2, drop));
+}
+
+}  // namespace
+}  // namespace aerolith
