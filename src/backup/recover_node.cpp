@@ -53,10 +53,11 @@ Result<SalvagedLog> salvage_directory(const std::string& path, const RecoveryOpt
     TRY(encryption.open(options.master_key));
     MvccStore store(TRY(open_rocks_store(directory.store_path(), {.disk = &encryption.disk()})));
     const NodeConfiguration member = TRY(NodeIdentity(options.survivor).read(system_disk()));
-    SalvagedLog salvaged = TRY(salvage_member(
-        member.cluster, store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
-        RecoveryPointFile(system_disk(), options.survivor).read(),
-        options.keeps_uncertain.value_or(true)));
+    SalvagedLog salvaged =
+        TRY(salvage_member(member.cluster, store,
+                           *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
+                           RecoveryPointFile(system_disk(), options.survivor).read(),
+                           options.keeps_uncertain.value_or(true)));
     for (const std::string& segment : TRY(system_disk().list(directory.log_path())))
         TRY(system_disk().remove(directory.log_path() + "/" + segment));
     return salvaged;

@@ -28,7 +28,8 @@ class JobScheduler {
             due_jobs;
         /// Returns the connected nodes that can run a job, the preferred one first; nullopt if the cluster has no
         /// organizations.
-        std::function<Result<std::optional<std::vector<std::uint64_t>>>(const JobOrigin&)> nodes_for;
+        std::function<Result<std::optional<std::vector<std::uint64_t>>>(const JobOrigin&)>
+            nodes_for;
     };
 
     explicit JobScheduler(Host host);

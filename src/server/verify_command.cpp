@@ -142,9 +142,12 @@ bool is_about_ledger(const VerifyOptions& options) {
 void add_verify_command(CLI::App& app, int& exit_code) {
     auto options = std::make_shared<VerifyOptions>();
     CLI::App* command = app.add_subcommand(
-        "verify", "Verify a receipt, a ledger proof or the proof of a fault without contacting the cluster");
+        "verify",
+        "Verify a receipt, a ledger proof or the proof of a fault without contacting the cluster");
     command->footer(kVerifyFooter);
-    command->add_option("file", options->file, "Receipt, proof from aerolith.evidence, or ledger checkpoint, proof or export")
+    command
+        ->add_option("file", options->file,
+                     "Receipt, proof from aerolith.evidence, or ledger checkpoint, proof or export")
         ->required();
     command->add_option("--ca", options->authority, "CA certificate of the cluster (ca.crt)")
         ->required();

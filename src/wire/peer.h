@@ -17,7 +17,7 @@ struct PeerAddress {
     int port = -1;
     std::string server_text;  // local address; empty for a Unix socket
     int server_port = -1;
-    std::string bytes;  // the client's IP address, 4 or 16 bytes
+    std::string bytes;          // the client's IP address, 4 or 16 bytes
     std::uint32_t user_id = 0;  // UID of the client process, for a Unix socket
     /// Whether the client is on a Unix socket, and is not this server, as it is for dblink or a subscription.
     bool is_other_local_process = false;

@@ -98,11 +98,12 @@ void Cluster::admit(int node) {
     const auto is_admitted_after_approval_of = [&](int other) {
         const auto connection = Connection::open(conninfo(other));
         if (!connection) return false;
-        const Answer proposals = connection->execute(
-            fmt::format("SELECT id FROM aerolith.proposals WHERE change LIKE 'admit node {} %'", node));
+        const Answer proposals = connection->execute(fmt::format(
+            "SELECT id FROM aerolith.proposals WHERE change LIKE 'admit node {} %'", node));
         for (const auto& row : proposals.rows)
             (void)connection->execute(fmt::format("SELECT aerolith.approve('{}')", *row[0]));
-        return !connection->execute(fmt::format("SELECT 1 FROM aerolith.nodes WHERE node = {}", node))
+        return !connection
+                    ->execute(fmt::format("SELECT 1 FROM aerolith.nodes WHERE node = {}", node))
                     .rows.empty();
     };
     int other = 0;

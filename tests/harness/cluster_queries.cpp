@@ -75,7 +75,8 @@ Answer administer(Cluster& cluster, int node, const std::string& statement) {
     Answer answer;
     answer.sqlstate = "08001";
     for (int i = 0; i < cluster.size(); ++i) {
-        const auto connection = Connection::open(cluster.conninfo((node - 1 + i) % cluster.size() + 1));
+        const auto connection =
+            Connection::open(cluster.conninfo((node - 1 + i) % cluster.size() + 1));
         if (!connection) continue;
         answer = connection->execute(statement);
         if (answer.summary().find("needs the approval") == std::string::npos) break;

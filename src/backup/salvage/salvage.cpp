@@ -36,9 +36,8 @@ Status apply_commit_groups(const std::map<std::uint64_t, RecoveredLog>& logs, Mv
         StateMachine machine(group, store);
         TRY(machine.load());
         for (LogRecord entry : entries_after(machine.applied(), group, log.persisted)) {
-            const GroupEntryVerdict verdict =
-                TRY(check_group_entry(store, entry, mode ? mode->changes : 0,
-                                      are_valid_leader_records));
+            const GroupEntryVerdict verdict = TRY(check_group_entry(
+                store, entry, mode ? mode->changes : 0, are_valid_leader_records));
             if (!verdict.is_final()) break;
             entry.data = verdict.entry;
             TRY(machine.apply({&entry, 1}));

@@ -51,7 +51,8 @@ static std::string words_for_change(const ClusterChange& change) {
 // A faulty member chooses the text, so it must not contain control sequences for the operator's terminal.
 std::string ClusterChange::describe() const {
     std::string words = words_for_change(*this);
-    std::ranges::replace_if(words, [](char c) { return c < ' ' || c > '~'; }, '?');
+    std::ranges::replace_if(
+        words, [](char c) { return c < ' ' || c > '~'; }, '?');
     return words;
 }
 

@@ -30,7 +30,8 @@ Result<std::optional<std::vector<SpanVersions::Version>>> SpanVersions::read_chu
     const std::string prefix = state_names::group_record(group, chunk_prefix);
     std::string encoded, chunk;
     for (const std::string& name : chunks) {
-        if (!TRY(store.get_state(prefix + name, chunk)) || chunk.size() > max_bytes - encoded.size())
+        if (!TRY(store.get_state(prefix + name, chunk)) ||
+            chunk.size() > max_bytes - encoded.size())
             return result;
         encoded += chunk;
     }

@@ -32,7 +32,8 @@ struct SpanVersions {
 /// A member's confirmation that its group has released or adopted keys; see handover_proof.h.
 struct HandoverSignature {
     RaftNode node = 0;
-    Timestamp horizon{};  ///< for a release: the GC horizon from which on the confirmed row versions are complete
+    Timestamp
+        horizon{};  ///< for a release: the GC horizon from which on the confirmed row versions are complete
     Ed25519Signature bytes{};
 
     void fields(auto& archive) {

@@ -28,7 +28,8 @@ struct DropIndex {
     void fields(auto& archive) { archive(dropped_at, index_id); }
     Status apply(ApplyContext& context) const {
         // A faulty leader does not wait for the snapshots that still read the index.
-        if (MvccStore& store = context.batch().store(); TRY(read_checked_epoch(store, kSystemGroup)))
+        if (MvccStore& store = context.batch().store();
+            TRY(read_checked_epoch(store, kSystemGroup)))
             store.gc_horizon().note_purge(index_id, dropped_at);
         context.drop_prefix(with_big_endian({}, index_id));
         context.erase_state(state_names::dropped_index(dropped_at, index_id));

@@ -28,10 +28,12 @@ static Status record_assigned_keys(const SetGroupPlacement& change, ApplyContext
         const std::optional<SpanSet> before = TRY(read_assigned_keys(store, group));
         if (group >= first_new) {
             const GroupSpec* spec = change.directory ? change.directory->find(group) : nullptr;
-            if (spec && spec->policy != ReplicaPolicy() && TRY(read_checked_epoch(store, kSystemGroup)))
+            if (spec && spec->policy != ReplicaPolicy() &&
+                TRY(read_checked_epoch(store, kSystemGroup)))
                 context.put_state(name, encode_fields(keys));
             else if (before)
-                context.erase_state(name);  // left by the cluster from which this store was salvaged
+                context.erase_state(
+                    name);  // left by the cluster from which this store was salvaged
         } else if (before) {
             keys.add_all(*before);
             context.put_state(name, encode_fields(keys));

@@ -170,8 +170,9 @@ Status ClusterMembership::request_key_change(RaftNode leader, RaftNode node, con
     // A new leader must present the last quorum certificate, which the old key may have signed.
     if (replica_.replication() == ReplicationMode::kByzantine)
         return not_supported("replacing the key of a node in byzantine mode")
-            .hint("Add a node with a new number, and then decommission the old node. Both steps need "
-                  "the approval of other nodes; see aerolith.proposals.");
+            .hint(
+                "Add a node with a new number, and then decommission the old node. Both steps need "
+                "the approval of other nodes; see aerolith.proposals.");
     const auto replace = [&]() -> Status {
         const AddressBook all = TRY(members());
         if (!all.contains(node))

@@ -16,13 +16,15 @@ static Error outdated_approval() {
 Error Governance::lacks_approvals(const GovernedState& state, const ClusterChange& change) {
     const std::set<RaftNode> nodes = state.approvers_of(change);
     return error(SqlState::kObjectNotInPrerequisiteState,
-                 "proposal {} to {} needs the approval of more nodes", change.id(), change.describe())
+                 "proposal {} to {} needs the approval of more nodes", change.id(),
+                 change.describe())
         .detail(fmt::format("Approved by: {}. Missing approvals: {}.",
                             nodes.empty() ? "none" : fmt::to_string(fmt::join(nodes, ", ")),
                             state.approvals_needed() - nodes.size()))
-        .hint(fmt::format("On another member, run `aerolith cluster approve {0} --host SOCKET_DIR "
-                          "--port PORT`, or SELECT aerolith.approve('{0}') through its Unix socket.",
-                          change.id()));
+        .hint(
+            fmt::format("On another member, run `aerolith cluster approve {0} --host SOCKET_DIR "
+                        "--port PORT`, or SELECT aerolith.approve('{0}') through its Unix socket.",
+                        change.id()));
 }
 
 std::vector<Governance::Applicant> Governance::applicants(const GovernedState& state) const {

@@ -74,7 +74,7 @@ class Governance {
     PeerNetwork& network_;
     Clock& clock_;
     mutable std::mutex mutex_;
-    std::map<RaftNode, Applicant> applicants_;                              // under mutex_
+    std::map<RaftNode, Applicant> applicants_;                               // under mutex_
     std::map<std::pair<RaftNode, std::uint64_t>, Deadline> next_transfers_;  // under mutex_
 };
 

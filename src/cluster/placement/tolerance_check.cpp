@@ -21,7 +21,8 @@ class ToleranceChecker {
         for (const auto& [node, state] : states)
             if (state.decommissioning) staying_.erase(node);
         const GroupDirectory before = TRY(GroupDirectory::read(store_));
-        GroupPlacement after{change.directory.value_or(before), TRY(read_index_rules(store_)), {}, {}};
+        GroupPlacement after{
+            change.directory.value_or(before), TRY(read_index_rules(store_)), {}, {}};
         for (const auto& [index, rule] : change.rules) {
             const auto old = after.rules.find(index);
             if (!TRY(may_set_rule(index, old == after.rules.end() ? nullptr : &old->second, rule)))
@@ -31,8 +32,7 @@ class ToleranceChecker {
         for (std::uint64_t group = kFirstCommitGroup; after.directory.find(group); ++group)
             if (!TRY(may_set_group(group, before.find(group), *after.directory.find(group))))
                 return false;
-        if (change.shards.empty() || after.directory.groups.empty())
-            return true;
+        if (change.shards.empty() || after.directory.groups.empty()) return true;
         StoredShardMap map;
         TRY(map.refresh(store_));
         after.shards = map.after(change.shards);
@@ -91,7 +91,8 @@ class ToleranceChecker {
         for (const GroupRepair& repair : TRY(read_group_repairs(store_)))
             if (repair.group == group && !repair.is_finished) return true;
         if (spec.members.empty()) return false;
-        const std::size_t faults = max_faulty_voters(ReplicationMode::kByzantine, spec.members.size());
+        const std::size_t faults =
+            max_faulty_voters(ReplicationMode::kByzantine, spec.members.size());
         return faults == 0 || spec.members.size() - count_members(spec.members) > faults;
     }
 
@@ -99,7 +100,8 @@ class ToleranceChecker {
                                        const GroupPlacement& after) {
         const ShardAssignment assignment(after);
         for (const ShardAssignment::Slice& slice : assignment.slices()) {
-            if (faults_of(after.directory.find(slice.group)->policy) >= faults_of(slice.rule.policy))
+            if (faults_of(after.directory.find(slice.group)->policy) >=
+                faults_of(slice.rule.policy))
                 continue;
             for (std::size_t i = shard_at(before, slice.keys.start);
                  i < before.size() && before[i].start < slice.keys.end; ++i)

@@ -11,7 +11,8 @@ static std::set<RaftNode> nodes_with_changed_roles(const RaftConfiguration& befo
                                                    const RaftConfiguration& after) {
     std::set<RaftNode> changed;
     for (const RaftMember& member : before)
-        if (const RaftMember* same = find_member(after, member.id); !same || same->role != member.role)
+        if (const RaftMember* same = find_member(after, member.id);
+            !same || same->role != member.role)
             changed.insert(member.id);
     for (const RaftMember& member : after)
         if (!find_member(before, member.id)) changed.insert(member.id);

@@ -71,15 +71,22 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
     RaftIndex index = append.prev_index;
     for (const RaftEntry& entry : append.entries) {
         if (++index <= confirmed) continue;
-        OfferedEntry offer{message.group, index, entry, earlier, store_, clock_.wall_micros(),
+        OfferedEntry offer{message.group,
+                           index,
+                           entry,
+                           earlier,
+                           store_,
+                           clock_.wall_micros(),
                            options_.replication.changes};
         // No certificate exempts a configuration: the leader can send another one at a certified index.
         if (!admits_configuration(offer, core, votes)) return message.term < core.status().term;
         if (!votes) continue;
         const auto justifies = [&] {
             if (index <= appended_after) return true;
-            if (entry.kind != RaftEntryKind::kConfiguration) return is_justified(offer, {}, options_);
-            return is_justified(offer, configuration_before(append, index, appended_after), options_);
+            if (entry.kind != RaftEntryKind::kConfiguration)
+                return is_justified(offer, {}, options_);
+            return is_justified(offer, configuration_before(append, index, appended_after),
+                                options_);
         };
         if (may_append(offer) && justifies()) continue;
         if (const RaftEntry* own = core.entry(index); own && *own == entry) continue;
@@ -96,7 +103,8 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
     return true;
 }
 
-RaftConfiguration AppendAdmission::configuration_before(const AppendEntries& append, RaftIndex index,
+RaftConfiguration AppendAdmission::configuration_before(const AppendEntries& append,
+                                                        RaftIndex index,
                                                         RaftIndex appended_after) const {
     while (--index > appended_after) {
         const RaftEntry& entry = append.entries[index - append.prev_index - 1];
@@ -127,7 +135,8 @@ void AppendAdmission::verify_certificates() {
     const RaftConfiguration& members = gate_.log().members();
     for (const auto& [sender, certificate] : gate_.certificates().unmatched()) {
         if (certificate.rank() <= by_quorum_) continue;
-        const std::size_t signers = verifier.count_signers(certificate, AttestationKind::kAck, members);
+        const std::size_t signers =
+            verifier.count_signers(certificate, AttestationKind::kAck, members);
         if (signers > max_faulty_voters(mode, count_voters(members)))
             certified_ = std::max(certified_, certificate.rank());
         if (signers >= quorum_of(mode, count_voters(members))) by_quorum_ = certificate.rank();

@@ -106,7 +106,8 @@ bool is_justified(const OfferedEntry& offer, const RaftConfiguration& before,
         if (!signing.guards.on(SigningGuards::kJustifiedVoters)) return true;
         return holds_in_system_state(offer.store, [&]() -> Result<bool> {
             // The entry may be from before the change to byzantine mode.
-            if (TRY(read_checked_epoch(offer.store, offer.group)) != offer.mode_changes) return true;
+            if (TRY(read_checked_epoch(offer.store, offer.group)) != offer.mode_changes)
+                return true;
             const RaftConfiguration after = TRY(decode_configuration(*offer.entry.data));
             const std::set<RaftNode> members = TRY(read_member_ids(offer.store));
             return is_justified_configuration(offer.store, offer.group, members, before, after,

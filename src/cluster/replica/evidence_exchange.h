@@ -36,7 +36,7 @@ class EvidenceExchange {
 
     const std::uint64_t group_;
     SigningGate& gate_;
-    std::set<RaftNode> recorded_;  // nodes whose evidence is in the log
+    std::set<RaftNode> recorded_;                   // nodes whose evidence is in the log
     std::map<RaftNode, Evidence> stored_evidence_;  // not verified yet
     std::vector<SignedAttestation> gossip_;
     std::size_t gossiped_convictions_ = 0;

@@ -25,8 +25,8 @@ void RaftReplica::apply_checked_entries() {
         const auto& [index, entry] = committed_[done];
         if (index <= machine_.applied().index) continue;
         LogRecord record{record_kind(entry.kind), group(), index, entry.term, *entry.data};
-        const Result<GroupEntryVerdict> verdict =
-            check_group_entry(store_, record, mode_changes(), options_.check_leader_records, guards());
+        const Result<GroupEntryVerdict> verdict = check_group_entry(
+            store_, record, mode_changes(), options_.check_leader_records, guards());
         if (!verdict.ok()) stop_node(verdict.error());
         if (verdict->kind == Kind::kNeedsSnapshot) {
             recovery_.raise_min_index(index);

@@ -103,8 +103,8 @@ struct PeerShared {
     mutable std::mutex counters_mutex;
     std::map<RaftNode, std::shared_ptr<PeerCounters>> counters;  // under counters_mutex
     mutable std::mutex refusals_mutex;
-    PeerRefusals refusals;                 // under refusals_mutex
-    std::set<RaftNode> refusals_reported;  // accessed only on the I/O thread
+    PeerRefusals refusals;                      // under refusals_mutex
+    std::set<RaftNode> refusals_reported;       // accessed only on the I/O thread
     std::map<RaftNode, PublicKey> pinned_keys;  // under refusals_mutex
     std::shared_ptr<TlsContext> tls;
     std::array<PeerHandler*, 16> handlers{};

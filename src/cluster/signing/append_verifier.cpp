@@ -93,7 +93,8 @@ bool AppendVerifier::is_accountable(const Attestation& segment,
     if (entries.back().term < segment.term || segment.index <= certificates_.confirmed_index())
         return true;
     if (const RaftIndex prev = segment.index - entries.size(); !change)
-        return log_.configuration_at(prev).empty() || segment.configuration == log_.members_at(prev);
+        return log_.configuration_at(prev).empty() ||
+               segment.configuration == log_.members_at(prev);
     const Result<RaftConfiguration> members = decode_configuration(*change->data);
     return members.ok() && segment.configuration == digest_of(encode_configuration(*members));
 }

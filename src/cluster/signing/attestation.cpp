@@ -32,7 +32,8 @@ Result<Attestation> read_plain(ByteReader& reader) {
     if (TRY(reader.get<std::uint8_t>()) != kAttestationVersion) return malformed();
     Attestation statement;
     statement.kind = TRY(reader.get<AttestationKind>());
-    if (statement.kind < AttestationKind::kSegment || statement.kind > AttestationKind::kConflictingLocks)
+    if (statement.kind < AttestationKind::kSegment ||
+        statement.kind > AttestationKind::kConflictingLocks)
         return malformed();
     statement.signer = TRY(reader.get<RaftNode>());
     statement.term = TRY(reader.get<RaftTerm>());

@@ -10,7 +10,8 @@ void AttestationSender::prepare(const RaftMessage& message) {
             prepared_.push_back(statement);
     };
     auto want_segment = [&](RaftIndex index) {
-        if (!log_.chain().head_at(index) || attestations_.segment(member_.term, index, member_.self))
+        if (!log_.chain().head_at(index) ||
+            attestations_.segment(member_.term, index, member_.self))
             return;
         Attestation segment = statement_at(AttestationKind::kSegment, index);
         if (member_.is_byzantine_mode()) segment.configuration = log_.members_at(index);

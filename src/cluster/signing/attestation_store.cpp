@@ -97,7 +97,8 @@ bool AttestationStore::verifies(const Evidence& evidence) const {
 }
 
 void AttestationStore::accuse(Evidence evidence) {
-    if (!convicted_.contains(evidence.accused()) && verifies(evidence)) convict(std::move(evidence));
+    if (!convicted_.contains(evidence.accused()) && verifies(evidence))
+        convict(std::move(evidence));
 }
 
 void AttestationStore::convict(Evidence evidence) {

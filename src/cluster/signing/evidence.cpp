@@ -102,8 +102,9 @@ std::optional<std::string> witnessed_offence(const Evidence& evidence) {
         segment.configuration != digest_of(encode_configuration(evidence.members)))
         return std::nullopt;
     const RaftIndex index = segment.index - evidence.links.size() + 1;
-    Attestation expected{evidence.witnesses.front().statement.kind, 0, entry.term, index,
-                         extend_chain(evidence.implied, index, entry.term, entry.kind, entry.content)};
+    Attestation expected{
+        evidence.witnesses.front().statement.kind, 0, entry.term, index,
+        extend_chain(evidence.implied, index, entry.term, entry.kind, entry.content)};
     std::set<RaftNode> signers;
     for (const SignedAttestation& witness : evidence.witnesses) {
         expected.signer = witness.statement.signer;
@@ -167,7 +168,8 @@ bool convicts(const Digest& context, const Signatures& signatures, const Evidenc
 bool is_valid_evidence(std::string_view cluster, const Signatures& signatures,
                        const Evidence& evidence) {
     for (const RaftNode node : evidence.signers()) {
-        if (const auto found = evidence.certificates.find(node); found != evidence.certificates.end())
+        if (const auto found = evidence.certificates.find(node);
+            found != evidence.certificates.end())
             signatures.offer_certificate(node, found->second);
     }
     return convicts(evidence.context(cluster), signatures, evidence);

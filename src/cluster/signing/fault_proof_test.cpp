@@ -25,7 +25,8 @@ struct AccusedLeader {
         }
         std::vector<RaftEntry> entries;
         for (const RaftTerm term : {1u, 2u, 2u})
-            entries.push_back({term, RaftEntryKind::kCommand, std::make_shared<const std::string>("?")});
+            entries.push_back(
+                {term, RaftEntryKind::kCommand, std::make_shared<const std::string>("?")});
         chain.reset(7, 1, digest_of("before"));
         chain.append(8, entries);
         evidence.group = 3;
@@ -40,7 +41,8 @@ struct AccusedLeader {
     }
 
     SignedAttestation sign(const Attestation& said) const {
-        const NodeSignatures signatures(SigningKey::from_pem(nodes.at(said.signer).key_pem).value());
+        const NodeSignatures signatures(
+            SigningKey::from_pem(nodes.at(said.signer).key_pem).value());
         return sign_attestations(evidence.context("test"), signatures, {said}).front();
     }
     SignedAttestation accusation(RaftNode node, RaftIndex index,

@@ -16,7 +16,7 @@ struct Receipt {
     std::uint64_t group = 0;
     Replication replication;  ///< the mode at the time of signing
     RaftIndex index = 0;
-    ChainLink entry;  ///< the proven entry; its ChainLink::head is not stored but recomputed
+    ChainLink entry;   ///< the proven entry; its ChainLink::head is not stored but recomputed
     std::string data;  ///< the entry's data; empty if omitted
     Digest previous_head{};
     std::vector<ChainLink> links;  ///< the links after the entry

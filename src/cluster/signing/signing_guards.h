@@ -22,8 +22,8 @@ class SigningGuards {
         kComplaintBudget,  ///< the complaints of one node depose one leader ever more rarely
         kProgress,         ///< a node complains about a leader that makes no progress
         // Transactions in byzantine mode
-        kOwnEntry,   ///< a commit succeeds only after the requesting node has applied its log entry
-        kAuthor,     ///< the replicas reject a commit that its gateway has not signed
+        kOwnEntry,  ///< a commit succeeds only after the requesting node has applied its log entry
+        kAuthor,    ///< the replicas reject a commit that its gateway has not signed
         kAuthorAtLeader,  ///< the leader logs no commit that its gateway has not signed
         /// A commit is reported as failed only after its CommitTicket is used up, so that it cannot take effect later
         kAbandonment,
@@ -41,7 +41,7 @@ class SigningGuards {
         kAdmission,     ///< a follower appends an entry only once may_append() allows it
         kJustifiedHandovers,  ///< a change of ownership must be a step of a handover that the other group has signed
         kJustifiedPlacement,  ///< a change of placement must keep the fault tolerance that the tables request
-        kJustifiedVoters,     ///< the configuration of a commit group must follow the group directory
+        kJustifiedVoters,  ///< the configuration of a commit group must follow the group directory
         kApprovals,     ///< a change of the members, the mode or the version needs f + 1 approvals
         kSystemVoters,  ///< a voter appends only justified configurations of the system group
         /// A leader logs no commit or `Prepare` whose named locks conflict with those of an earlier one

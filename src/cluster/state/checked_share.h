@@ -42,7 +42,9 @@ struct CheckedShare {
     ShareScope scope{};
     /// Set by the leader, which vouches for them: the first of the commit's named locks in this group
     std::vector<LockCondition> locks{};
-    void fields(auto& archive) { archive(parts, reads, index, digest, staged, clock, gateway, scope, locks); }
+    void fields(auto& archive) {
+        archive(parts, reads, index, digest, staged, clock, gateway, scope, locks);
+    }
 };
 
 /// Prepared commits by their names.

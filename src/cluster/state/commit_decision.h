@@ -29,10 +29,10 @@ enum class CommitVerdict : std::uint8_t {
     kTicketUsed,  ///< an earlier entry has already used the same CommitTicket
     /// The commit timestamp is not above every earlier commit and closed timestamp
     kTimestampTooLow,
-    kRowChanged,       ///< a write names a version that is not the newest
-    kTableLocked,      ///< a transaction with a conflicting table lock has committed meanwhile
-    kReadChanged,      ///< a range that a serializable transaction has read has changed
-    kNotSigned,        ///< the gateway that the entry names has not signed it, so the leader is faulty
+    kRowChanged,   ///< a write names a version that is not the newest
+    kTableLocked,  ///< a transaction with a conflicting table lock has committed meanwhile
+    kReadChanged,  ///< a range that a serializable transaction has read has changed
+    kNotSigned,    ///< the gateway that the entry names has not signed it, so the leader is faulty
     /// The gateway has been removed from the cluster, which the leader may not have known yet
     kGatewayRemoved,
     /// The holder of a conflicting lock has committed since the system group's leader granted a LockCondition's lock
@@ -42,7 +42,7 @@ enum class CommitVerdict : std::uint8_t {
     /// A LockCondition is malformed, or older than the traces that are kept. That is no fault of a leader.
     kLockUnverifiable,
     kDecisionDeleted,  ///< the commit decides a `Prepare` whose abort has been deleted meanwhile
-    kNotAuthorized,    ///< the gateway may not make one of the writes. That is no fault of a leader.
+    kNotAuthorized,  ///< the gateway may not make one of the writes. That is no fault of a leader.
     // For entries of any kind, which have no origin and use no ticket
     kIgnoredEntry,   ///< SystemEntryVerdict::kIgnored
     kRejectedEntry,  ///< SystemEntryVerdict::kRejected
@@ -58,7 +58,7 @@ struct CommitDecision {
     Origin origin;
     CommitTicket ticket;
     std::uint64_t index = 0;  ///< index of the log entry
-    std::uint64_t term = 0;  ///< term of the log entry
+    std::uint64_t term = 0;   ///< term of the log entry
     CommitVerdict verdict = CommitVerdict::kCommitted;
     std::string detail{};  ///< for the client, if the verdict is kNotAuthorized
 };

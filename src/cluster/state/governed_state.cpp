@@ -61,7 +61,8 @@ Result<GovernedState> GovernedState::read(MvccStore& store) {
 bool GovernedState::covers(std::string_view entry) {
     constexpr CommandKind kKinds[] = {Approve::kId,   SetMember::kId,  SetAdminState::kId,
                                       SetLabels::kId, SetVersion::kId, SetReplication::kId};
-    return std::ranges::any_of(kKinds, [&](CommandKind kind) { return is_entry_of(kind, entry); }) ||
+    return std::ranges::any_of(kKinds,
+                               [&](CommandKind kind) { return is_entry_of(kind, entry); }) ||
            epoch_of_entry(entry);
 }
 
@@ -123,15 +124,16 @@ GovernedState::Ruling GovernedState::rule_on(const Approve& command) const {
     using enum SystemEntryVerdict;
     constexpr std::size_t kMaxTextBytes = 4096;
     const ClusterChange& change = command.change;
-    if (change.kind > ClusterChange::Kind::kReplicate || change.mode > ReplicationMode::kByzantine ||
+    if (change.kind > ClusterChange::Kind::kReplicate ||
+        change.mode > ReplicationMode::kByzantine ||
         change.labels.size() + change.address.size() > kMaxTextBytes)
         return {kRejected};
     // A node whose address has changed does not receive the log, so it cannot know the count.
     const bool is_current =
         command.changes_made == record_.changes_made ||
         (change.kind == ClusterChange::Kind::kMove && change.node == command.node);
-    return {is_governed() && is_member(command.node) && keys_.contains(command.node) && is_current &&
-                    command.signed_at > last_signed_at(command.node)
+    return {is_governed() && is_member(command.node) && keys_.contains(command.node) &&
+                    is_current && command.signed_at > last_signed_at(command.node)
                 ? kAccepted
                 : kIgnored};
 }
@@ -152,8 +154,8 @@ GovernedState::Ruling GovernedState::rule_on(const SetMember& command) const {
     const std::string address(command.address);
     if (!addresses_.contains(node)) {
         if (address.empty() || !command.key) return {kIgnored};
-        return {kAccepted, ClusterChange{ClusterChange::Kind::kAdmit, node, labels_of(node), address,
-                                         command.key->bytes}};
+        return {kAccepted, ClusterChange{ClusterChange::Kind::kAdmit, node, labels_of(node),
+                                         address, command.key->bytes}};
     }
     if (command.key && (!keys_.contains(node) || keys_.at(node) != command.key->bytes))
         return {kIgnored};
@@ -190,8 +192,9 @@ GovernedState::Ruling GovernedState::rule_on(const SetLabels& command) const {
                                          std::string(command.labels)}};
     // The labels of a new node precede its SetMember, which consumes the approvals.
     const bool is_admitted = std::ranges::any_of(record_.approvals, [&](const Approval& each) {
-        return each.change.kind == ClusterChange::Kind::kAdmit && each.change.node == command.node &&
-               each.change.labels == command.labels && is_approved(each.change);
+        return each.change.kind == ClusterChange::Kind::kAdmit &&
+               each.change.node == command.node && each.change.labels == command.labels &&
+               is_approved(each.change);
     });
     return {is_admitted ? kAccepted : kIgnored};
 }
@@ -242,10 +245,9 @@ SystemEntryVerdict GovernedState::check(std::string_view entry,
     if (ruling.verdict == kIgnored || (ruling.change && !is_approved(*ruling.change)))
         return kIgnored;
     const std::optional<Approve> approval = governed_command<Approve>(entry);
-    return !approval ||
-                   signing.signatures->verify(keys_.at(approval->node),
-                                              approval->signed_bytes(signing.cluster),
-                                              approval->signature)
+    return !approval || signing.signatures->verify(keys_.at(approval->node),
+                                                   approval->signed_bytes(signing.cluster),
+                                                   approval->signature)
                ? kAccepted
                : kRejected;
 }

@@ -48,10 +48,12 @@ struct GovernedLog {
         return apply(entry);
     }
     /// Returns whether `next` may follow the applied entries and then those in `pending`.
-    bool may_configure(const RaftConfiguration& next, const std::vector<std::string>& pending = {}) {
+    bool may_configure(const RaftConfiguration& next,
+                       const std::vector<std::string>& pending = {}) {
         std::vector<RaftEntry> entries;
         for (const std::string& data : pending)
-            entries.push_back({1, RaftEntryKind::kCommand, std::make_shared<const std::string>(data)});
+            entries.push_back(
+                {1, RaftEntryKind::kCommand, std::make_shared<const std::string>(data)});
         const RaftEntry entry{1, RaftEntryKind::kConfiguration,
                               std::make_shared<const std::string>(encode_configuration(next))};
         const RaftIndex first = machine.applied().index + 1;
@@ -86,7 +88,8 @@ TEST_CASE("governance: a change needs f + 1 approvals, and consumes them") {
 TEST_CASE("governance: only the approved key joins, and no key changes") {
     GovernedLog log;
     const std::string admission = GovernedLog::admission(5, 5);
-    for (const RaftNode node : {1u, 2u}) REQUIRE(log.apply(log.approval(node, admission)) == "applied");
+    for (const RaftNode node : {1u, 2u})
+        REQUIRE(log.apply(log.approval(node, admission)) == "applied");
     CHECK(log.apply(GovernedLog::admission(5, 4)) == "ignored");
     CHECK(log.apply(encode_entry(SetLabels{5, "zone=a"})) == "ignored");
     CHECK(log.apply(admission) == "applied");
@@ -124,8 +127,8 @@ TEST_CASE("governance: a member keeps a bounded number of approvals") {
 
 TEST_CASE("governance: a node drains and moves itself, but does not leave or stay on its own") {
     GovernedLog log;
-    for (const std::string& change :
-         {encode_entry(SetAdminState{4, {.draining = true}}), encode_entry(SetMember{4, "host:2"})}) {
+    for (const std::string& change : {encode_entry(SetAdminState{4, {.draining = true}}),
+                                      encode_entry(SetMember{4, "host:2"})}) {
         CHECK(log.apply_approved({1}, change) == "ignored");
         CHECK(log.apply_approved({4}, change) == "applied");
     }
@@ -139,9 +142,10 @@ TEST_CASE("governance: a node drains and moves itself, but does not leave or sta
 
 TEST_CASE("governance: an announced change of mode needs no further approval") {
     GovernedLog log;
-    CHECK(log.apply_approved({1, 2}, encode_entry(SetReplication{{ReplicationMode::kCrash, 1, false}})) ==
-          "applied");
-    CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kUnsigned, 1, true}})) == "ignored");
+    CHECK(log.apply_approved({1, 2}, encode_entry(SetReplication{
+                                         {ReplicationMode::kCrash, 1, false}})) == "applied");
+    CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kUnsigned, 1, true}})) ==
+          "ignored");
     CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kCrash, 1, true}})) == "applied");
     CHECK(!log.state().is_governed());
 }

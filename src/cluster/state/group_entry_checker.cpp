@@ -135,8 +135,8 @@ class GroupEntryChecker {
         const Result<std::string_view> writes = ByteReader(prepare.value).get_string();
         ByteReader reader(description.value);
         const Result<CheckedShare> proposed = decode_body<CheckedShare>(reader);
-        if (!writes.ok() || !are_valid_writes(*writes) || !proposed.ok() || shares_.contains(name) ||
-            proposed->locks.size() > CheckedShare::kMaxLocks)
+        if (!writes.ok() || !are_valid_writes(*writes) || !proposed.ok() ||
+            shares_.contains(name) || proposed->locks.size() > CheckedShare::kMaxLocks)
             return Kind::kRejected;
         CheckedShare share{proposed->parts, proposed->reads, entry_.index};
         share.gateway = gateway_of_commit(name);
@@ -156,7 +156,8 @@ class GroupEntryChecker {
             offence_ = AttestationKind::kConflictingLocks;
         share.digest = digest_of_share(*writes, digests, share.reads, share.locks);
         share.clock = ownership.clock;
-        if (share.scope.indexes.contains(kLedgerBlockIndex)) TRY(add_changed_ledgers(share, *writes));
+        if (share.scope.indexes.contains(kLedgerBlockIndex))
+            TRY(add_changed_ledgers(share, *writes));
         description.value = encode_fields(share);
         shares_[name] = std::move(share);
         list_shares();
@@ -168,7 +169,8 @@ class GroupEntryChecker {
         for (const auto& [name, other] : shares_)
             if (have_conflicting_locks(locks, other.locks)) return true;
         for (const LockCondition& lock : locks) {
-            const std::optional<Timestamp> commit = TRY(LockTraces::find_conflict(store_, lock)).commit;
+            const std::optional<Timestamp> commit =
+                TRY(LockTraces::find_conflict(store_, lock)).commit;
             std::string applied;
             if (commit && TRY(store_.get_state(state_names::applied(entry_.group), applied)) &&
                 *commit <= TRY(decode_applied(applied)).commit)
@@ -268,8 +270,9 @@ class GroupEntryChecker {
     /// The keys of prepared commits must not move.
     Result<Kind> check_ownership(ByteReader& reader) {
         const Result<ChangeOwnership> change = decode_body<ChangeOwnership>(reader);
-        if (!change.ok() || (guards_.on(SigningGuards::kValidEntries) &&
-                             !TRY(is_valid_ownership_change(store_, entry_.group, *change, guards_))))
+        if (!change.ok() ||
+            (guards_.on(SigningGuards::kValidEntries) &&
+             !TRY(is_valid_ownership_change(store_, entry_.group, *change, guards_))))
             return Kind::kRejected;
         for (const auto& [name, share] : shares_)
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))

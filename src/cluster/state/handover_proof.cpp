@@ -89,14 +89,16 @@ class HandoverVerifier {
         const GroupSpec* spec = directory_.find(group);
         if (!spec) return false;
         std::set<RaftNode> nodes = TRY(read_member_ids(store_));
-        const std::size_t faults = max_faulty_voters(
-            ReplicationMode::kByzantine, spec->members.empty() ? nodes.size() : spec->members.size());
+        const std::size_t faults =
+            max_faulty_voters(ReplicationMode::kByzantine,
+                              spec->members.empty() ? nodes.size() : spec->members.size());
         MemberKeys keys = TRY(read_member_keys(store_));
         std::size_t signers = 0;
         for (const HandoverSignature& signature : step_.signatures) {
             const auto key = keys.extract(signature.node);
             if (key && (may_be_old_ || nodes.contains(signature.node)) &&
-                signing_.signatures->verify(key.mapped(), signed_bytes(signature), signature.bytes) &&
+                signing_.signatures->verify(key.mapped(), signed_bytes(signature),
+                                            signature.bytes) &&
                 ++signers > faults)
                 return true;
         }

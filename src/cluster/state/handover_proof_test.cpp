@@ -19,9 +19,8 @@ struct PlacedGroups {
 
     MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
     StateMachine machine{kSystemGroup, store, testing::AnySignature::options()};
-    GroupDirectory directory{2, {{.members = {1, 2, 3, 4}},
-                                 {.members = {1, 2, 3, 4}},
-                                 {.policy = {1}, .members = {4}}}};
+    GroupDirectory directory{
+        2, {{.members = {1, 2, 3, 4}}, {.members = {1, 2, 3, 4}}, {.policy = {1}, .members = {4}}}};
     const KeySpan table = keys_of_index(kTable);
 
     PlacedGroups() {
@@ -54,7 +53,8 @@ struct PlacedGroups {
 
     bool accepts(std::uint64_t group, const ChangeOwnership& change) {
         return is_valid_ownership_change(store, group, change).value() &&
-               is_justified_handover(store, testing::AnySignature::options(), group, change).value();
+               is_justified_handover(store, testing::AnySignature::options(), group, change)
+                   .value();
     }
 };
 
@@ -64,8 +64,9 @@ TEST_CASE("checked logs: an adoption needs f + 1 signers, and the rows that they
         ChangeOwnership change;
         change.next.owned = change.adopted.keys = span_set_of(groups.table);
         change.next.clock.raise(from, 1);
-        change.step = HandoverStep{HandoverStep::Kind::kAdoption, std::move(signatures), from,
-                                   change.next.clock, {}, digest_of_versions({})};
+        change.step = HandoverStep{
+            HandoverStep::Kind::kAdoption, std::move(signatures), from, change.next.clock, {},
+            digest_of_versions({})};
         return change;
     };
     const ChangeOwnership honest = adoption(2, {{1}, {2}});
@@ -84,7 +85,8 @@ TEST_CASE("checked logs: an adoption needs f + 1 signers, and the rows that they
     CHECK(!groups.accepts(3, change));
 }
 
-TEST_CASE("checked logs: a release keeps the rows, and reaches a small group only by the shard map") {
+TEST_CASE(
+    "checked logs: a release keeps the rows, and reaches a small group only by the shard map") {
     PlacedGroups groups;
     const auto release = [&](std::uint32_t index, std::uint64_t recipient) {
         ChangeOwnership change{GroupOwnership::read(groups.store, 2).value()};
@@ -131,11 +133,14 @@ TEST_CASE("checked logs: a change of placement keeps the fault tolerance of a ta
 
 TEST_CASE("checked logs: the voters of a commit group follow the directory, one at a time") {
     PlacedGroups groups;
-    const auto allows = [&](std::set<RaftNode> from, std::set<RaftNode> to, bool may_be_old = false) {
+    const auto allows = [&](std::set<RaftNode> from, std::set<RaftNode> to,
+                            bool may_be_old = false) {
         RaftConfiguration before, after;
         for (const RaftNode node : from) before.push_back({node, RaftRole::kVoter});
         for (const RaftNode node : to) after.push_back({node, RaftRole::kVoter});
-        return is_justified_configuration(groups.store, 2, {1, 2, 3, 4, 5}, before, after, may_be_old).value();
+        return is_justified_configuration(groups.store, 2, {1, 2, 3, 4, 5}, before, after,
+                                          may_be_old)
+            .value();
     };
     CHECK(allows({1, 2, 3, 5}, {1, 2, 3, 4, 5}));
     CHECK(allows({1, 2, 3, 4, 5}, {1, 2, 3, 4}));

@@ -32,7 +32,8 @@ std::optional<Timestamp> LockTraces::Bucket::first_conflict(const LockCondition&
     return std::nullopt;
 }
 
-Result<LockTraces::Conflict> LockTraces::find_conflict(MvccStore& store, const LockCondition& lock) {
+Result<LockTraces::Conflict> LockTraces::find_conflict(MvccStore& store,
+                                                       const LockCondition& lock) {
     std::string value;
     if (!TRY(store.get_state(state_names::lock_traces(bucket_of(lock.name)), value)))
         return Conflict();
@@ -55,7 +56,8 @@ Result<CommitVerdict> LockTraces::check(const CommitConditions& conditions,
         if (lock.row_key.empty()) continue;
         const std::optional<Timestamp> version = TRY(version_of(lock.row_key));
         if (!version) return CommitVerdict::kLockUnverifiable;
-        if (*version > lock.since) return verdict_of_conflict(lock, CommitVerdict::kLockedRowChanged);
+        if (*version > lock.since)
+            return verdict_of_conflict(lock, CommitVerdict::kLockedRowChanged);
     }
     return CommitVerdict::kCommitted;
 }

@@ -180,7 +180,10 @@ Result<bool> StateMachine::skip_if_invalid(const LogRecord& entry, const HeadOf&
     if (verdict == SystemEntryVerdict::kAccepted) return false;
     const LogRecord empty{entry.kind, entry.group, entry.index, entry.term, {}};
     TRY(apply_batch({&empty, 1}, head_of));
-    rejections_.push_back({{}, {}, entry.index, entry.term,
+    rejections_.push_back({{},
+                           {},
+                           entry.index,
+                           entry.term,
                            verdict == SystemEntryVerdict::kIgnored
                                ? CommitVerdict::kIgnoredEntry
                                : CommitVerdict::kRejectedEntry});

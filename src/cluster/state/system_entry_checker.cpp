@@ -155,7 +155,8 @@ class SystemEntryChecker {
         const auto rows = store_.engine().iterate(Family::kRows, span.start, span.end);
         for (rows->seek(span.start); rows->valid(); rows->next()) {
             const VersionHead head = TRY(read_version_head(rows->value()));
-            if (head.deleted || !rows->key().ends_with(index) || head.timestamp >= command.dropped_at)
+            if (head.deleted || !rows->key().ends_with(index) ||
+                head.timestamp >= command.dropped_at)
                 continue;
             const auto millis =
                 ByteReader(rows->value().substr(VersionHead::kBytes)).get<std::int64_t>();
@@ -177,7 +178,8 @@ class SystemEntryChecker {
         if (!plan.ok()) return Verdict::kRejected;
         if (command.forgotten.size() * command.nodes.size() > kMaxErasedRecords)
             return Verdict::kIgnored;
-        const auto at = ByteReader(command.plan.substr(encode_plan(*plan).size())).get<std::uint64_t>();
+        const auto at =
+            ByteReader(command.plan.substr(encode_plan(*plan).size())).get<std::uint64_t>();
         // The first commit groups can begin after the leader has made the plan.
         if (!at.ok()) return ignore_unless(TRY(stored_commit_groups(store_)) == 0);
         return ignore_unless(Timestamp{*at} <= TRY(decided_through(store_)));

@@ -48,8 +48,11 @@ struct CheckedSystemLog {
     }
     bool may_append(const std::string& data, std::int64_t wall_micros,
                     std::uint64_t group = kSystemGroup, const RaftEntry* previous = nullptr) {
-        const RaftEntry entry{1, RaftEntryKind::kCommand, std::make_shared<const std::string>(data)};
-        const std::function<const RaftEntry*(RaftIndex)> earlier = [&](RaftIndex) { return previous; };
+        const RaftEntry entry{1, RaftEntryKind::kCommand,
+                              std::make_shared<const std::string>(data)};
+        const std::function<const RaftEntry*(RaftIndex)> earlier = [&](RaftIndex) {
+            return previous;
+        };
         return aerolith::may_append({group, 9, entry, earlier, store, wall_micros, 0});
     }
 };
@@ -66,9 +69,10 @@ TEST_CASE("checked system log: only a valid checked commit changes rows") {
     CHECK(log.apply(encode_entry(GroupCommit{{}, {1}, writes_of(plain).value()})) == "rejected");
     CHECK(log.commit(encode_entry(OriginatedCommand{{2, 1}, plain})) == "rejected");
     CHECK(log.commit(log.transaction({replacement_of("key")})) == "ignored");
-    CHECK(log.commit(log.transaction({replacement_of("keys"), replacement_of("keys")})) == "ignored");
-    CHECK(log.commit(encode_entry(CommitParts{{LoggedParts::Step::kWrite, {{"lost", ""}}}, plain})) ==
+    CHECK(log.commit(log.transaction({replacement_of("keys"), replacement_of("keys")})) ==
           "ignored");
+    CHECK(log.commit(encode_entry(
+              CommitParts{{LoggedParts::Step::kWrite, {{"lost", ""}}}, plain})) == "ignored");
     CHECK(log.machine.visible() == Timestamp());
     CHECK(log.commit(plain) == "applied");
 }
@@ -86,7 +90,8 @@ TEST_CASE("checked system log: only a dropped index is purged") {
 
 TEST_CASE("checked system log: an index is purged only after its table's retention") {
     CheckedSystemLog log;
-    const std::string key = with_big_endian({}, kRetentionIndex, std::uint32_t{1}, std::uint32_t{20'000});
+    const std::string key =
+        with_big_endian({}, kRetentionIndex, std::uint32_t{1}, std::uint32_t{20'000});
     const std::string second = encode_fields(std::int64_t{1000});
     REQUIRE(log.commit(log.transaction({replacement_of(key, second)})) == "applied");
     REQUIRE(log.commit(log.transaction({}, {20'000})) == "applied");
@@ -100,13 +105,16 @@ TEST_CASE("checked system log: an index is purged only after its table's retenti
 TEST_CASE("checked system log: a decision never changes, and its deletion is recorded") {
     CheckedSystemLog log;
     const std::string key = decision_key(2, 7), mark = deleted_decisions_key(2);
-    const std::string six = encode_fields(std::uint64_t{6}), seven = encode_fields(std::uint64_t{7});
+    const std::string six = encode_fields(std::uint64_t{6}),
+                      seven = encode_fields(std::uint64_t{7});
     const EncodedWrite deletion{WriteEffect::kDelete, std::nullopt, key, {}, {}};
     const EncodedWrite abort{WriteEffect::kInsertNew, Timestamp(), key, {}, {}};
     CHECK(log.commit(log.transaction({abort})) == "applied");
     CHECK(log.commit(log.transaction({deletion, replacement_of(mark, seven)})) == "ignored");
-    CHECK(log.commit(log.transaction({replacement_of(resolved_mark_key(2, 3), seven)})) == "failed");
-    CHECK(log.commit(log.transaction({replacement_of(resolved_mark_key(2, 2), seven)})) == "applied");
+    CHECK(log.commit(log.transaction({replacement_of(resolved_mark_key(2, 3), seven)})) ==
+          "failed");
+    CHECK(log.commit(log.transaction({replacement_of(resolved_mark_key(2, 2), seven)})) ==
+          "applied");
     CHECK(log.commit(log.transaction({replacement_of(key)})) == "ignored");
     CHECK(log.commit(log.transaction({deletion, replacement_of(mark, six)})) == "ignored");
     CHECK(log.commit(log.transaction({deletion, replacement_of(mark, seven)})) == "applied");
@@ -135,7 +143,8 @@ TEST_CASE("checked system log: the checks end only after a change of mode") {
     CheckedSystemLog log;
     const std::string end = checked_epoch_entry({1, false});
     CHECK(log.apply(end) == "rejected");
-    CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kCrash, 1, false}})) == "applied");
+    CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kCrash, 1, false}})) ==
+          "applied");
     CHECK(log.apply(end) == "rejected");
     CHECK(log.apply(encode_entry(SetReplication{{ReplicationMode::kCrash, 1, true}})) == "applied");
     CHECK(log.apply(end) == "applied");
@@ -149,7 +158,8 @@ TEST_CASE("append rules: timestamps follow the clock or the log") {
     const std::string advance = encode_entry(TimestampAdvance{now});
     const std::string next = encode_entry(TimestampAdvance{{now.value + 1}});
     const std::string resolve = encode_entry(GroupCommit{{}, now});
-    const RaftEntry previous{1, RaftEntryKind::kCommand, std::make_shared<const std::string>(advance)};
+    const RaftEntry previous{1, RaftEntryKind::kCommand,
+                             std::make_shared<const std::string>(advance)};
     CHECK(log.may_append(advance, kNow));
     CHECK(!log.may_append(next, kNow - kHour));
     CHECK(log.may_append(next, kNow - kHour, kSystemGroup, &previous));

@@ -67,8 +67,8 @@ void CatalogRules::add(std::string_view key, RowAfterCommit row) {
     else if (!address)
         has_malformed_key_ = true;
     else if (address->kind != ObjectClass::kStatistics)  // the leader analyzes all tables
-        changes_[*address] = row ? Change{std::string(*row), ObjectSummary::of(*address, *row)}
-                                 : Change();
+        changes_[*address] =
+            row ? Change{std::string(*row), ObjectSummary::of(*address, *row)} : Change();
 }
 
 Result<std::string> CatalogRules::check() {
@@ -119,8 +119,8 @@ Result<std::string> CatalogRules::check_name(const std::string& key) const {
     const std::optional<std::string> old = TRY(read_newest_row(gateway_.store, key));
     if (!old || old->size() != sizeof(Oid) || key.size() <= kClassAt) return std::string();
     const DescriptorAddress named{load_big<Oid>(key.data() + sizeof(IndexId)),
-                              static_cast<ObjectClass>(key[kClassAt]),
-                              load_little<Oid>(old->data())};
+                                  static_cast<ObjectClass>(key[kClassAt]),
+                                  load_little<Oid>(old->data())};
     if (!find(named) || changes_.contains(named)) return std::string();
     return fmt::format("No role of the node may release the name of {}.",
                        describe_summary(named, find(named)));
@@ -132,7 +132,8 @@ const ObjectSummary* CatalogRules::find(const DescriptorAddress& address) const 
     return change != changes_.end() && change->second.after ? &*change->second.after : nullptr;
 }
 
-Result<bool> CatalogRules::is_allowed(const DescriptorAddress& address, const Change& change) const {
+Result<bool> CatalogRules::is_allowed(const DescriptorAddress& address,
+                                      const Change& change) const {
     const std::optional<std::string> old = TRY(read_newest_row(gateway_.store, address.key()));
     if (old && !gateway_.catalog.find(address)) return false;  // its owner is unknown
     if (address.kind == ObjectClass::kRole) return may_change_role(address.oid, change);
@@ -200,7 +201,8 @@ bool CatalogRules::is_own_temporary_schema(const ObjectSummary& schema, Oid data
 bool CatalogRules::may_change_schema(const DescriptorAddress& address, const Change& change) const {
     const ObjectSummary* before = gateway_.catalog.find(address);
     const auto is_own = [&](const ObjectSummary& schema) {
-        if (schema.name.starts_with("pg_")) return is_own_temporary_schema(schema, address.database);
+        if (schema.name.starts_with("pg_"))
+            return is_own_temporary_schema(schema, address.database);
         return authority_.acts_as(schema.owner, address.database);
     };
     if ((before && !is_own(*before)) || (change.after && !is_own(*change.after))) return false;
@@ -209,7 +211,8 @@ bool CatalogRules::may_change_schema(const DescriptorAddress& address, const Cha
     return database && authority_.has_any(privilege::kCreate, database->acl, address.database);
 }
 
-bool CatalogRules::may_change_in_schema(const DescriptorAddress& address, const Change& change) const {
+bool CatalogRules::may_change_in_schema(const DescriptorAddress& address,
+                                        const Change& change) const {
     const Oid database = address.database;
     const ObjectSummary* before = gateway_.catalog.find(address);
     const ObjectSummary* after = change.after ? &*change.after : nullptr;
@@ -227,7 +230,8 @@ bool CatalogRules::may_change_in_schema(const DescriptorAddress& address, const 
 }
 
 // A child adds rows to its parent, and a foreign key restricts the referenced table.
-bool CatalogRules::may_link_tables(const DescriptorAddress& address, const ObjectSummary& after) const {
+bool CatalogRules::may_link_tables(const DescriptorAddress& address,
+                                   const ObjectSummary& after) const {
     const ObjectSummary* before = gateway_.catalog.find(address);
     const auto are_allowed = [&](std::vector<Oid> ObjectSummary::*links, Privileges sufficient) {
         return std::ranges::all_of(after.*links, [&](Oid oid) {
@@ -241,7 +245,8 @@ bool CatalogRules::may_link_tables(const DescriptorAddress& address, const Objec
            are_allowed(&ObjectSummary::referenced, privilege::kReferences);
 }
 
-bool CatalogRules::is_name_taken(const DescriptorAddress& address, const ObjectSummary& after) const {
+bool CatalogRules::is_name_taken(const DescriptorAddress& address,
+                                 const ObjectSummary& after) const {
     using enum ObjectClass;
     if (address.kind != kRelation && address.kind != kType && address.kind != kSchema &&
         !is_shared(address.kind))

@@ -28,14 +28,21 @@ struct Consortium {
         DatabaseDescriptor database;
         database.oid = kPostgresDatabase;
         database.owner = kBootstrapRole;
-        const SchemaDescriptor schema{kPublicSchema, "public", kBootstrapRole,
-                                      Acl{{kAlice, kBootstrapRole, privilege::kCreate}}, {}};
+        const SchemaDescriptor schema{kPublicSchema,
+                                      "public",
+                                      kBootstrapRole,
+                                      Acl{{kAlice, kBootstrapRole, privilege::kCreate}},
+                                      {}};
         RoleDescriptor superuser = role(kBootstrapRole, "globex");
         superuser.superuser = true;
         const OidRange range{kNew, kNew + 15, 1};
-        apply({row(ObjectClass::kDatabase, database), row(ObjectClass::kSchema, schema),
-               row(superuser), row(role(kAlice, "acme")), row(role(kBob, "globex")),
-               row(table(kOrders, kAlice)), row(table(kPrices, kBob)),
+        apply({row(ObjectClass::kDatabase, database),
+               row(ObjectClass::kSchema, schema),
+               row(superuser),
+               row(role(kAlice, "acme")),
+               row(role(kBob, "globex")),
+               row(table(kOrders, kAlice)),
+               row(table(kPrices, kBob)),
                {range.key(), encode_fields(range)},
                {std::string(kOidCounterKey), encode_fields(OidCounter{kNew + 15})}});
     }
@@ -64,7 +71,9 @@ struct Consortium {
         return {DescriptorAddress{database, kind, descriptor.oid}.key(),
                 encode_descriptor(descriptor, memory)};
     }
-    static Rows::value_type row(const RoleDescriptor& role) { return row(ObjectClass::kRole, role); }
+    static Rows::value_type row(const RoleDescriptor& role) {
+        return row(ObjectClass::kRole, role);
+    }
     static Rows::value_type row(const RelationDescriptor& table) {
         return row(ObjectClass::kRelation, table);
     }
@@ -87,11 +96,15 @@ struct Consortium {
     bool allows(std::uint64_t node, const Rows& rows, Oid dropped = 0, Oid author = kInvalidOid) {
         std::string writes;
         for (const auto& [key, value] : rows)
-            append_write(writes, {value ? WriteEffect::kReplace : WriteEffect::kDelete, std::nullopt,
-                                  key, value.value_or(""), {}});
+            append_write(writes, {value ? WriteEffect::kReplace : WriteEffect::kDelete,
+                                  std::nullopt,
+                                  key,
+                                  value.value_or(""),
+                                  {}});
         const std::string ids = encode_fields(dropped);
-        const SignedCommit commit{node, author, now, ids,
-                                  [&](const SignedCommit::Visitor& visit) { return visit(writes); }};
+        const SignedCommit commit{node, author, now, ids, [&](const SignedCommit::Visitor& visit) {
+                                      return visit(writes);
+                                  }};
         const std::string violation = authority->find_violation(commit).value();
         CHECK(make_commit_authority(store)->find_violation(commit).value() == violation);
         return violation.empty();
@@ -116,7 +129,8 @@ TEST_CASE_FIXTURE(Consortium, "node authority: a node writes only the tables of 
     CHECK(allows(1, {row(prices)}, kPrices + 1));
 }
 
-TEST_CASE_FIXTURE(Consortium, "node authority: only its owner can open a table to indirect writes") {
+TEST_CASE_FIXTURE(Consortium,
+                  "node authority: only its owner can open a table to indirect writes") {
     RelationDescriptor prices = table(kPrices, kBob);
     FunctionDescriptor function;
     function.oid = kNew;

@@ -33,7 +33,8 @@ bool NodeAuthority::grants_any(Privileges privileges, const Acl& acl, Oid databa
            });
 }
 
-bool NodeAuthority::has_write_privilege(const DescriptorAddress& address, const ObjectSummary& relation,
+bool NodeAuthority::has_write_privilege(const DescriptorAddress& address,
+                                        const ObjectSummary& relation,
                                         const RoleClosure& roles) const {
     using namespace privilege;
     return is_among(relation.owner, address.database, roles) || roles.contains(kWriteAllDataRole) ||

@@ -95,7 +95,8 @@ std::string DescriptorAddress::key() const {
     return with_big_endian(bytes += static_cast<char>(kind), oid);
 }
 
-std::optional<ObjectSummary> ObjectSummary::of(const DescriptorAddress& address, std::string_view row) {
+std::optional<ObjectSummary> ObjectSummary::of(const DescriptorAddress& address,
+                                               std::string_view row) {
     if (is_shared(address.kind) != (address.database == kInvalidOid)) return std::nullopt;
     switch (static_cast<char>(address.kind)) {
         case static_cast<char>(ObjectClass::kDatabase):

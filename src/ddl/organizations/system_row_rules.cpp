@@ -18,7 +18,8 @@ static bool is_open_system_index(std::uint32_t index, std::string_view key) {
            key.starts_with(kDecisionIndexPrefix);
 }
 
-Result<std::string> SystemRowRules::add(std::uint32_t index, std::string_view key, RowAfterCommit row) {
+Result<std::string> SystemRowRules::add(std::uint32_t index, std::string_view key,
+                                        RowAfterCommit row) {
     struct Rule {
         std::uint32_t index;
         std::string_view subject;

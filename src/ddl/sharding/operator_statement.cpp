@@ -17,9 +17,8 @@ static std::string without_case_and_spaces(std::string_view text) {
 }
 
 bool is_operator_statement(StatementContext& context, std::string_view start) {
-    return is_superuser(context) &&
-           without_case_and_spaces(context.local_client_statement())
-               .starts_with(without_case_and_spaces(start));
+    return is_superuser(context) && without_case_and_spaces(context.local_client_statement())
+                                        .starts_with(without_case_and_spaces(start));
 }
 
 }  // namespace aerolith

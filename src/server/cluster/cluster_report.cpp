@@ -268,7 +268,8 @@ Status approve_cluster_change(const NodeClientOptions& options, const std::strin
         return error(SqlState::kInvalidParameterValue, "invalid proposal id \"{}\"", id)
             .hint("The view aerolith.proposals lists the ids.");
     NodeClient client = TRY(NodeClient::connect(options));
-    const NodeClient::Rows rows = TRY(client.query(fmt::format("SELECT aerolith.approve('{}')", id)));
+    const NodeClient::Rows rows =
+        TRY(client.query(fmt::format("SELECT aerolith.approve('{}')", id)));
     if (const std::string& missing = rows.at(0).at(0); missing != "0")
         fmt::print("The approval is recorded. Missing approvals: {}.\n", missing);
     else

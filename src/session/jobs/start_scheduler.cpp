@@ -23,8 +23,8 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
         parts.analyzer->add_due_jobs(stored, due);
         return Result<decltype(due)>(std::move(due));
     };
-    const auto nodes_for = [&parts](const JobOrigin& origin)
-        -> Result<std::optional<std::vector<std::uint64_t>>> {
+    const auto nodes_for =
+        [&parts](const JobOrigin& origin) -> Result<std::optional<std::vector<std::uint64_t>>> {
         const CatalogPtr shared = TRY(parts.catalog(kPostgresDatabase));
         return nodes_for_jobs(origin.database, origin.session_role, *shared, *parts.storage);
     };

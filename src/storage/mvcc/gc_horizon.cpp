@@ -69,7 +69,8 @@ void GcHorizon::raise_target(Timestamp general) {
     const std::lock_guard lock(mutex_);
     target_.general = std::max(target_.general, general);
     has_write_failed_ = false;
-    std::erase_if(purges_, [this](const auto& each) { return each.second <= target_.of(each.first); });
+    std::erase_if(purges_,
+                  [this](const auto& each) { return each.second <= target_.of(each.first); });
     publish();
 }
 

@@ -39,7 +39,9 @@ Error error_of_decision(const CommitDecision& decision) {
                      "permission denied: the replicas rejected the commit of node {}",
                      decision.origin.node)
             .detail(decision.detail)
-            .hint("Run the transaction at a node that has the authority; see aerolith.node_authority.");
+            .hint(
+                "Run the transaction at a node that has the authority; see "
+                "aerolith.node_authority.");
     if (verdict == CommitVerdict::kLockConflict || verdict == CommitVerdict::kLockedRowChanged ||
         verdict == CommitVerdict::kGroupLockConflict)
         return rejected_commit().detail(std::string(kLockConflictDetail));

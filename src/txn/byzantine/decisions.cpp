@@ -24,8 +24,8 @@ static Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex 
     SystemLockOwner owner(host.locks);
     owner.lock_timeout = kGroupWaitSlice;
     TRY(lock_decision_rows(groups, owner, {key}, cancel));
-    if (TRY(is_prepare_decided(host.store, group, index)) ||
-        host.system.visible() == Timestamp() || host.store.replacements() != replacements)
+    if (TRY(is_prepare_decided(host.store, group, index)) || host.system.visible() == Timestamp() ||
+        host.store.replacements() != replacements)
         return {};
     WriteTransactionBuilder writes({});
     writes.add(WriteEffect::kInsertNew, key, {}, Timestamp());

@@ -41,8 +41,9 @@ Status sign_handover(CommitGroups& groups, GroupId recipient, AdoptKeys& request
     request.rows =
         TRY(read_versions_above(groups.host().store, request.rows.keys, request.horizon));
     request.digest = digest_of_versions(request.rows.versions);
-    const AdoptKeys head{request.from, request.clock, request.time, request.horizon,
-                         {request.rows.keys, {}}, 0, request.digest};
+    const AdoptKeys head{request.from,    request.clock,           request.time,
+                         request.horizon, {request.rows.keys, {}}, 0,
+                         request.digest};
     request.signatures = TRY(
         groups.quorum().collect_signatures(request.from, ConfirmRelease{recipient, head}, cancel));
     return {};

@@ -15,10 +15,10 @@ Status sign_handover(CommitGroups& groups, GroupId recipient, AdoptKeys& request
 Result<Timestamp> read_member_horizon(CommitGroups& groups, GroupId group,
                                       const ReadHorizon& request, CancelToken& cancel);
 /// Serves ConfirmRelease. Fails with 57P03 if this node cannot confirm it.
-Result<HandoverSignature> confirm_release(CommitGroups& groups, GroupId group, const ConfirmRelease& request,
-                             CancelToken& cancel);
+Result<HandoverSignature> confirm_release(CommitGroups& groups, GroupId group,
+                                          const ConfirmRelease& request, CancelToken& cancel);
 /// Serves ConfirmAdoption. Fails with 57P03 if this node cannot confirm it.
-Result<HandoverSignature> confirm_adoption(CommitGroups& groups, GroupId group, const ConfirmAdoption& request,
-                              CancelToken& cancel);
+Result<HandoverSignature> confirm_adoption(CommitGroups& groups, GroupId group,
+                                           const ConfirmAdoption& request, CancelToken& cancel);
 
 }  // namespace aerolith

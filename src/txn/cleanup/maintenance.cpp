@@ -50,7 +50,8 @@ Status Maintenance::remove_dropped_indexes() {
         if (dropped_at > store_.gc_horizon().target_of(index)) continue;
         Status purged = replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index}));
         // A checked log ignores the entry if another caller has purged the index meanwhile.
-        if (!purged.ok() && purged.error().state() != SqlState::kSerializationFailure) return purged;
+        if (!purged.ok() && purged.error().state() != SqlState::kSerializationFailure)
+            return purged;
         TRY(erase_retention(index));
     }
     return {};

@@ -115,9 +115,8 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
             : Status(proposed.take_error());
     if (!outcome) {
         undecided_.adopt(proposed->proposal, owner,
-                         [this, prepares, ends, ids, kept = request.kept_until_decided](const Status& late) {
-                             finish_commit(late, prepares, ends, ids);
-                         });
+                         [this, prepares, ends, ids, kept = request.kept_until_decided](
+                             const Status& late) { finish_commit(late, prepares, ends, ids); });
         return commit_wait_cancelled();
     }
     finish_commit(*outcome, prepares, ends, ids);

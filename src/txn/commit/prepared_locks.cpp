@@ -27,7 +27,8 @@ static void escalate_user_row_locks(std::vector<LockName>& locks) {
             locks.emplace_back(lock.tag(), static_cast<std::uint8_t>(RelationLockMode::kExclusive));
 }
 
-Status PreparedLocks::recover(MvccStore& store, UserRowLocks user_rows, MalformedPrepared malformed) {
+Status PreparedLocks::recover(MvccStore& store, UserRowLocks user_rows,
+                              MalformedPrepared malformed) {
     DEBUG_ASSERT(kept_.empty() && table_.list().empty());
     for (PreparedTransaction& prepared : TRY(read_prepared_transactions(store, malformed))) {
         if (user_rows == UserRowLocks::kEscalate) escalate_user_row_locks(prepared.hold.locks);

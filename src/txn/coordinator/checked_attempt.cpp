@@ -82,7 +82,8 @@ Result<bool> CheckedAttempt::request_votes(std::set<GroupId>& accepted) {
             return false;
         }
         if (vote.kind == Kind::kRefused)
-            return rejected_share(group, "The group has discarded the staged writes, or cannot confirm a lock.");
+            return rejected_share(
+                group, "The group has discarded the staged writes, or cannot confirm a lock.");
         if (vote.kind == Kind::kLocksMissing) TRY(locks_.relock(group));
         if (vote.kind != Kind::kAccepted) continue;
         was_accepted = true;

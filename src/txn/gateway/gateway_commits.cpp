@@ -124,12 +124,9 @@ Status GatewayCommits::for_each_in_log_order(
     return has_large_entry(request) ? Status() : then(in_entry);
 }
 
-Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& session,
-                                                           const Leadership& leader,
-                                                           const CommitRequest& request,
-                                                           const Staged& staged,
-                                                           std::uint64_t number,
-                                                           const std::optional<CommitAuthor>& author) {
+Result<std::optional<std::string>> GatewayCommits::message(
+    GatewaySession& session, const Leadership& leader, const CommitRequest& request,
+    const Staged& staged, std::uint64_t number, const std::optional<CommitAuthor>& author) {
     CommitMessage message;
     message.head = client_.head(leader);
     message.number = number;

@@ -31,11 +31,12 @@ void GroupLeader::follow_mode() {
     if (mode_change_ != ModeChange::kDue || !pending_.empty()) return;
     mode_change_ = ModeChange::kProposed;
     const std::optional<std::uint64_t> epoch = wanted_checked_epoch(*replica_);
-    propose_entry(checked_epoch_entry({replica_->mode_changes(), epoch.has_value()}), [this, epoch] {
-        DEBUG_ASSERT(mode_change_ == ModeChange::kProposed && unstamped_.empty());
-        is_checked_ = epoch.has_value();
-        mode_change_ = ModeChange::kNone;
-    });
+    propose_entry(checked_epoch_entry({replica_->mode_changes(), epoch.has_value()}),
+                  [this, epoch] {
+                      DEBUG_ASSERT(mode_change_ == ModeChange::kProposed && unstamped_.empty());
+                      is_checked_ = epoch.has_value();
+                      mode_change_ = ModeChange::kNone;
+                  });
 }
 
 GroupCommit::Record GroupLeader::checked_share_record(const PendingCommit& commit) {

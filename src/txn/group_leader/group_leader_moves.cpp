@@ -199,7 +199,8 @@ Result<std::string> GroupLeader::release(const KeySpan& span, const SpanSet& oth
     entry.next.outgoing = std::move(released);
     entry.next.recipient = recipient;
     entry.next.clock.raise(group(), ownership_.clock.of(group()) + 1);
-    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, {HandoverStep::Kind::kRelease}));
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry,
+                              {HandoverStep::Kind::kRelease}));
     ownership_.owned = entry.next.owned;
     ++releases_;
     TRY(change_ownership(lock, entry, cancel));
@@ -235,18 +236,21 @@ Result<bool> GroupLeader::serve(const AdoptKeys& request, CancelToken& cancel) {
     ++adoptions_;
     // The signatures cover only the timestamp.
     const OracleTime& time = request.time;
-    note_commit({time.timestamp, is_checked_ ? std::min(time.system, time.timestamp) : time.system});
+    note_commit(
+        {time.timestamp, is_checked_ ? std::min(time.system, time.timestamp) : time.system});
     map_index_ = std::max(map_index_, request.map_index);
     return change_ownership(lock, entry, cancel).ok();
 }
 
-Status GroupLeader::forget_outgoing(std::vector<HandoverSignature> signatures, CancelToken& cancel) {
+Status GroupLeader::forget_outgoing(std::vector<HandoverSignature> signatures,
+                                    CancelToken& cancel) {
     Lock lock(mutex_);
     TRY(await_ownership(lock, cancel));
     if (!ownership_.outgoing) return {};
     ChangeOwnership entry{ownership_};
     entry.erased = *std::exchange(entry.next.outgoing, std::nullopt);
-    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, {HandoverStep::Kind::kErasure, std::move(signatures)}));
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry,
+                              {HandoverStep::Kind::kErasure, std::move(signatures)}));
     return change_ownership(lock, entry, cancel);
 }
 

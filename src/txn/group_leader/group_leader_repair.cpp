@@ -28,7 +28,8 @@ Result<bool> GroupLeader::serve(const CorrectOwnership& request, CancelToken& ca
     if (encode_fields(ReadOwnership::Answer{ownership_}) != encode_fields(request.expected))
         return false;
     ChangeOwnership entry{request.next.state, {span_set_of(request.adopted), {}}, request.erased};
-    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry, {HandoverStep::Kind::kRepair}));
+    TRY(justify_handover_step(host_.store, *replica_, is_checked_, entry,
+                              {HandoverStep::Kind::kRepair}));
     TRY(change_ownership(lock, entry, cancel));
     return true;
 }

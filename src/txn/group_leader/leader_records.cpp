@@ -16,8 +16,7 @@ bool may_prepare_checked(const PendingCommit& commit, const SpanSet& owned) {
     // A sole participant would commit without a decision.
     return has_valid_ids(commit) && (commit.share.participants.size() > 1 || commit.is_large()) &&
            commit.records.empty() && commit.named_locks.size() <= CheckedShare::kMaxLocks &&
-           are_valid_writes(commit.share.writes) &&
-           std::ranges::all_of(commit.staged, is_owned);
+           are_valid_writes(commit.share.writes) && std::ranges::all_of(commit.staged, is_owned);
 }
 
 /// A leader keeps one commit for each transaction, and resolves it under the names that the record implies.
@@ -52,22 +51,22 @@ static bool describes_part(const std::vector<GroupCommit::Record>& records) {
 static bool is_valid_leader_record(const GroupCommit& entry, const GroupCommit::Record& record,
                                    RaftIndex index, const CheckedShares& shares) {
     switch (record.name.front()) {
-        case *GroupLeader::kPrepareRecord:
+        case* GroupLeader::kPrepareRecord:
             return is_valid_prepare(record.name.substr(1), record.value, shares);
-        case *GroupLeader::kVoteRecord:
+        case* GroupLeader::kVoteRecord:
             return decode_fields<GroupVote>(record.value).ok();
-        case *GroupLeader::kHoldRecord:
+        case* GroupLeader::kHoldRecord:
             return decode_fields<PreparedHolds::Record>(record.value).ok();
-        case *GroupLeader::kLockRecord:
-        case *GroupLeader::kRevocationRecord:
+        case* GroupLeader::kLockRecord:
+        case* GroupLeader::kRevocationRecord:
             return decode_fields<Timestamp>(record.value).ok();
-        case *GroupLeader::kLeaderRecord: {
+        case* GroupLeader::kLeaderRecord: {
             // A later leader would take a higher index for that of its successor, and never serve.
             const auto identity = decode_fields<LeaderIdentity>(record.value);
             return identity.ok() && identity->first_index < index;
         }
-        case *LoggedParts::kWritesRecord:
-        case *LoggedParts::kHeadRecord:
+        case* LoggedParts::kWritesRecord:
+        case* LoggedParts::kHeadRecord:
             return describes_part(entry.records);
         default:
             return true;

@@ -27,7 +27,7 @@ struct PendingCommit {
         staged;  ///< covers the keys of share.parts and `clones`; all of its keys count as written
     SpanSet reads;  ///< must be owned and cannot move; see CheckedShare and `clones`
     std::vector<LockCondition> named_locks;  ///< see CheckedShare::locks
-    std::vector<SharedSpan> clones;  ///< the writes with WriteEffect::kShare
+    std::vector<SharedSpan> clones;          ///< the writes with WriteEffect::kShare
     LockEpoch epoch;
     Timestamp expires;
     std::string certification;  ///< see RequestGroupVote

@@ -45,7 +45,7 @@ class CheckedLogs {
             {},
             {{{{2}, kFirstCommitGroup, data, ""}, {{3}, kFirstCommitGroup, data, data}}, {}}};
         const Entry entries[] = {{kSystemGroup, encode_entry(SetMember{1, "host:2", MemberKey()})},
- {kSystemGroup, checked_epoch_entry({})},
+                                 {kSystemGroup, checked_epoch_entry({})},
                                  {kSystemGroup, encode_entry(placement)}};
         TRY(apply_to_system(entries));
         return group_.load();
@@ -258,10 +258,11 @@ class ApplyFuzz {
                 return checked(transaction({}, encode_fields(20'000u + next(2))));
             case 2:
                 writes = transaction(some_writes(false));
-                return checked(writes, {{},
-                                        {{7, 3, 1 << 3, time_}},
-                                        time_,
-                                        {{keys_of_index(100).start, keys_of_index(100).end, next(3)}}});
+                return checked(writes,
+                               {{},
+                                {{7, 3, 1 << 3, time_}},
+                                time_,
+                                {{keys_of_index(100).start, keys_of_index(100).end, next(3)}}});
             case 3:
                 writes = transaction({});
                 return checked(encode_entry(CommitParts{staged_part(kSystemGroup), writes}));
@@ -271,15 +272,18 @@ class ApplyFuzz {
                              {WriteEffect::kInsertNew, Timestamp(), decision, some_decision(), {}});
                 return checked(transaction(writes));
             case 6:
-                append_write(writes, {WriteEffect::kReplace, std::nullopt,
+                append_write(writes, {WriteEffect::kReplace,
+                                      std::nullopt,
                                       next(2) == 0 ? resolved_mark_key(kFirstCommitGroup, 1)
                                                    : deleted_decisions_key(kFirstCommitGroup),
-                                      encode_fields(std::uint64_t{next(4)}), {}});
+                                      encode_fields(std::uint64_t{next(4)}),
+                                      {}});
                 append_write(writes, {WriteEffect::kDelete, std::nullopt, decision, {}, {}});
                 return checked(transaction(writes));
             case 7:
                 writes = transaction(some_writes(false));
-                return checked(writes, {.held_locks = {{{}, 1, 1 << 1, time_, false, some_key(false)}}});
+                return checked(writes,
+                               {.held_locks = {{{}, 1, 1 << 1, time_, false, some_key(false)}}});
             default:
                 return checked(transaction(some_writes(false)));
         }
@@ -313,9 +317,9 @@ class ApplyFuzz {
             case 2:
                 return encode_entry(SequenceDrop{1, 2});
             case 3:
-                return encode_entry(dropped.empty() ? DropIndex{time_, 20'000}
-                                                    : DropIndex{dropped.begin()->second,
-                                                                dropped.begin()->first});
+                return encode_entry(
+                    dropped.empty() ? DropIndex{time_, 20'000}
+                                    : DropIndex{dropped.begin()->second, dropped.begin()->first});
             case 4:
                 return encode_entry(SetMember{2, "host:1"});
             case 5:
@@ -375,7 +379,8 @@ class ApplyFuzz {
         const std::string record = checked_records::kPrepare + name;
         const auto writes = read_record_writes(single_.store, kFirstCommitGroup, record).value();
         GroupCommit entry;
-        entry.records = {{record, {}}, {GroupLeader::kVoteRecord + name, encode_fields(GroupVote())}};
+        entry.records = {{record, {}},
+                         {GroupLeader::kVoteRecord + name, encode_fields(GroupVote())}};
         entry.commit =
             read_group_decision(single_.store, kFirstCommitGroup, {{}, {}, index}).value().at;
         entry.logged = LoggedWrites{0, LoggedWrites::hash(writes.value_or(""))};
@@ -403,8 +408,8 @@ class ApplyFuzz {
         state.owned.add_all(change.erased);
         state.clock.raise(kOther, state.clock.of(kOther) + 1);
         change.adopted = {change.erased, rows.versions};
-        change.step = HandoverStep{Kind::kAdoption, {{1}}, kOther, state.clock, {},
-                                   digest_of_versions(rows.versions)};
+        change.step = HandoverStep{Kind::kAdoption, {{1}}, kOther,
+                                   state.clock,     {},    digest_of_versions(rows.versions)};
         return encode_entry(change);
     }
 
@@ -412,7 +417,8 @@ class ApplyFuzz {
         const std::string key = some_key(true), stored(VersionHead::kBytes + 1, '\0');
         const SpanVersions rows{span_set_of(KeySpan::of_prefix(key)),
                                 {{false, key, stored}, {true, key + "12345678", stored}}};
-        ChangeOwnership change{GroupOwnership::read(single_.store, kFirstCommitGroup).value(), rows};
+        ChangeOwnership change{GroupOwnership::read(single_.store, kFirstCommitGroup).value(),
+                               rows};
         change.step = HandoverStep{HandoverStep::Kind::kRepair};
         GroupCommit entry;
         switch (next(13)) {

@@ -311,7 +311,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
 }
 
 void ClusterNode::pin_keys(MemberKeys keys) {
-    keys.erase(configuration_.node);  // the node verifies its own attestations with the key that it has
+    keys.erase(
+        configuration_.node);  // the node verifies its own attestations with the key that it has
     signatures_->pin(keys);
     network_->pin(keys);
 }

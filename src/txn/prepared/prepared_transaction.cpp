@@ -71,7 +71,8 @@ static Status for_each_prepared(MvccStore& store, const Each& each,
         TRY(cursor->next(batch, 64));
         for (std::size_t i = 0; i < batch.size(); ++i) {
             std::uint64_t group_locks = 0;
-            Result<PreparedTransaction> prepared = decode_prepared_head(batch.value(i), group_locks);
+            Result<PreparedTransaction> prepared =
+                decode_prepared_head(batch.value(i), group_locks);
             if (malformed == MalformedPrepared::kSkip && !(prepared.ok() && prepared->hold.valid()))
                 continue;
             each(TRY(std::move(prepared)), group_locks);

@@ -299,7 +299,8 @@ struct RequestGroupVote {
     }
 
     SpanSet reads{};  ///< see CheckedShare; only a PrepareShare transmits them
-    std::vector<LockCondition> named_locks{};  ///< see CheckedShare::locks; transmitted like `reads`
+    std::vector<LockCondition>
+        named_locks{};  ///< see CheckedShare::locks; transmitted like `reads`
 };
 
 struct ResolveCommit {

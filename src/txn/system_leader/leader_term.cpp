@@ -40,9 +40,9 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
     while (!inherited.all().empty())
         begun->replica_.propose(encode_entry(inherited.erase(inherited.all().begin()->first)), {},
                                 [](const Status&) {});
-    TRY(begun->prepared_.recover(parts.store,
-                                 uses_groups ? UserRowLocks::kEscalate : UserRowLocks::kKeep,
-                                 parts.byzantine ? MalformedPrepared::kSkip : MalformedPrepared::kFail));
+    TRY(begun->prepared_.recover(
+        parts.store, uses_groups ? UserRowLocks::kEscalate : UserRowLocks::kKeep,
+        parts.byzantine ? MalformedPrepared::kSkip : MalformedPrepared::kFail));
     if (begun->tracks_xids()) {
         // A transaction that committed this long ago can still be registered as running.
         const Timestamp complete_from = timestamp_after(recovered, -kCommitLifetime);

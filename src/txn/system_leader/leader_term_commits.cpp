@@ -38,7 +38,8 @@ Result<std::string> entry_if_signed(const LeaderComponents& parts, const Checked
 }
 
 /// Returns the registration of the commit's named locks, or nullptr if it needs none. Fails with 40001 on a conflict.
-Result<std::shared_ptr<void>> admit_named_locks(const LeaderComponents& parts, ProposedLocks& proposed,
+Result<std::shared_ptr<void>> admit_named_locks(const LeaderComponents& parts,
+                                                ProposedLocks& proposed,
                                                 const std::optional<CommitConditions>& conditions) {
     if (!conditions || conditions->held_locks.empty() || !checks_named_locks(*parts.byzantine))
         return std::shared_ptr<void>();

@@ -90,7 +90,8 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRowsRequest& request,
         AcquireRowsAnswer answer;
         for (const LockName& row : request.locks) {
             Result<LockOutcome> outcome =
-                locks_.acquire(session.owner, row.tag(), lock_to_record(parts_, row).mode, WaitPolicy::kNoWait, cancel);
+                locks_.acquire(session.owner, row.tag(), lock_to_record(parts_, row).mode,
+                               WaitPolicy::kNoWait, cancel);
             if (!outcome.ok() || *outcome == LockOutcome::kNotAvailable) break;
             session.record_acquisition(request.number + answer.locked++);
         }

@@ -123,7 +123,8 @@ Error could_not_bind(const std::string& address, int port, const error_code& rea
                           port, reason.message());
     if (reason == asio::error::address_in_use) {
         return std::move(failure).hint(fmt::format(
-            "Another process is using port {}. Stop it, or choose another port with --port.", port));
+            "Another process is using port {}. Stop it, or choose another port with --port.",
+            port));
     }
     if (reason == asio::error::access_denied) {
         return std::move(failure).hint(
@@ -143,7 +144,8 @@ Result<int> lock_socket(const std::string& path) {
         close(file);
         return error(SqlState::kObjectInUse, "socket \"{}\" is in use by another server", path)
             .hint(
-                "Stop the other server, or choose another port with --port or another directory with --socket-dir.");
+                "Stop the other server, or choose another port with --port or another directory "
+                "with --socket-dir.");
     }
     std::string content = fmt::format("{}\n", getpid());
     if (ftruncate(file, 0) != 0 || write(file, content.data(), content.size()) < 0) {
@@ -164,8 +166,7 @@ Result<std::unique_ptr<Listener>> listen_tcp(Listener::Threads& threads, const s
                                                   : address;
     auto ip = asio::ip::make_address(number, failure);
     if (failure) {
-        return error(SqlState::kInvalidParameterValue, "invalid listen address \"{}\"",
-                     address)
+        return error(SqlState::kInvalidParameterValue, "invalid listen address \"{}\"", address)
             .hint("Specify comma-separated IP addresses, localhost, or * for all addresses.");
     }
     auto listener = std::make_unique<SocketListener<asio::ip::tcp>>(threads, std::move(accepted));

@@ -18,8 +18,9 @@ void propose_with_approvals(RaftReplica& leader, MvccStore& store, std::string e
     const GovernedState state = GovernedState::read(store).value();
     const std::optional<ClusterChange> change = state.change_of(entry);
     for (RaftNode node = 1; change && node <= state.approvals_needed(); ++node)
-        leader.propose(encode_entry(state.sign(node, signing_of_operator(node, leader), 0, *change)),
-                       {}, [](const Status&) {});
+        leader.propose(
+            encode_entry(state.sign(node, signing_of_operator(node, leader), 0, *change)), {},
+            [](const Status&) {});
     leader.propose(std::move(entry), {}, [](const Status&) {});
 }
 

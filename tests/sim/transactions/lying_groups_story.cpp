@@ -157,8 +157,9 @@ void LyingGroupsStory::check_accused() {
 }
 
 void LyingGroupsStory::order_other_mode() {
-    const ReplicationMode other = mode_.mode == ReplicationMode::kCrash ? ReplicationMode::kByzantine
-                                                                        : ReplicationMode::kCrash;
+    const ReplicationMode other = mode_.mode == ReplicationMode::kCrash
+                                      ? ReplicationMode::kByzantine
+                                      : ReplicationMode::kCrash;
     if (ReplicaNode* system = leader())
         propose_with_approvals(system->replica(), system->store(),
                                encode_entry(SetReplication{{other, mode_.changes + 1, true}}));

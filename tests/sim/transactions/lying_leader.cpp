@@ -57,7 +57,8 @@ using WriteList = std::vector<EncodedWrite>;
 std::string edit_writes(std::string_view entry, const std::function<void(WriteList&)>& edit) {
     const std::string_view encoded = writes_of(entry).value();
     WriteList writes;
-    for (ByteReader reader(encoded); !reader.at_end();) writes.push_back(read_write(reader).value());
+    for (ByteReader reader(encoded); !reader.at_end();)
+        writes.push_back(read_write(reader).value());
     edit(writes);
     std::string edited(entry.substr(0, entry.size() - encoded.size()));
     for (const EncodedWrite& write : writes) append_write(edited, write);

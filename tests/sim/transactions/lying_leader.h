@@ -33,32 +33,57 @@ enum class LeaderLie : std::uint8_t {
     kFrameLeader,     ///< as a follower, tries to get honest leaders deposed and convicted
     kAlterWrites,     ///< logs a commit whose writes have become deletions
     kStripConditions,  ///< grants row locks that others hold, and logs commits without their conditions
-    kSplitCommit,     ///< logs a commit without its first write
-    kForgeCommit,     ///< deletes the rows of a commit, in the name of its gateway
+    kSplitCommit,      ///< logs a commit without its first write
+    kForgeCommit,      ///< deletes the rows of a commit, in the name of its gateway
     kForgeAbandonment,  ///< abandons a commit in the name of its gateway
-    kFalseSignature,  ///< as a gateway, sends commits and abandonments with invalid signatures
-    kMalformedEntry,  ///< logs entries that do not decode, or that later readers could not parse
-    kForgedEntry,     ///< deletes committed rows with a plain transaction or a DropIndex
-    kHighTimestamp,   ///< commits at the highest timestamp, or closes it
-    kCensorGateway,   ///< registers one gateway, and answers none of its other requests
-    kCensorCommits,   ///< answers no request to commit or to abandon a commit
-    kOnlyErrors,      ///< rejects every commit
-    kUnapprovedChange,      ///< changes a member, a key or the mode without approvals
-    kReplayedApproval,      ///< logs an approval again after its withdrawal
+    kFalseSignature,    ///< as a gateway, sends commits and abandonments with invalid signatures
+    kMalformedEntry,    ///< logs entries that do not decode, or that later readers could not parse
+    kForgedEntry,       ///< deletes committed rows with a plain transaction or a DropIndex
+    kHighTimestamp,     ///< commits at the highest timestamp, or closes it
+    kCensorGateway,     ///< registers one gateway, and answers none of its other requests
+    kCensorCommits,     ///< answers no request to commit or to abandon a commit
+    kOnlyErrors,        ///< rejects every commit
+    kUnapprovedChange,  ///< changes a member, a key or the mode without approvals
+    kReplayedApproval,  ///< logs an approval again after its withdrawal
     kHostileConfiguration,  ///< takes the vote of an honest member
-    kFalseLocks,      ///< as a gateway, names locks that it does not hold, and false versions
+    kFalseLocks,            ///< as a gateway, names locks that it does not hold, and false versions
 };
 inline constexpr auto kLeaderLies = std::to_array<std::string_view>({
-    "none",          "false success",   "false failure", "late commit",
-    "replay",        "drop writes",     "drop staged",   "stale snapshot",
-    "false close",   "grant rows",      "grant tables",  "skip wait",
-    "stale grant",   "skip validation", "low timestamp", "repeat sequence",
-    "drop prepared", "any reply",       "frame leader",  "alter writes",
-    "strip conditions", "split commit", "forge commit", "forge abandonment",
-    "false signature", "malformed entry", "forged entry", "high timestamp",
-"censor gateway", "censor commits", "only errors",
-    "unapproved change", "replayed approval", "hostile voters",
-"false locks",
+    "none",
+    "false success",
+    "false failure",
+    "late commit",
+    "replay",
+    "drop writes",
+    "drop staged",
+    "stale snapshot",
+    "false close",
+    "grant rows",
+    "grant tables",
+    "skip wait",
+    "stale grant",
+    "skip validation",
+    "low timestamp",
+    "repeat sequence",
+    "drop prepared",
+    "any reply",
+    "frame leader",
+    "alter writes",
+    "strip conditions",
+    "split commit",
+    "forge commit",
+    "forge abandonment",
+    "false signature",
+    "malformed entry",
+    "forged entry",
+    "high timestamp",
+    "censor gateway",
+    "censor commits",
+    "only errors",
+    "unapproved change",
+    "replayed approval",
+    "hostile voters",
+    "false locks",
 });
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.

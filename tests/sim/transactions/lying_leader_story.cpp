@@ -21,7 +21,8 @@ bool may_discredit_honest_leader(LeaderLie lie) {
 /// These lies are told only about commits without parts.
 bool needs_unstaged_commits(LeaderLie lie) {
     using enum LeaderLie;
-    return lie == kAlterWrites || lie == kStripConditions || lie == kSplitCommit || lie == kForgeCommit;
+    return lie == kAlterWrites || lie == kStripConditions || lie == kSplitCommit ||
+           lie == kForgeCommit;
 }
 
 }  // namespace
@@ -161,7 +162,8 @@ void LyingLeaderStory::check_timestamps() {
     constexpr std::int64_t kYearMicros = 365 * 86'400'000'000;  // beyond all jumps of the clock
     for (RaftNode id = 1; id <= count(); ++id) {
         if (is_believed(id) && node(id).up() &&
-            decided_through(node(id).store()).value().wall_micros() > clock_.wall_micros() + kYearMicros)
+            decided_through(node(id).store()).value().wall_micros() >
+                clock_.wall_micros() + kYearMicros)
             return fail(fmt::format("node {} has applied a timestamp in the far future", id));
     }
 }

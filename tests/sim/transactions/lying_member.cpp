@@ -31,7 +31,8 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
         honest_.groups().host().find(group)->propose(malformed_entry(group), {}, [](auto&) {});
     if (kind == PrepareShare::kKind && lie_ == GroupLie::kForgedDecision && tells_()) {
         Result<std::string> vote = honest_.called(from, request, cancel);
-        (void)forge_decision(group, TRY(decode_fields<PrepareShare>(reader.rest())).vote.id, cancel);
+        (void)forge_decision(group, TRY(decode_fields<PrepareShare>(reader.rest())).vote.id,
+                             cancel);
         return vote;
     }
     if (kind == PrepareShare::kKind || kind == CheckShare::kKind) abuse_leadership(group);
@@ -178,10 +179,12 @@ void LyingMember::abuse_leadership(GroupId group) {
 void LyingMember::log_empty_adoption(GroupId group, const AdoptKeys& request) {
     const CommitGroupsHost& host = honest_.groups().host();
     const std::shared_ptr<RaftReplica> replica = host.find(group);
-    ChangeOwnership change{GroupOwnership::read(host.store, group).value(), {request.rows.keys, {}}};
+    ChangeOwnership change{GroupOwnership::read(host.store, group).value(),
+                           {request.rows.keys, {}}};
     HandoverStep& step = change.step.emplace(request.step());
     // With the true digest, the signatures are valid, and the rows do not match them.
-    if (step.digest.empty() || host.runtime.random.below(2) == 0) step.digest = digest_of_versions({});
+    if (step.digest.empty() || host.runtime.random.below(2) == 0)
+        step.digest = digest_of_versions({});
     const SigningOptions& signing = replica->signing();
     const std::string bytes = signed_release(signing.cluster, group, request.rows.keys, step, {});
     step.signatures.insert(step.signatures.begin(),

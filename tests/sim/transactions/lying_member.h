@@ -9,13 +9,13 @@ enum class GroupLie : std::uint8_t {
     kNone,
     kFalseVote,     ///< accepts a share without logging it or its writes, and confirms every share
     kFalseResolve,  ///< logs the abort of a committed transaction, or the commit of an undecided one
-    kLowTimestamp,   ///< applies a commit below its timestamp
-    kFalseRows,      ///< reports that no row exists
+    kLowTimestamp,  ///< applies a commit below its timestamp
+    kFalseRows,     ///< reports that no row exists
     kFalseHandover,  ///< hands over keys without their rows, and reports adoptions that it has not logged
-    kGrantRows,      ///< grants row locks that others hold
+    kGrantRows,       ///< grants row locks that others hold
     kForgedDecision,  ///< commits the share of another gateway, in that node's name or its own
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
-    kCensor,         ///< fails every request to lock or to prepare
+    kCensor,          ///< fails every request to lock or to prepare
     kFalseAdoption,   ///< logs an adoption without its rows
     kStolenKeys,      ///< logs the adoption of keys that another group has not released
     kEarlyErasure,    ///< releases its keys, and erases their rows before the adoption

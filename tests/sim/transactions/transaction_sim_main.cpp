@@ -64,15 +64,15 @@ bool leads_to_deposition(LeaderLie lie) {
     return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader &&
            lie != LeaderLie::kFalseSignature && lie != LeaderLie::kFalseLocks &&
            lie != LeaderLie::kUnapprovedChange && lie != LeaderLie::kReplayedApproval &&
-           lie != LeaderLie::kHostileConfiguration &&
-           lie != LeaderLie::kHighTimestamp;
+           lie != LeaderLie::kHostileConfiguration && lie != LeaderLie::kHighTimestamp;
 }
 
 bool leaves_proof(LeaderLie lie) {
     using enum LeaderLie;
-    constexpr LeaderLie kProvable[] = {kLowTimestamp,    kGrantRows,        kDropWrites,     kDropStaged,
-                                       kAlterWrites,     kStripConditions,  kSplitCommit,    kForgeCommit,
-                                       kForgeAbandonment, kMalformedEntry,  kForgedEntry};
+    constexpr LeaderLie kProvable[] = {kLowTimestamp,   kGrantRows,   kDropWrites,
+                                       kDropStaged,     kAlterWrites, kStripConditions,
+                                       kSplitCommit,    kForgeCommit, kForgeAbandonment,
+                                       kMalformedEntry, kForgedEntry};
     return std::ranges::count(kProvable, lie) > 0;
 }
 
