@@ -54,6 +54,8 @@ void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
 
 std::string CommitGroupsStory::find_wrong_copy() {
     for (RaftNode id = 1; id <= count(); ++id) {
+        // A convicted node receives no further entries.
+        if (!is_believed(id) && node(1).replica().evidence().contains(id)) continue;
         StoredEntries expected, stored;
         add_stored_entries(stored, node(id).store(), Family::kRows, data_keys());
         SpanSet foreign;
