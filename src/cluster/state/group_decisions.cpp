@@ -87,18 +87,23 @@ Result<bool> is_resolved_by_quorum(MvccStore& store, std::uint64_t group, std::u
     return members > 0 && resolved > 2 * ((members - 1) / 3);
 }
 
+// The row cache learns of a commit after last_system_commit() does, and until then reports its decisions as missing.
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
                                           const CheckedShare& share) {
     using Kind = GroupDecision::Kind;
-    RowBuffer row;
-    const MvccStore::Version version = TRY(store.latest(decision_key(group, share.index), row));
+    std::string stored;
+    const bool found =
+        TRY(store.engine().get(Family::kRows, decision_key(group, share.index), stored));
     if (share.index <= TRY(last_deleted_decision(store, group)))
         return GroupDecision{Kind::kDeleted, {}};
-    if (!version.found || version.deleted) return GroupDecision();
-    const Result<CommittedShare> named = decode_fields<CommittedShare>(row.view());
+    if (!found) return GroupDecision();
+    const VersionHead version = TRY(read_version_head(stored));
+    if (version.deleted) return GroupDecision();
+    const Result<CommittedShare> named =
+        decode_fields<CommittedShare>(std::string_view(stored).substr(VersionHead::kBytes));
     const bool commits = named.ok() && named->gateway == share.gateway &&
                          named->digest == share.digest && named->scope.covers(share.scope);
-    return GroupDecision{commits ? Kind::kCommitted : Kind::kAborted, version.commit};
+    return GroupDecision{commits ? Kind::kCommitted : Kind::kAborted, version.timestamp};
 }
 
 Result<bool> is_prepare_decided(MvccStore& store, std::uint64_t group, std::uint64_t index) {
