@@ -43,8 +43,11 @@ Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const Co
     const CheckedShare& share = shares.at(id.name());
     if (aborts && !TRY(is_prepare_decided(store, leader.group(), share.index)))
         TRY(abort_if_undecided(groups, leader.group(), share.index, cancel));
+    // A large commit is written in steps, and a faulty gateway can change its decision in a later one.
+    const Timestamp complete = TRY(last_system_commit(store));
     const GroupDecision decision = TRY(read_group_decision(store, leader.group(), share));
-    if (decision.kind == Kind::kCommitted || decision.kind == Kind::kAborted)
+    if ((decision.kind == Kind::kCommitted || decision.kind == Kind::kAborted) &&
+        decision.at <= complete)
         leader.log_decision(commit, decision.kind == Kind::kCommitted, decision.at);
     return {};
 }
