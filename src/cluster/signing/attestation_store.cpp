@@ -185,7 +185,7 @@ void AttestationStore::compare_with_chain(const SignedAttestation& segment) {
     for (auto other = segments_.lower_bound({said.term, said.index + 1, 0});
          other != segments_.end(); ++other) {
         const Attestation& longer = other->second.statement;
-        if (longer.term != said.term) return;
+        if (longer.term != said.term || longer.index - said.index > Evidence::kMaxLinks) return;
         if (longer.signer != said.signer || !log_.agrees(longer)) continue;
         Evidence evidence = evidence_of(segment, other->second);
         evidence.implied = *head;
