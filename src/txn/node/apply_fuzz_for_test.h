@@ -352,6 +352,8 @@ class ApplyFuzz {
             case 19:
             case 20:
                 return stage(kSystemGroup);
+            case 21:
+                return encode_entry(Approve{1, 1, 0, false, {ClusterChange::Kind::kLabel, 2}});
             default:
                 return commit_entry();
         }
