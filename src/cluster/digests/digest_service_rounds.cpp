@@ -4,6 +4,7 @@
 #include "cluster/digests/digest_service.h"
 #include "cluster/replica/pending_proposal.h"
 #include "cluster/state/snapshot_transfer.h"
+#include "cluster/state/system_entry_checker.h"
 #include "storage/local_corruption.h"
 
 namespace aerolith {
@@ -53,7 +54,9 @@ Result<std::string> DigestService::plan_entry(CancelToken& cancel) const {
     command.forgotten = obsolete_rounds(rounds, jury);
     command.nodes.assign(nodes.begin(), nodes.end());
     command.plan = plan;
-    return encode_entry(command);
+    std::string entry = encode_entry(command);
+    if (!is_well_formed_system_entry(entry)) return malformed_proposal();
+    return entry;
 }
 
 void DigestService::plan_when_due() {

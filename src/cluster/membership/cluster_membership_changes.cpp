@@ -205,7 +205,7 @@ Status ClusterMembership::write_labels(RaftNode node, const NodeLabels& changes)
     const NodeLabels& before = all[node];
     const NodeLabels after = changed(before, changes);
     if (before == after) return {};
-    TRY(parse_labels(to_string(after)));  // the replicas would accuse this leader
+    TRY(parse_labels(to_string(after)));
     return governance_.log_change(encode_entry(SetLabels{node, to_string(after)}));
 }
 

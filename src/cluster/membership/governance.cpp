@@ -146,6 +146,7 @@ Status Governance::log_approval(std::string_view entry) {
 }
 
 Status Governance::log_change(std::string entry) {
+    if (is_byzantine_mode() && !is_well_formed_system_entry(entry)) return malformed_proposal();
     const GovernedState state = TRY(this->state());
     if (const std::optional<ClusterChange> change = state.change_of(entry);
         change && !state.is_approved(*change))

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/group_commit.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/state/system_entry_checker.h"
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/mutex_held.h"
@@ -18,8 +19,14 @@ bool is_system_standby(std::uint64_t group, const RaftStatus& status, RaftNode n
 }
 
 /// Returns the accusation for a verdict that an honest leader of the system group rules out before it logs an entry.
-std::optional<AttestationKind> provable_offence(CommitVerdict verdict) {
-    if (verdict == CommitVerdict::kRejectedEntry) return AttestationKind::kInvalidEntry;
+std::optional<AttestationKind> provable_offence(const CommitDecision& rejection,
+                                                std::span<const LogRecord> applied) {
+    const CommitVerdict verdict = rejection.verdict;
+    if (verdict == CommitVerdict::kRejectedEntry) {
+        const auto entry = std::ranges::find(applied, rejection.index, &LogRecord::index);
+        if (entry != applied.end() && !is_well_formed_system_entry(entry->data))
+            return AttestationKind::kInvalidEntry;
+    }
     if (verdict == CommitVerdict::kNotSigned) return AttestationKind::kUnsignedCommit;
     if (verdict == CommitVerdict::kLockConflict) return AttestationKind::kConflictingLocks;
     return std::nullopt;
@@ -484,7 +491,7 @@ void RaftReplica::apply_committed() {
                 depose(rejection.term, "it logged a commit that its gateway has not signed");
             if (rejection.verdict == CommitVerdict::kRejectedEntry)
                 depose(rejection.term, "it logged an entry that the members rejected");
-            if (const std::optional<AttestationKind> offence = provable_offence(rejection.verdict))
+            if (const std::optional<AttestationKind> offence = provable_offence(rejection, entries))
                 gate_.attestations().accuse_entry(rejection.index, *offence);
         }
     }

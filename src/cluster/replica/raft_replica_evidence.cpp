@@ -2,6 +2,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/state/system_entry_checker.h"
 
 namespace aerolith {
 
@@ -51,6 +52,7 @@ void RaftReplica::record_evidence() {
         if (!evidence_.begin_recording(node)) continue;
         const std::string bytes = encode_evidence(evidence);
         auto entry = std::make_shared<const std::string>(encode_entry(SetEvidence{node, bytes}));
+        if (!is_well_formed_system_entry(*entry)) continue;
         waiting_.push_back(
             {hard_state_.term, std::move(entry), [this, node = node](const Status& status) {
                  if (!status.ok()) evidence_.recording_failed(node);

@@ -15,7 +15,8 @@
 namespace aerolith {
 namespace {
 
-/// Checks one entry. A rule is an overload of check(), and a line in the table of run().
+/// Checks one entry. A rule is a line in the table of rule_of(), with overloads of has_valid_fields() for the part that
+/// does not depend on the state, and of check() for the rest.
 class SystemEntryChecker {
   public:
     using Verdict = SystemEntryVerdict;
@@ -25,28 +26,16 @@ class SystemEntryChecker {
         : store_(store), entry_(entry), on_progress_(on_progress), guards_(guards) {}
 
     /// Rejects the kinds without a rule, which would change rows without the checks of a CheckedCommit.
+    static bool is_well_formed(std::string_view entry) {
+        const Rule* rule = rule_of(entry);
+        return rule && rule->is_well_formed(entry);
+    }
+
     Result<Verdict> run() {
-        struct Rule {
-            CommandKind kind;
-            Result<Verdict> (SystemEntryChecker::*check)();
-        };
-        static constexpr Rule kRules[] = {
-            {CheckedCommit::kId, &SystemEntryChecker::check_commit},
-            {GroupCommit::kId, &SystemEntryChecker::decode_and_check<GroupCommit>},
-            {TimestampAdvance::kId, &SystemEntryChecker::decode_only<TimestampAdvance>},
-            {SequenceAdvance::kId, &SystemEntryChecker::decode_only<SequenceAdvance>},
-            {SequenceDrop::kId, &SystemEntryChecker::decode_only<SequenceDrop>},
-            {DropLocks::kId, &SystemEntryChecker::decode_only<DropLocks>},
-            {DropIndex::kId, &SystemEntryChecker::decode_and_check<DropIndex>},
-            {SetEvidence::kId, &SystemEntryChecker::decode_and_check<SetEvidence>},
-            {TakeDigests::kId, &SystemEntryChecker::decode_and_check<TakeDigests>},
-            {SetDigests::kId, &SystemEntryChecker::decode_and_check<SetDigests>},
-            {SetGroupPlacement::kId, &SystemEntryChecker::decode_and_check<SetGroupPlacement>},
-            {SetGroupRepairs::kId, &SystemEntryChecker::decode_and_check<SetGroupRepairs>},
-        };
-        for (const Rule& rule : kRules)
-            if (is_entry_of(rule.kind, entry_)) return (this->*rule.check)();
-        return Verdict::kRejected;
+        if (!is_well_formed(entry_)) return Verdict::kRejected;
+        const auto check = rule_of(entry_)->check;
+        if (!check) return Verdict::kAccepted;
+        return (this->*check)();
     }
 
     /// Returns nullopt unless `entry` is a complete entry of this type.
@@ -73,32 +62,64 @@ class SystemEntryChecker {
     }
 
   private:
-    static Verdict reject_unless(bool is_valid) {
-        return is_valid ? Verdict::kAccepted : Verdict::kRejected;
+    struct Rule {
+        CommandKind kind;
+        bool (*is_well_formed)(std::string_view entry);
+        Result<Verdict> (SystemEntryChecker::*check)() = nullptr;
+    };
+
+    static const Rule* rule_of(std::string_view entry) {
+        using Self = SystemEntryChecker;
+        static constexpr Rule kRules[] = {
+            {CheckedCommit::kId, is_well_formed_commit, &Self::check_commit},
+            {GroupCommit::kId, decodes<GroupCommit>},
+            {TimestampAdvance::kId, decodes<TimestampAdvance>},
+            {SequenceAdvance::kId, decodes<SequenceAdvance>},
+            {SequenceDrop::kId, decodes<SequenceDrop>},
+            {DropLocks::kId, decodes<DropLocks>},
+            {DropIndex::kId, decodes<DropIndex>, &Self::decode_and_check<DropIndex>},
+            {SetEvidence::kId, decodes<SetEvidence>},
+            {TakeDigests::kId, decodes<TakeDigests>, &Self::decode_and_check<TakeDigests>},
+            {SetDigests::kId, decodes<SetDigests>},
+            {SetGroupPlacement::kId, decodes<SetGroupPlacement>,
+             &Self::decode_and_check<SetGroupPlacement>},
+            {SetGroupRepairs::kId, decodes<SetGroupRepairs>,
+             &Self::decode_and_check<SetGroupRepairs>},
+        };
+        for (const Rule& rule : kRules)
+            if (is_entry_of(rule.kind, entry)) return &rule;
+        return nullptr;
     }
+
     static Verdict ignore_unless(bool is_valid) {
         return is_valid ? Verdict::kAccepted : Verdict::kIgnored;
     }
 
     template <class T>
-    Result<Verdict> decode_only() {
-        return reject_unless(decode<T>(entry_).has_value());
+    static bool decodes(std::string_view entry) {
+        const std::optional<T> command = decode<T>(entry);
+        return command && has_valid_fields(*command);
     }
+    static bool has_valid_fields(const auto&) { return true; }
     template <class T>
     Result<Verdict> decode_and_check() {
-        const std::optional<T> command = decode<T>(entry_);
-        if (!command) return Verdict::kRejected;
-        return check(*command);
+        return check(decode<T>(entry_).value());
     }
 
     // The leader answers for the structure of a commit, and the gateway for its writes and parts.
-    Result<Verdict> check_commit() {
-        const Result<CheckedCommit> command = CheckedCommit::of_entry(entry_);
-        if (!command.ok()) return Verdict::kRejected;
-        if (command->inner.empty()) return Verdict::kAccepted;
+    static bool is_well_formed_commit(std::string_view entry) {
+        const Result<CheckedCommit> command = CheckedCommit::of_entry(entry);
+        if (!command.ok() || command->inner.empty()) return command.ok();
         const std::optional<CommitParts> large = decode<CommitParts>(command->inner);
-        const auto transaction = decode<WriteTransaction>(large ? large->inner : command->inner);
-        if (!transaction || (large && !names_parts_once(large->staged))) return Verdict::kRejected;
+        return decode<WriteTransaction>(large ? large->inner : command->inner) &&
+               (!large || names_parts_once(large->staged));
+    }
+
+    Result<Verdict> check_commit() {
+        const std::string_view inner = TRY(CheckedCommit::of_entry(entry_)).inner;
+        if (inner.empty()) return Verdict::kAccepted;
+        const std::optional<CommitParts> large = decode<CommitParts>(inner);
+        const auto transaction = decode<WriteTransaction>(large ? large->inner : inner);
         DecisionWrites decisions;
         if (!is_valid(*transaction, decisions) ||
             (large && !TRY(has_valid_parts(large->staged, decisions))))
@@ -124,16 +145,15 @@ class SystemEntryChecker {
         return true;
     }
 
-    Result<Verdict> check(const GroupCommit& command) {
+    static bool has_valid_fields(const GroupCommit& command) {
         const auto is_of_part = [](const GroupCommit::Record& record) {
             return record.name.starts_with(LoggedParts::kWritesRecord) ||
                    record.name.starts_with(LoggedParts::kHeadRecord);
         };
-        return reject_unless(command.commit == Timestamp() && command.writes.empty() &&
-                             command.erased_prefix.empty() && !command.logged &&
-                             command.staged.step == LoggedParts::Step::kNone &&
-                             command.staged.parts.empty() &&
-                             std::ranges::all_of(command.records, is_of_part));
+        return command.commit == Timestamp() && command.writes.empty() &&
+               command.erased_prefix.empty() && !command.logged &&
+               command.staged.step == LoggedParts::Step::kNone && command.staged.parts.empty() &&
+               std::ranges::all_of(command.records, is_of_part);
     }
 
     // VACUUM and the background maintenance can purge the same index.
@@ -167,28 +187,30 @@ class SystemEntryChecker {
         return true;
     }
 
-    static Result<Verdict> check(const SetEvidence& command) {
+    static bool has_valid_fields(const SetEvidence& command) {
         const Result<Evidence> evidence = decode_evidence(command.evidence);
-        return reject_unless(evidence.ok() && evidence->accused() == command.node);
+        return evidence.ok() && evidence->accused() == command.node;
+    }
+
+    static bool has_valid_fields(const TakeDigests& command) {
+        return decode_plan(command.plan).ok();
     }
 
     Result<Verdict> check(const TakeDigests& command) {
         constexpr std::size_t kMaxErasedRecords = 1u << 20;
-        const Result<DigestPlan> plan = decode_plan(command.plan);
-        if (!plan.ok()) return Verdict::kRejected;
+        const DigestPlan plan = TRY(decode_plan(command.plan));
         if (command.forgotten.size() * command.nodes.size() > kMaxErasedRecords)
             return Verdict::kIgnored;
         const auto at =
-            ByteReader(command.plan.substr(encode_plan(*plan).size())).get<std::uint64_t>();
+            ByteReader(command.plan.substr(encode_plan(plan).size())).get<std::uint64_t>();
         // The first commit groups can begin after the leader has made the plan.
         if (!at.ok()) return ignore_unless(TRY(stored_commit_groups(store_)) == 0);
         return ignore_unless(Timestamp{*at} <= TRY(decided_through(store_)));
     }
 
-    static Result<Verdict> check(const SetDigests& command) {
+    static bool has_valid_fields(const SetDigests& command) {
         const Result<NodeDigests> digests = decode_digests(command.digests);
-        return reject_unless(digests.ok() && digests->index == command.index &&
-                             digests->node == command.node);
+        return digests.ok() && digests->index == command.index && digests->node == command.node;
     }
 
     // The leader relays the keys and labels of a gateway's request.
@@ -200,8 +222,8 @@ class SystemEntryChecker {
     }
 
     // No repair begins in byzantine mode, but the leader continues those from before a change of mode.
+    static bool has_valid_fields(const SetGroupRepairs& command) { return command.removed.empty(); }
     Result<Verdict> check(const SetGroupRepairs& command) {
-        if (!command.removed.empty()) return Verdict::kRejected;
         std::set<std::uint64_t> unfinished;
         for (const GroupRepair& repair : TRY(read_group_repairs(store_)))
             if (!repair.is_finished) unfinished.insert(repair.group);
@@ -226,6 +248,19 @@ Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord&
     if (GovernedState::covers(entry.data))
         return TRY(GovernedState::read(store)).check(entry.data, signing);
     return SystemEntryChecker(store, entry.data, on_progress, signing.guards).run();
+}
+
+bool is_well_formed_system_entry(std::string_view entry) {
+    if (!GovernedState::covers(entry)) return SystemEntryChecker::is_well_formed(entry);
+    if (is_entry_of(SetReplication::kId, entry))
+        return SystemEntryChecker::decode<SetReplication>(entry).has_value();
+    // The empty state rejects the other kinds only for their bytes.
+    return GovernedState().check(entry, SigningOptions()) != SystemEntryVerdict::kRejected;
+}
+
+Error malformed_proposal() {
+    return Error(SqlState::kProtocolViolation,
+                 "could not log the request: the replicas would reject its entry as malformed");
 }
 
 bool is_accepted_in_any_state(std::string_view entry) {

@@ -12,7 +12,7 @@ namespace aerolith {
 enum class SystemEntryVerdict : std::uint8_t {
     kAccepted,
     kIgnored,   ///< an honest leader can log the entry, after a race or for a faulty gateway
-    kRejected,  ///< the entry's leader is faulty
+    kRejected,  ///< the entry's leader is deposed
 };
 
 /// Checks the next entry of the system group's checked log; see docs/internals/byzantine-entries.md. The verdict depends
@@ -22,6 +22,12 @@ enum class SystemEntryVerdict : std::uint8_t {
 Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord& entry,
                                               const SigningOptions& signing,
                                               const std::function<void()>& on_progress = {});
+
+/// Returns false if check_system_entry() rejects the command `entry` for its bytes alone. Only such a rejection convicts
+/// the leader, so a leader must check each entry that it derives from a request or a message.
+bool is_well_formed_system_entry(std::string_view entry);
+/// Returns the error, 08P01, of a leader that refuses to log an entry that is not well formed.
+Error malformed_proposal();
 
 /// Returns whether `entry` is a CheckedCommit that check_system_entry() accepts regardless of the state. It can then follow
 /// other commits in a batch.

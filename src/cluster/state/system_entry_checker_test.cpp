@@ -77,6 +77,22 @@ TEST_CASE("checked system log: only a valid checked commit changes rows") {
     CHECK(log.commit(plain) == "applied");
 }
 
+TEST_CASE("checked system log: only its bytes make an entry malformed") {
+    CheckedSystemLog log;
+    for (const std::string& entry :
+         {encode_entry(DropIndex{{1}, 20'000}), checked_epoch_entry({1, false}),
+          encode_entry(SetReplication{{ReplicationMode::kCrash, 7, false}})}) {
+        CHECK(log.apply(entry) == "rejected");
+        CHECK(is_well_formed_system_entry(entry));
+        CHECK(!is_well_formed_system_entry(entry.substr(0, entry.size() - 1)));
+    }
+    CHECK(is_well_formed_system_entry(encode_entry(SetMember{3, "host:1"})));
+    CHECK(is_well_formed_system_entry(encode_entry(Approve{2, 1})));
+    CHECK(!is_well_formed_system_entry(encode_entry(SetMember{0, "host:1"})));
+    CHECK(!is_well_formed_system_entry(encode_entry(SetEvidence{2, "no evidence"})));
+    CHECK(!is_well_formed_system_entry(log.transaction({})));
+}
+
 TEST_CASE("checked system log: only a dropped index is purged") {
     CheckedSystemLog log;
     const std::string purge = encode_entry(DropIndex{{1}, 20'000});

@@ -56,7 +56,7 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
 LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp recovered)
     : term_(term),
       parts_(parts),
-      replica_(parts.replica, term),
+      replica_(parts.replica, term, parts.byzantine != nullptr),
       locks_(parts.spill),
       table_leases_(locks_,
                     [this](RaftNode node, std::uint64_t lease) {

@@ -53,14 +53,15 @@ Result<std::shared_ptr<void>> admit_named_locks(const LeaderComponents& parts,
 }
 
 /// Logs the invalid entries that failpoints request. `entry` is a valid CheckedCommit.
-void log_injected_lies(const RaftReplica& node, Replica& log, const std::string& entry) {
+void log_injected_lies(const RaftReplica& node, Replica& log, RaftTerm term,
+                       const std::string& entry) {
     if (tells_lie(node, lies::kUnsignedCommit)) {
         CheckedCommit forged = CheckedCommit::of_entry(entry).value();
         ++forged.origin.number;
-        log.propose(forged.entry(), {}, [](const Status&) {});
+        log.propose(forged.entry(), {.term = term}, [](const Status&) {});
     }
     if (tells_lie(node, lies::kMalformedEntry))
-        log.propose(entry.substr(0, sizeof(CommandKind) + 1), {}, [](const Status&) {});
+        log.propose(entry.substr(0, sizeof(CommandKind) + 1), {.term = term}, [](const Status&) {});
 }
 
 }  // namespace
@@ -175,7 +176,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     Result<std::shared_ptr<void>> registration =
         admit_named_locks(parts_, proposed_locks_, request.conditions);
     if (!registration.ok()) return failure(registration.error());
-    if (parts_.byzantine) log_injected_lies(*parts_.byzantine, replica_, *entry);
+    if (parts_.byzantine) log_injected_lies(*parts_.byzantine, parts_.replica, term_, *entry);
     session.commit_number = request.number;
     session.commit_answer.reset();
     CommitRequest commit;
