@@ -30,7 +30,7 @@ void EvidenceExchange::note_applied(std::string_view entry) {
     verify_stored();
 }
 
-/// A faulty leader can replace the stored evidence with an invalid one. The next leader then records it again.
+/// In crash mode, a faulty leader can store invalid evidence. The next leader then records it again.
 void EvidenceExchange::note_stored(Evidence evidence) {
     const RaftNode node = evidence.accused();
     recorded_.erase(node);

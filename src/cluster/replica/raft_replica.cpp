@@ -478,11 +478,11 @@ void RaftReplica::apply_committed() {
         applied_index_.store(machine_.applied().index);
         const std::vector<CommitDecision> rejections = machine_.take_rejections();
         for (std::size_t i = begin; i < next; ++i) {
-            if (committed[i].entry.kind == RaftEntryKind::kCommand)
+            const bool has_failed = std::ranges::binary_search(rejections, committed[i].index, {},
+                                                               &CommitDecision::index);
+            if (committed[i].entry.kind == RaftEntryKind::kCommand && !has_failed)
                 evidence_.note_applied(*committed[i].entry.data);
-            proposals_.applied(committed[i].index, committed[i].entry.term,
-                               std::ranges::binary_search(rejections, committed[i].index, {},
-                                                          &CommitDecision::index));
+            proposals_.applied(committed[i].index, committed[i].entry.term, has_failed);
         }
         for (const CommitDecision& rejection : rejections) {
             if (rejection.verdict == CommitVerdict::kTimestampTooLow)

@@ -55,7 +55,9 @@ void RaftReplica::record_evidence() {
         if (!is_well_formed_system_entry(*entry)) continue;
         waiting_.push_back(
             {hard_state_.term, std::move(entry), [this, node = node](const Status& status) {
-                 if (!status.ok()) evidence_.recording_failed(node);
+                 // The replicas would ignore the entry again.
+                 if (!status.ok() && status.error().state() != SqlState::kSerializationFailure)
+                     evidence_.recording_failed(node);
              }});
     }
 }

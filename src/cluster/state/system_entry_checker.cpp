@@ -15,6 +15,28 @@
 namespace aerolith {
 namespace {
 
+/// Verifies with the members' recorded keys, so that all replicas agree. It signs nothing.
+class RecordedKeyVerifier final : public Signatures {
+  public:
+    RecordedKeyVerifier(const Signatures& own, MemberKeys keys)
+        : own_(own), keys_(std::move(keys)) {}
+
+    Ed25519Signature sign(std::string_view) const override { return {}; }
+    PublicKey own_key() const override { return {}; }
+    bool verify(const PublicKey& key, std::string_view bytes,
+                const Ed25519Signature& signature) const override {
+        return own_.verify(key, bytes, signature);
+    }
+    bool is_of(RaftNode node, std::string_view bytes,
+               const Ed25519Signature& signature) const override {
+        return keys_.contains(node) && verify(keys_.at(node), bytes, signature);
+    }
+
+  private:
+    const Signatures& own_;
+    const MemberKeys keys_;
+};
+
 /// Checks one entry. A rule is a line in the table of rule_of(), with overloads of has_valid_fields() for the part that
 /// does not depend on the state, and of check() for the rest.
 class SystemEntryChecker {
@@ -22,8 +44,8 @@ class SystemEntryChecker {
     using Verdict = SystemEntryVerdict;
 
     SystemEntryChecker(MvccStore& store, std::string_view entry,
-                       const std::function<void()>& on_progress, SigningGuards guards)
-        : store_(store), entry_(entry), on_progress_(on_progress), guards_(guards) {}
+                       const std::function<void()>& on_progress, const SigningOptions& signing)
+        : store_(store), entry_(entry), on_progress_(on_progress), signing_(signing) {}
 
     /// Rejects the kinds without a rule, which would change rows without the checks of a CheckedCommit.
     static bool is_well_formed(std::string_view entry) {
@@ -78,7 +100,7 @@ class SystemEntryChecker {
             {SequenceDrop::kId, decodes<SequenceDrop>},
             {DropLocks::kId, decodes<DropLocks>},
             {DropIndex::kId, decodes<DropIndex>, &Self::decode_and_check<DropIndex>},
-            {SetEvidence::kId, decodes<SetEvidence>},
+            {SetEvidence::kId, decodes<SetEvidence>, &Self::decode_and_check<SetEvidence>},
             {TakeDigests::kId, decodes<TakeDigests>, &Self::decode_and_check<TakeDigests>},
             {SetDigests::kId, decodes<SetDigests>},
             {SetGroupPlacement::kId, decodes<SetGroupPlacement>,
@@ -187,6 +209,21 @@ class SystemEntryChecker {
         return true;
     }
 
+    // Two leaders can record one conviction, and a leader may know a key that is not recorded.
+    Result<Verdict> check(const SetEvidence& command) {
+        const Result<Evidence> evidence = decode_evidence(command.evidence);
+        const RecordedKeyVerifier keys(*signing_.signatures, TRY(read_member_keys(store_)));
+        const auto is_proof = [&](const Result<Evidence>& each) {
+            return each.ok() && convicts(each->context(signing_.cluster), keys, *each);
+        };
+        // Evidence from an unchecked log may be invalid.
+        std::string stored;
+        if (TRY(store_.get_state(state_names::evidence(command.node), stored)) &&
+            is_proof(decode_evidence(stored)))
+            return Verdict::kIgnored;
+        return ignore_unless(is_proof(evidence));
+    }
+
     static bool has_valid_fields(const SetEvidence& command) {
         const Result<Evidence> evidence = decode_evidence(command.evidence);
         return evidence.ok() && evidence->accused() == command.node;
@@ -216,7 +253,7 @@ class SystemEntryChecker {
     // The leader relays the keys and labels of a gateway's request.
     Result<Verdict> check(const SetGroupPlacement& command) {
         if (!TRY(is_valid_placement(store_, command))) return Verdict::kIgnored;
-        if (!guards_.on(SigningGuards::kJustifiedPlacement)) return Verdict::kAccepted;
+        if (!signing_.guards.on(SigningGuards::kJustifiedPlacement)) return Verdict::kAccepted;
         const std::set<RaftNode> members = TRY(read_member_ids(store_));
         return ignore_unless(TRY(keeps_fault_tolerance(store_, command, members)));
     }
@@ -235,7 +272,7 @@ class SystemEntryChecker {
     MvccStore& store_;
     const std::string_view entry_;
     const std::function<void()>& on_progress_;
-    const SigningGuards guards_;
+    const SigningOptions& signing_;
 };
 
 }  // namespace
@@ -247,7 +284,7 @@ Result<SystemEntryVerdict> check_system_entry(MvccStore& store, const LogRecord&
         return SystemEntryVerdict::kAccepted;
     if (GovernedState::covers(entry.data))
         return TRY(GovernedState::read(store)).check(entry.data, signing);
-    return SystemEntryChecker(store, entry.data, on_progress, signing.guards).run();
+    return SystemEntryChecker(store, entry.data, on_progress, signing).run();
 }
 
 bool is_well_formed_system_entry(std::string_view entry) {

@@ -6,6 +6,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/replica/append_rules.h"
 #include "cluster/signing/any_signature_for_test.h"
+#include "cluster/signing/evidence.h"
 #include "cluster/state/checked_epoch.h"
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
@@ -153,6 +154,22 @@ TEST_CASE("checked system log: a decision commits only the share that its gatewa
     share.gateway = 3;
     CHECK(decide({2, "digest", share.scope}) == Kind::kAborted);
     CHECK(decide({3, "digest", share.scope}) == Kind::kUndecided);
+}
+
+TEST_CASE("checked system log: only valid evidence is stored, and it is never replaced") {
+    CheckedSystemLog log;
+    const auto record_votes = [&](RaftNode voter, RaftNode second_candidate) {
+        Evidence evidence;
+        evidence.first.statement = {AttestationKind::kVote, voter, 1};
+        evidence.second = evidence.first;
+        evidence.second.statement.candidate = second_candidate;
+        return log.apply(encode_entry(SetEvidence{voter, encode_evidence(evidence)}));
+    };
+    CHECK(record_votes(2, 0) == "ignored");  // no contradiction
+    CHECK(record_votes(3, 1) == "ignored");  // no recorded key
+    CHECK(record_votes(2, 1) == "applied");
+    CHECK(record_votes(2, 0) == "ignored");
+    CHECK(record_votes(2, 4) == "ignored");
 }
 
 TEST_CASE("checked system log: the checks end only after a change of mode") {
