@@ -8,7 +8,6 @@ namespace aerolith::sim {
 
 namespace {
 
-constexpr RaftNode kByzantineNodes = 4;
 /// A complaint may have to wait for its sender's budget.
 constexpr std::int64_t kDepositionNanos = 60'000'000'000;
 constexpr std::int64_t kBanNanos = 3'000'000'000;
@@ -27,10 +26,16 @@ bool needs_unstaged_commits(LeaderLie lie) {
 
 }  // namespace
 
+// Every eighth pass through the lies has seven nodes.
+LyingLeaderStory::LyingLeaderStory(std::uint64_t seed)
+    : LyingLeaderStory(seed, static_cast<LeaderLie>(seed % kLeaderLies.size()), {},
+                       seed / kLeaderLies.size() % 8 == 7 ? 7 : 4) {}
+
 // The founder is honest: it is a quorum of its own for a while.
-LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGuards guards)
-    : TransactionStory(seed, kByzantineNodes),
-      liar_node_(lie == LeaderLie::kNone ? 0 : 2 + random_.below(kByzantineNodes - 1)),
+LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGuards guards,
+                                   RaftNode nodes)
+    : TransactionStory(seed, nodes),
+      liar_node_(lie == LeaderLie::kNone ? 0 : 2 + random_.below(nodes - 1)),
       guards_(guards),
       faults_one_in_(2 + random_.below(10)),
       splits_(world_.splits),

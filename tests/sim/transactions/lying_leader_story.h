@@ -5,16 +5,15 @@
 
 namespace aerolith::sim {
 
-/// Four nodes in byzantine mode, of which one lies about transactions and leads as often as it can,
-/// under the faults of a TransactionStory. The clients of the other three must see no anomaly, these
+/// Four or seven nodes in byzantine mode, of which one lies about transactions and leads as often as it can,
+/// under the faults of a TransactionStory. The clients of the others must see no anomaly, these
 /// nodes must end with the same rows, and none of them may be accused. Once the other faults have ended, each of them
 /// must commit although the liar continues.
 class LyingLeaderStory final : public TransactionStory {
   public:
-    /// The seed selects the lie.
-    explicit LyingLeaderStory(std::uint64_t seed)
-        : LyingLeaderStory(seed, static_cast<LeaderLie>(seed % kLeaderLies.size()), {}) {}
-    LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGuards guards);
+    /// The seed selects the lie and the number of nodes.
+    explicit LyingLeaderStory(std::uint64_t seed);
+    LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGuards guards, RaftNode nodes = 4);
     ~LyingLeaderStory() override { crash_all(); }
 
     const LyingLeader& liar() const { return liar_; }
