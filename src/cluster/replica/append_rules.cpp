@@ -5,6 +5,7 @@
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/signing/row_proof.h"
 #include "cluster/state/checked_epoch.h"
+#include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/handover_proof.h"
 #include "cluster/state/member_keys.h"
@@ -58,11 +59,19 @@ bool has_plausible_timestamp(const OfferedEntry& offer) {
     return false;
 }
 
-/// The members would otherwise wait for a decision that may never come.
+/// The members would otherwise wait for a decision that may never come. A fence in the future would turn
+/// the decisions of honest gateways into aborts.
 bool follows_system_group(const OfferedEntry& offer) {
     if (offer.group == kSystemGroup) return true;
     Timestamp timestamp;
-    if (const auto step = offered_command<GroupCommit>(offer.entry)) timestamp = step->commit;
+    if (const auto step = offered_command<GroupCommit>(offer.entry)) {
+        timestamp = step->commit;
+        for (const GroupCommit::Record& record : step->records) {
+            if (record.name != checked_records::kFence) continue;
+            if (const Result<Timestamp> fence = decode_fields<Timestamp>(record.value); fence.ok())
+                timestamp = std::max(timestamp, *fence);
+        }
+    }
     if (const auto change = offered_command<ChangeOwnership>(offer.entry))
         timestamp = change->next.adopted_at;
     return timestamp == Timestamp() || is_decided_through(offer.store, timestamp);

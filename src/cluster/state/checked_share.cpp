@@ -40,6 +40,14 @@ Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group)
     return shares;
 }
 
+Result<Timestamp> read_group_fence(MvccStore& store, std::uint64_t group) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::group_record(group, checked_records::kFence), value)))
+        return Timestamp();
+    const Result<Timestamp> fence = decode_fields<Timestamp>(value);
+    return fence.ok() ? *fence : Timestamp();
+}
+
 Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uint64_t group,
                                                       std::string_view record) {
     std::string value;

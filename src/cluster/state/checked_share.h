@@ -15,6 +15,8 @@ inline constexpr char kPrepare[] = "p", kShare[] = "c";
 inline constexpr char kShareNames[] = "C";
 /// For each staged part, a summary that each member computes. The records of LoggedParts are protected too.
 inline constexpr char kPartSummary[] = "w";
+/// A Timestamp that the system group has reached: no later `Prepare` commits at or below it. It never falls.
+inline constexpr char kFence[] = "F";
 }  // namespace checked_records
 
 /// The value of checked_records::kPartSummary.
@@ -42,8 +44,9 @@ struct CheckedShare {
     ShareScope scope{};
     /// Set by the leader, which vouches for them: the first of the commit's named locks in this group
     std::vector<LockCondition> locks{};
+    Timestamp fence{};  ///< set by each member: checked_records::kFence at `index`
     void fields(auto& archive) {
-        archive(parts, reads, index, digest, staged, clock, gateway, scope, locks);
+        archive(parts, reads, index, digest, staged, clock, gateway, scope, locks, fence);
     }
 };
 
@@ -59,6 +62,8 @@ bool have_conflicting_locks(const std::vector<LockCondition>& first,
 
 /// Returns the group's prepared commits, as this node has applied them.
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group);
+/// Returns the group's checked_records::kFence, or 0.
+Result<Timestamp> read_group_fence(MvccStore& store, std::uint64_t group);
 /// Returns the writes in a record of the kind kPrepare or LoggedParts::kWritesRecord, or nullopt if the record does not exist.
 Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uint64_t group,
                                                       std::string_view record);

@@ -24,8 +24,8 @@ std::string deleted_decisions_key(std::uint64_t group) {
     return decision_index_key('f', {group});
 }
 
-std::string handover_mark_key(std::uint64_t group, std::uint64_t count) {
-    return decision_index_key('h', {group, ~count});
+std::string handover_mark_key(std::uint64_t group, std::uint64_t count, std::uint64_t node) {
+    return decision_index_key('h', {group, ~count, node});
 }
 
 std::string resolved_mark_key(std::uint64_t group, std::uint64_t node) {
@@ -102,7 +102,8 @@ Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
     const Result<CommittedShare> named =
         decode_fields<CommittedShare>(std::string_view(stored).substr(VersionHead::kBytes));
     const bool commits = named.ok() && named->gateway == share.gateway &&
-                         named->digest == share.digest && named->scope.covers(share.scope);
+                         named->digest == share.digest && named->scope.covers(share.scope) &&
+                         version.timestamp > share.fence;
     return GroupDecision{commits ? Kind::kCommitted : Kind::kAborted, version.timestamp};
 }
 
@@ -112,22 +113,26 @@ Result<bool> is_prepare_decided(MvccStore& store, std::uint64_t group, std::uint
     return (version.found && !version.deleted) || index <= TRY(last_deleted_decision(store, group));
 }
 
-Result<std::uint64_t> last_decided_index(MvccStore& store, std::uint64_t group, Timestamp at) {
-    const std::uint64_t first = TRY(last_deleted_decision(store, group));
-    const auto cursor = store.scan({decision_key(group, first), decision_key(group, UINT64_MAX)},
-                                   at, Direction::kReverse);
-    KeyValueBatch newest;
-    TRY(cursor->next(newest, 1));
-    const std::uint64_t last = newest.empty() ? 0 : number_of_decision_key(newest.key(0));
-    return std::max(last, TRY(last_deleted_decision(store, group)));
+static Result<bool> has_row_written_in(MvccStore& store, const KeySpan& span, Timestamp after,
+                                       Timestamp through) {
+    const auto rows = store.engine().iterate(Family::kRows, span.start, span.end);
+    for (rows->seek(span.start); rows->valid(); rows->next()) {
+        const Timestamp written = TRY(read_version_head(rows->value())).timestamp;
+        if (after < written && written <= through) return true;
+    }
+    TRY(rows->status());
+    return false;
 }
 
-Result<std::uint64_t> last_marked_handover(MvccStore& store, std::uint64_t group) {
-    const KeySpan span{handover_mark_key(group, UINT64_MAX), handover_mark_key(group, 0)};
-    const auto marks = store.engine().iterate(Family::kRows, span.start, span.end);
-    marks->seek(span.start);
-    TRY(marks->status());
-    return marks->valid() ? ~number_of_decision_key(marks->key()) : std::uint64_t{0};
+Result<bool> has_claim_ahead(MvccStore& store, std::uint64_t group, const MemberProgress& member,
+                             Timestamp at) {
+    if (at <= member.fence) return false;
+    const KeySpan decisions{decision_key(group, member.index + 1), decision_key(group, UINT64_MAX)};
+    const KeySpan marks{handover_mark_key(group, UINT64_MAX, 0),
+                        handover_mark_key(group, member.handovers, 0)};
+    if (TRY(has_row_written_in(store, decisions, member.fence, at))) return true;
+    // A mark can be written again, which hides its first timestamp.
+    return has_row_written_in(store, marks, member.fence, Timestamp{UINT64_MAX});
 }
 
 }  // namespace aerolith

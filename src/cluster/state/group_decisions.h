@@ -9,7 +9,7 @@ namespace aerolith {
 // docs/internals/byzantine-groups.md. Numbers in keys are u64 BE.
 //   system index 32: 'd' group index -> a CommittedShare, or empty to abort: the outcome of the `Prepare` at this log index
 //                    'f' group       -> a log index (u64 LE); the group's decisions up to it are deleted
-//                    'h' group ~count -> empty; a commit has depended on this handover of the group
+//                    'h' group ~count node -> empty; a commit of this gateway has depended on this handover of the group
 //                    'r' group node  -> a log index (u64 LE); this member has durably resolved each `Prepare` up to it
 
 struct CheckedShare;
@@ -20,7 +20,7 @@ inline constexpr std::string_view kVoteIndexPrefix{"\0\0\0\x1e", 4};
 
 std::string decision_key(std::uint64_t group, std::uint64_t index);
 std::string deleted_decisions_key(std::uint64_t group);
-std::string handover_mark_key(std::uint64_t group, std::uint64_t count);
+std::string handover_mark_key(std::uint64_t group, std::uint64_t count, std::uint64_t node);
 std::string resolved_mark_key(std::uint64_t group, std::uint64_t node);
 /// Returns the node in the name of a commit (CommitId::name()), or 0 if the name is too short.
 std::uint64_t gateway_of_commit(std::string_view name);
@@ -35,7 +35,7 @@ struct GroupDecision {
 };
 
 /// Returns the stored outcome of a `Prepare`. Its commit may not be visible yet. A decision to commit counts as an abort
-/// unless it names the share's gateway and digest, and covers its scope.
+/// unless it names the share's gateway and digest, covers its scope, and is above its fence.
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
                                           const CheckedShare& share);
 /// Returns whether the `Prepare` at `index` has a decision, or had one that is deleted.
@@ -51,9 +51,16 @@ Result<Timestamp> last_system_commit(MvccStore& store);
 Result<Timestamp> decided_through(MvccStore& store);
 /// Returns the log index up to which the group's decisions are deleted, or 0.
 Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group);
-/// Returns a log index at or after every `Prepare` of the group that is decided at `at`. REQUIRES: `at` is visible.
-Result<std::uint64_t> last_decided_index(MvccStore& store, std::uint64_t group, Timestamp at);
-/// Returns the highest count of the group's handovers on which a commit has depended, or 0.
-Result<std::uint64_t> last_marked_handover(MvccStore& store, std::uint64_t group);
+
+/// How far a member has applied its group's log.
+struct MemberProgress {
+    Timestamp fence;              ///< see checked_records::kFence; must be read before the others
+    std::uint64_t handovers = 0;  ///< the group's own count in its handover clock
+    std::uint64_t index = 0;
+};
+/// Returns whether a decision or a handover mark that can matter at `at` is ahead of the member. Rows at or below the
+/// fence cannot matter, because a true one refers to an entry before the fence. REQUIRES: `at` is visible.
+Result<bool> has_claim_ahead(MvccStore& store, std::uint64_t group, const MemberProgress& member,
+                             Timestamp at);
 
 }  // namespace aerolith

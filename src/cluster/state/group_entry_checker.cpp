@@ -101,8 +101,17 @@ class GroupEntryChecker {
         // Files from an announcement could miss the conflicting commits that a faulty leader logs after it.
         if (command_.logged || names_parts()) return Kind::kRejected;
         if (are_pair(records, kPrepare, kShare)) return check_prepare(*records[0], *records[1]);
+        if (records.size() == 1 && records[0]->name == kFence) return check_fence(*records[0]);
         for (const Record* record : records)
             if (!TRY(may_change_part(*record))) return Kind::kRejected;
+        return Kind::kAccepted;
+    }
+
+    Result<Kind> check_fence(const Record& record) {
+        const Result<Timestamp> fence = decode_fields<Timestamp>(record.value);
+        if (!fence.ok()) return Kind::kRejected;
+        const Timestamp earlier = TRY(read_group_fence(store_, entry_.group));
+        if (*fence < earlier) added_.push_back({record.name, encode_fields(earlier)});
         return Kind::kAccepted;
     }
 
@@ -156,6 +165,7 @@ class GroupEntryChecker {
             offence_ = AttestationKind::kConflictingLocks;
         share.digest = digest_of_share(*writes, digests, share.reads, share.locks);
         share.clock = ownership.clock;
+        share.fence = TRY(read_group_fence(store_, entry_.group));
         if (share.scope.indexes.contains(kLedgerBlockIndex))
             TRY(add_changed_ledgers(share, *writes));
         description.value = encode_fields(share);

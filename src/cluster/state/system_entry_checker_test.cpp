@@ -151,9 +151,35 @@ TEST_CASE("checked system log: a decision commits only the share that its gatewa
     CHECK(decide({2, "digest", share.scope}) == Kind::kCommitted);
     CHECK(decide({2, "other", share.scope}) == Kind::kAborted);
     CHECK(decide({2, "digest", {{20'000}}}) == Kind::kAborted);
+    share.fence = {log.machine.visible().value + 1};
+    CHECK(decide({2, "digest", share.scope}) == Kind::kAborted);
+    CHECK(decide({2, "digest", share.scope}) == Kind::kCommitted);
     share.gateway = 3;
     CHECK(decide({2, "digest", share.scope}) == Kind::kAborted);
     CHECK(decide({3, "digest", share.scope}) == Kind::kUndecided);
+}
+
+TEST_CASE("checked system log: a row that is ahead of a group delays reads only until a fence") {
+    CheckedSystemLog log;
+    const auto is_delayed = [&](const MemberProgress& member) {
+        return has_claim_ahead(log.store, 2, member, {9}).value();
+    };
+    const std::string key = decision_key(2, 7);
+    REQUIRE(log.commit(log.transaction({{WriteEffect::kInsertNew, Timestamp(), key, {}, {}}})) ==
+            "applied");
+    CHECK(is_delayed({{0}, 0, 6}));
+    CHECK(!is_delayed({{0}, 0, 7}));
+    CHECK(!is_delayed({{1}, 0, 6}));
+    REQUIRE(log.commit(log.transaction({replacement_of(handover_mark_key(2, 5, 2))})) == "applied");
+    CHECK(is_delayed({{1}, 4, 7}));
+    CHECK(!is_delayed({{1}, 5, 7}));
+    CHECK(!is_delayed({{2}, 4, 7}));
+    CHECK(log.commit(log.transaction({replacement_of(handover_mark_key(2, 5, 3))})) == "failed");
+    const auto fence = [](Timestamp at) {
+        return encode_entry(GroupCommit{{{checked_records::kFence, encode_fields(at)}}});
+    };
+    CHECK(log.may_append(fence({2}), 0, 2));
+    CHECK(!log.may_append(fence({9}), 0, 2));
 }
 
 TEST_CASE("checked system log: only valid evidence is stored, and it is never replaced") {

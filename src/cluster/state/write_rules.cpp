@@ -37,6 +37,12 @@ bool have_distinct_keys(std::string_view writes, Timestamp commit) {
     return std::ranges::adjacent_find(keys) == keys.end();
 }
 
+static bool is_handover_mark_key(std::string_view key, std::uint64_t group) {
+    const std::string sample = handover_mark_key(group, 0, 0);
+    return key.size() == sample.size() &&
+           key.starts_with(sample.substr(0, sample.size() - 2 * sizeof(std::uint64_t)));
+}
+
 bool DecisionWrites::add(std::string_view writes) {
     constexpr std::size_t kGroupAt = kDecisionIndexPrefix.size() + 1;
     for (ByteReader reader(writes); !reader.at_end();) {
@@ -57,7 +63,7 @@ bool DecisionWrites::add(std::string_view writes) {
                 return false;
         } else if (write.key == resolved_mark_key(group, number)) {
             if (!replaces || write.row.size() != sizeof(std::uint64_t)) return false;
-        } else if (write.key != handover_mark_key(group, ~number) || !replaces) {
+        } else if (!is_handover_mark_key(write.key, group) || !replaces) {
             return false;
         }
     }
@@ -85,10 +91,12 @@ Result<CommitVerdict> check_decision_author(MvccStore& store, std::string_view w
             is_own = gateway_of_commit(write.key.substr(kVoteIndexPrefix.size())) == gateway &&
                      decode_fields<std::vector<std::uint64_t>>(write.row).ok();
         } else if (write.key.starts_with(kDecisionIndexPrefix) &&
-                   write.key.size() == kGroupAt + 2 * sizeof(std::uint64_t)) {
+                   write.key.size() >= kGroupAt + 2 * sizeof(std::uint64_t)) {
             const auto group = load_big<std::uint64_t>(write.key.data() + kGroupAt);
             const std::uint64_t number = number_of_decision_key(write.key);
-            if (write.key == resolved_mark_key(group, number)) is_own = number == gateway;
+            if (write.key == resolved_mark_key(group, number) ||
+                is_handover_mark_key(write.key, group))
+                is_own = number == gateway;
             if (write.key == decision_key(group, number)) {
                 if (number <= TRY(last_deleted_decision(store, group)))
                     return CommitVerdict::kDecisionDeleted;

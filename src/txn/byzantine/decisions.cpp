@@ -1,5 +1,6 @@
 #include "txn/byzantine/decisions.h"
 
+#include "cluster/commands/group_commit.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/state/group_decisions.h"
 #include "txn/gateway/member_state.h"
@@ -52,6 +53,36 @@ Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const Co
     return {};
 }
 
+Status ClaimFencer::step(CommitGroups& groups, GroupId group) {
+    constexpr std::int64_t kProposalIntervalNanos = 100'000'000;
+    const CommitGroupsHost& host = groups.host();
+    // Every early return stops the timer.
+    LeaderWatch::Request request = std::exchange(request_, {});
+    const Timestamp earlier = std::exchange(noticed_at_, {}), visible = host.system.visible();
+    const std::shared_ptr<RaftReplica> replica = host.find(group);
+    if (!replica || !groups.rows().is_member(group)) return {};
+    const Timestamp at = earlier == Timestamp() ? visible : earlier;
+    const MemberProgress progress = TRY(read_member_progress(groups, group));
+    if (!TRY(has_claim_ahead(host.store, group, progress, at))) return {};
+    noticed_at_ = at;
+    if (earlier == Timestamp()) return {};  // a replica is often slightly behind true rows
+    const std::int64_t now = host.runtime.clock.monotonic_nanos();
+    if (const auto leader = groups.leader(group)) {
+        if (!leader->is_checked() || now < next_proposal_) return {};
+        next_proposal_ = now + kProposalIntervalNanos;
+        GroupCommit entry;
+        entry.records.push_back({checked_records::kFence, encode_fields(visible)});
+        replica->propose(encode_entry(entry), {}, [](const Status&) {});
+    } else if (host.system.current().leader != 0) {
+        // A replica that is catching up cannot judge its leader.
+        if (!request && progress.index >= replica->certified_index())
+            request = replica->leader_watch().begin_request(
+                host.system.timeouts().complaint_nanos(), now);
+        request_ = std::move(request);
+    }
+    return {};
+}
+
 // Each deletion makes the members flush their stores, so it waits until it covers a whole kCommitLifetime.
 Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel) {
     constexpr std::size_t kMaxRows = 65536;
@@ -60,7 +91,10 @@ Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& ca
     const CommitGroupsHost& host = groups.host();
     const Timestamp now = host.system.visible();
     const RaftIndex deleted = TRY(last_deleted_decision(host.store, group));
-    const KeySpan span{decision_key(group, deleted + 1), decision_key(group, UINT64_MAX)};
+    // No member would confirm a false decision that is ahead of the log.
+    const RaftIndex applied = TRY(read_member_progress(groups, group)).index;
+    if (applied <= deleted) return {};
+    const KeySpan span{decision_key(group, deleted + 1), decision_key(group, applied + 1)};
     WriteTransactionBuilder writes({});
     RaftIndex last = 0;
     Timestamp oldest;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/commands/checked_commit.h"
+#include "cluster/replica/raft_replica.h"
 #include "txn/gateway/member_quorum.h"
 
 namespace aerolith {
@@ -18,6 +19,18 @@ Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
 /// the system group abort it, unless it is decided.
 Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const CommitId& id,
                              bool aborts, CancelToken& cancel);
+
+/// Ends the delay of reads by a false decision or handover mark that is ahead of a group's log. Not thread-safe.
+class ClaimFencer {
+  public:
+    /// As the group's leader, logs a fence above such rows. As a member, complains about a leader that does not.
+    Status step(CommitGroups& groups, GroupId group);
+
+  private:
+    Timestamp noticed_at_;  // the newest commit when the current delay began, or 0
+    std::int64_t next_proposal_ = 0;  // in monotonic nanoseconds
+    LeaderWatch::Request request_;
+};
 
 /// Deletes old decisions that the group's members no longer need.
 Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel);

@@ -155,14 +155,14 @@ Status CheckedAttempt::add_decisions() {
             handovers.raise(each, share.clock.of(each));
     }
     // A lagging member of a former owner must not serve the written keys at later snapshots.
-    for (GroupId each = 0; each < handovers.counts.size(); ++each)
-        if (handovers.of(each) > 0 &&
-            handovers.of(each) > TRY(last_marked_handover(host_.store, each)))
-            append_write(request_.entry, {WriteEffect::kReplace,
-                                          std::nullopt,
-                                          handover_mark_key(each, handovers.of(each)),
-                                          {},
-                                          {}});
+    // Another node's mark may precede the handover, and then be void below a fence.
+    RowBuffer row;
+    for (GroupId each = 0; each < handovers.counts.size(); ++each) {
+        if (handovers.of(each) == 0) continue;
+        const std::string key = handover_mark_key(each, handovers.of(each), id_.transaction.node);
+        if (!TRY(host_.store.latest(key, row)).found)
+            append_write(request_.entry, {WriteEffect::kReplace, std::nullopt, key, {}, {}});
+    }
     // Salvage reads the same vote in all modes.
     append_write(request_.entry, {WriteEffect::kInsertNew,
                                   std::nullopt,

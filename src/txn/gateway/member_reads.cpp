@@ -83,10 +83,10 @@ Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_larg
         return {};
     const std::uint64_t replacements = host.store.replacements();
     if (host.system.visible() < snapshot) return GroupClient::unavailable(group);
-    const std::uint64_t handovers = TRY(GroupOwnership::read(host.store, group)).clock.of(group);
+    const MemberProgress progress = TRY(read_member_progress(groups_, group));
     const MemberState state = TRY(MemberState::read(groups_, group));
-    if (state.applied_before < TRY(last_decided_index(host.store, group, snapshot)) ||
-        handovers < TRY(last_marked_handover(host.store, group)))
+    if (TRY(has_claim_ahead(host.store, group, progress, snapshot)) ||
+        progress.index < TRY(last_deleted_decision(host.store, group)))
         return GroupClient::unavailable(group);
     for (const auto& [name, share] : state.shares) {
         const GroupDecision decision = TRY(read_group_decision(host.store, group, share));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/state/checked_share.h"
+#include "cluster/state/group_decisions.h"
 #include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
@@ -14,6 +15,9 @@ struct MemberState {
     /// Fails with 57P03 unless this node has the group's rows, and checks its entries since the last change of mode.
     static Result<MemberState> read(CommitGroups& groups, GroupId group);
 };
+
+/// Returns the progress of this node's replica. Call it before MemberState::read(), which then covers that progress.
+Result<MemberProgress> read_member_progress(CommitGroups& groups, GroupId group);
 
 /// Returns `read()`, which may use the group's ownership and rows. Fails with 57P03 if this node is not a member, or if a
 /// handover or a snapshot has interfered.

@@ -58,6 +58,9 @@ Status GroupService::recover_commit(GroupLeader& leader, const PendingCommit& co
 
 // Suspecting a running transaction is safe: at worst it fails with 40001.
 void GroupService::recover_transactions() {
+    if (host_.byzantine)
+        for (const GroupId group : host_.layout.groups())
+            (void)fencers_[group].step(groups_, group);
     std::map<RaftNode, std::vector<std::pair<std::shared_ptr<GroupLeader>, GlobalTransactionId>>>
         by_gateway;
     for (const auto& each : leaders())

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/rpc/state_sender.h"
+#include "txn/byzantine/decisions.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/group_service/commit_stamper.h"
 #include "txn/group_service/oracle_poller.h"
@@ -102,6 +103,7 @@ class GroupService final : public PeerHandler {
     std::atomic<std::uint64_t> flushes_wanted_{0}, flushes_done_{0};  // for MeasureKeys::flushes
     std::map<RaftNode, Deadline>
         silent_gateways_;  // when each loses its locks; used by recover_transactions()
+    std::map<GroupId, ClaimFencer> fencers_;  // used only by recover_transactions()
 
     std::mutex mutex_;
     std::map<GroupId, std::shared_ptr<GroupLeader>> leaders_;

@@ -103,15 +103,19 @@ Status LyingMember::forge_decision(GroupId group, const CommitId& id, CancelToke
     const CheckedShares shares = TRY(read_checked_shares(host.store, group));
     if (!shares.contains(id.name()) || id.transaction.node == host.system.self()) return {};
     const CheckedShare& share = shares.at(id.name());
-    const std::string key = decision_key(group, share.index);
+    const bool is_ahead = host.runtime.random.below(8) == 0;
+    const RaftIndex index = share.index + (is_ahead ? 1'000'000 : 0);
+    const std::string key = decision_key(group, index);
     SystemLockOwner owner(host.locks);
     owner.lock_timeout = kGroupWaitSlice;
     TRY(lock_decision_rows(honest_.groups(), owner, {key}, cancel));
-    if (TRY(is_prepare_decided(host.store, group, share.index))) return {};
+    if (TRY(is_prepare_decided(host.store, group, index))) return {};
     const RaftNode named = host.runtime.random.below(2) == 0 ? share.gateway : host.system.self();
     WriteTransactionBuilder writes({});
     writes.add(WriteEffect::kInsertNew, key,
                encode_fields(CommittedShare{named, share.digest, share.scope}), Timestamp());
+    if (is_ahead)
+        writes.add(WriteEffect::kReplace, handover_mark_key(group, index, host.system.self()), {});
     return commit_in_system_group(host, owner, std::move(writes), cancel);
 }
 

@@ -13,7 +13,8 @@ enum class GroupLie : std::uint8_t {
     kFalseRows,     ///< reports that no row exists
     kFalseHandover,  ///< hands over keys without their rows, and reports adoptions that it has not logged
     kGrantRows,       ///< grants row locks that others hold
-    kForgedDecision,  ///< commits the share of another gateway, in that node's name or its own
+    /// Commits the share of another gateway, in that node's name or its own, or an index that is ahead of the log
+    kForgedDecision,
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
     kCensor,          ///< fails every request to lock or to prepare
     kFalseAdoption,   ///< logs an adoption without its rows
