@@ -122,14 +122,9 @@ def test_schema_changes_and_moves_keep_the_rows(cluster):
         outsider.wait_for(places, 0)
 
 
-def test_few_replicas_cause_a_warning(cluster):
-    connection = cluster.connect()
-    connection.cursor().execute("CREATE TABLE pair (n int) WITH (replicas = 2, placement = 'region=east')")
-    retry(cluster, "DELETE FROM pair; INSERT INTO pair VALUES (1)")
-    assert "cannot tolerate a Byzantine node" in connection.notices[0]
-    for node in cluster.nodes:
-        node.wait_for("SELECT n FROM pair", 1)
-    cluster.sql("DROP TABLE pair")
+def test_few_replicas_are_refused(cluster):
+    cluster.nodes[4].fails("0A000", "CREATE TABLE pair (n int) WITH (replicas = 2, placement = 'region=east')")
+    cluster.nodes[4].fails("0A000", "ALTER TABLE journal SET (placement = 'organization=acme')")
 
 
 def test_write_skew_fails(cluster):

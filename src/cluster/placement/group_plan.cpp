@@ -298,6 +298,14 @@ std::size_t required_faults(const ReplicaPolicy& policy, const std::set<RaftNode
     return max_faulty_voters(ReplicationMode::kByzantine, copies);
 }
 
+bool may_add_byzantine_group(const GroupDirectory& directory, const ReplicaPolicy& policy,
+                             const std::set<RaftNode>& nodes, const LabelsOfNodes& labels) {
+    return nodes.size() < kByzantineCopies || required_faults(policy, nodes, labels) > 0 ||
+           std::ranges::any_of(directory.groups, [&](const GroupSpec& group) {
+               return group.policy == policy && !group.has_ended();
+           });
+}
+
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
                            const PlacementMembers& nodes, ReplicationMode mode) {
     policies.emplace();
@@ -305,7 +313,10 @@ GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> pol
     for (const RaftNode node : nodes.leaving) staying.all.erase(node);
     GroupPlanner planner(directory, staying, mode);
     planner.drain_surplus(policies);
-    for (const ReplicaPolicy& policy : policies) planner.grow_pool(policy);
+    for (const ReplicaPolicy& policy : policies)
+        if (mode != ReplicationMode::kByzantine ||
+            may_add_byzantine_group(directory, policy, staying.all, staying.labels))
+            planner.grow_pool(policy);
     planner.choose_members();
     return directory;
 }

@@ -34,4 +34,9 @@ std::size_t required_faults(const ReplicaPolicy& policy, const std::set<RaftNode
 std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNode> among,
                                     const LabelsOfNodes& labels);
 
+/// Returns whether byzantine mode lets a policy have a new group. A cluster that tolerates a fault gets no group that
+/// tolerates none, unless the policy has such a group already. `nodes` excludes those that are leaving.
+bool may_add_byzantine_group(const GroupDirectory& directory, const ReplicaPolicy& policy,
+                             const std::set<RaftNode>& nodes, const LabelsOfNodes& labels);
+
 }  // namespace aerolith

@@ -29,9 +29,13 @@ class ToleranceChecker {
                 return false;
             after.rules[index] = rule;
         }
-        for (std::uint64_t group = kFirstCommitGroup; after.directory.find(group); ++group)
-            if (!TRY(may_set_group(group, before.find(group), *after.directory.find(group))))
+        for (std::uint64_t group = kFirstCommitGroup; after.directory.find(group); ++group) {
+            const GroupSpec& spec = *after.directory.find(group);
+            if (!TRY(may_set_group(group, before.find(group), spec)) ||
+                (!before.find(group) &&
+                 !may_add_byzantine_group(before, spec.policy, staying_, labels_)))
                 return false;
+        }
         if (change.shards.empty() || after.directory.groups.empty()) return true;
         StoredShardMap map;
         TRY(map.refresh(store_));

@@ -13,24 +13,32 @@
 namespace aerolith {
 namespace {
 
+SigningOptions signing_without_approvals() {
+    SigningOptions signing = testing::AnySignature::options();
+    signing.guards.disable(SigningGuards::kApprovals);
+    return signing;
+}
+
 /// A checked system log with five nodes. Groups 2 and 3 have the first four nodes, and group 4 has one replica.
 struct PlacedGroups {
     static constexpr std::uint32_t kTable = 20'000;
 
     MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
-    StateMachine machine{kSystemGroup, store, testing::AnySignature::options()};
+    StateMachine machine{kSystemGroup, store, signing_without_approvals()};
     GroupDirectory directory{
         2, {{.members = {1, 2, 3, 4}}, {.members = {1, 2, 3, 4}}, {.policy = {1}, .members = {4}}}};
     const KeySpan table = keys_of_index(kTable);
 
     PlacedGroups() {
-        for (RaftNode node = 1; node <= 5; ++node)
+        for (RaftNode node = 1; node <= 3; ++node)
             REQUIRE(applies(SetMember{node, "host:1", MemberKey()}));
         REQUIRE(applies_entry(checked_epoch_entry({})));
         const std::string data = data_keys().start;
         SetGroupPlacement first{directory, {{kTable, {{}, 1, true}}}};
         first.shards.put = {{{2}, 2, data, ""}, {{3}, 3, data, data}, {{4}, 4, data, data}};
         REQUIRE(applies(first));
+        for (RaftNode node = 4; node <= 5; ++node)
+            REQUIRE(applies(SetMember{node, "host:1", MemberKey()}));
     }
 
     bool applies_entry(std::string_view entry) {
@@ -129,6 +137,19 @@ TEST_CASE("checked logs: a change of placement keeps the fault tolerance of a ta
     CHECK(!groups.applies(SetGroupPlacement{{}, {{PlacedGroups::kTable, {}}}}));
     CHECK(!groups.applies(PlacedGroups::assignment(PlacedGroups::kTable, 4)));
     CHECK(groups.applies(PlacedGroups::assignment(PlacedGroups::kTable, 3)));
+}
+
+TEST_CASE("checked logs: a cluster that tolerates a fault gets no small group for a new policy") {
+    PlacedGroups groups;
+    const auto adds_group = [&](GroupSpec spec) {
+        SetGroupPlacement entry{groups.directory, {}};
+        entry.directory->groups.push_back(std::move(spec));
+        entry.shards.put = {{{5}, 5, data_keys().start, data_keys().start}};
+        return groups.applies(entry);
+    };
+    CHECK(!adds_group({.policy = {3}, .members = {1, 2, 3}}));
+    CHECK(!adds_group({.policy = {4, "zone=a"}, .members = {1}}));
+    CHECK(adds_group({.policy = {4}, .members = {1, 2, 3, 4}}));
 }
 
 TEST_CASE("checked logs: the voters of a commit group follow the directory, one at a time") {

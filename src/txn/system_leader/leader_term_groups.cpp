@@ -136,8 +136,16 @@ Status LeaderTerm::assign_indexes(const PlacementChange& order) {
                 placement.rules.emplace(load_big<std::uint32_t>(span.start.data()), rule).first;
             if (!order.is_transactional) found->second = rule;
         }
-        if (policy == ReplicaPolicy() || placement.directory.groups.empty()) return {};
+        if (policy == ReplicaPolicy()) return {};
         const PlacementMembers nodes = parts_.placement_members();
+        std::set<RaftNode> staying = nodes.all;
+        for (const RaftNode node : nodes.leaving) staying.erase(node);
+        if (parts_.byzantine &&
+            !may_add_byzantine_group(placement.directory, policy, staying, nodes.labels))
+            return Error(SqlState::kFeatureNotSupported,
+                         "fewer than four replicas are not supported in byzantine mode")
+                .hint("Use at least four replicas, and a placement with at least four nodes.");
+        if (placement.directory.groups.empty()) return {};
         const std::set<RaftNode>& usable =
             placement.directory.pool(policy).empty() ? nodes.take : nodes.all;
         if (nodes_for_policy(policy, usable, nodes.labels).empty())
