@@ -2,7 +2,8 @@
 
 #include "catalog/authority.h"
 #include "copy/server_file.h"
-#include "ddl/catalog/catalog_view.h"
+#include "ddl/sharding/operator_statement.h"
+#include "ddl/statement_context.h"
 
 namespace aerolith {
 namespace {
@@ -34,8 +35,9 @@ Error open_error(const Error& cause, std::string_view path, bool for_reading) {
 }  // namespace
 
 Result<std::unique_ptr<CopyFile>> CopyFile::open(std::string_view path, bool for_reading,
-                                                 CatalogView& session) {
+                                                 StatementContext& session) {
     TRY(check_role(for_reading, session));
+    TRY(check_host_command("COPY", session));
     return open_unchecked(path, for_reading);
 }
 

@@ -5,14 +5,14 @@
 
 namespace aerolith {
 
-class CatalogView;
+class StatementContext;
 
 /// A Client that reads or writes the COPY data stream in a file on the server.
 class CopyFile final : public Client {
   public:
     /// Checks the role's privileges and the path, and opens the file. Writing replaces an existing file.
     static Result<std::unique_ptr<CopyFile>> open(std::string_view path, bool for_reading,
-                                                  CatalogView& session);
+                                                  StatementContext& session);
     /// Like open(), for a path that a privileged role has authorized.
     static Result<std::unique_ptr<CopyFile>> open_unchecked(std::string_view path,
                                                             bool for_reading);

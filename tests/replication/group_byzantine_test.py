@@ -98,8 +98,6 @@ def test_a_change_needs_two_operators(cluster):
         second.fails("42501", "SET ROLE clerk", statement)
     second.fails("42501", f"CREATE TEMP VIEW planted AS {approve}", "TABLE planted")
     second.fails("42501", f"DO $$ BEGIN PERFORM aerolith.approve('{proposal}'); END $$")
-    second.fails("42501", "BEGIN; CREATE EXTENSION dblink",
-                 f"SELECT * FROM dblink('{second.conninfo}', $${approve}$$) AS missing(n int)")
 
     first.sql(f"SELECT aerolith.withdraw_approval('{proposal}')")
     second.wait_for("SELECT id FROM aerolith.proposals", [])
@@ -109,6 +107,33 @@ def test_a_change_needs_two_operators(cluster):
     assert "has begun" in run(BINARY, "cluster", "approve", proposal, "--host", WORK, "--port", second.port)
     first.wait_for("SELECT labels, (SELECT count(*) FROM aerolith.proposals) FROM aerolith.nodes WHERE node = 5",
                    [("rack=a", 0)])
+
+
+def test_superusers_cannot_reach_the_files_of_a_node(cluster):
+    node = cluster.nodes[1]
+    key, target = node.data / "cluster/node.key", WORK / "planted"
+    retry(node, "ALTER ROLE postgres PASSWORD 'shared'")
+    remote = Database([node.port])
+    remote.conninfo += " host=127.0.0.1 password=shared"
+    copy = f"COPY (SELECT 1) TO '{target}'"
+    for statement in (copy, f"COPY journal FROM '{key}'", "ALTER SYSTEM SET log_filename = 'node.conf'",
+                      f"BACKUP CLUSTER TO 'file://{target}'", f"SHOW BACKUPS IN 's3://bucket/a' WITH (key_file = '{key}')"):
+        assert "only this node's operator" in remote.fails("42501", statement), statement
+    assert "only this node's operator" in node.fails("42501", f"DO $$ BEGIN {copy}; END $$")
+
+    # A view or a default could call these in the operator's own session.
+    for statement in (f"SELECT pg_read_file('{key}')", "SELECT pg_ls_dir('cluster')", f"SELECT lo_import('{key}')",
+                      f"SELECT lo_export(1, '{target}')", f"SELECT aerolith.ledger_checkpoint('file://{target}')",
+                      f"BEGIN; CREATE EXTENSION adminpack; SELECT pg_file_write('{target}', '', false)",
+                      f"""BEGIN; CREATE EXTENSION file_fdw; CREATE SERVER files FOREIGN DATA WRAPPER file_fdw;
+                          CREATE FOREIGN TABLE pem (line text) SERVER files OPTIONS (filename '{key}'); TABLE pem""",
+                      f"BEGIN; CREATE EXTENSION dblink; SELECT dblink_connect('host=127.0.0.1 sslkey={key}')",
+                      f"BEGIN; CREATE EXTENSION dblink; SELECT dblink_connect('{cluster.nodes[0].conninfo}')",
+                      f"CREATE CHANGEFEED FOR TABLE account INTO 'file://{target}'"):
+        assert "this node's keys" in node.fails("42501", *statement.split(";")), statement
+    assert not target.exists()
+    node.sql(copy)
+    equal(target.read_text(), "1\n")
 
 
 def test_schema_changes_and_moves_keep_the_rows(cluster):

@@ -6,6 +6,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/disclose.h"
 #include "ddl/names.h"
+#include "ddl/sharding/operator_statement.h"
 #include "ddl/sharding/storage_id.h"
 #include "ddl/tables/storage_clauses.h"
 #include "features/backups/repository_jobs.h"
@@ -342,6 +343,8 @@ Result<Summaries> carry_out(const ast::BackupStatement& statement, SessionContex
                             SessionTransaction& transaction, UtilityRunner& utilities) {
     BackupOptions options = TRY(read_backup_options(statement, session.format()));
     take_scheduled_keys(statement.repository, *session.parts().setting_files, options.keys);
+    if (uses_server_files(statement.repository, options.keys))
+        TRY(check_host_command(command_of(statement.verb), session));
     RepositoryWork work(session, std::string(statement.repository), options.keys);
     Summaries summaries;
     std::vector<std::string> warnings;

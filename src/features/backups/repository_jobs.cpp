@@ -1,6 +1,7 @@
 #include "features/backups/repository_jobs.h"
 
 #include "common/statement_boundary.h"
+#include "ddl/sharding/operator_statement.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "runtime/blocking.h"
@@ -111,9 +112,15 @@ void RepositoryWork::send_warnings() {
         session_.notice(Severity::kWarning, std::move(warning));
 }
 
+bool uses_server_files(std::string_view place, const RepositoryKeys& keys) {
+    return place.starts_with("file:") || keys != RepositoryKeys();
+}
+
 Status resume_backup(DurableJob& job, SessionContext& session) {
     BackupTask task;
     TRY(job.read_task(task));
+    if (uses_server_files(task.place, task.keys))
+        TRY(check_host_access("resume a backup that uses server files", session));
     RepositoryWork work(session, task.place, task.keys);
     TRY(work.back_up(task, job));
     work.send_warnings();
@@ -123,6 +130,8 @@ Status resume_backup(DurableJob& job, SessionContext& session) {
 Status resume_restore(DurableJob& job, SessionContext& session) {
     RestoreTask task;
     TRY(job.read_task(task));
+    if (uses_server_files(task.place, task.keys))
+        TRY(check_host_access("resume a restore that uses server files", session));
     TRY(RepositoryWork(session, task.place, task.keys).restore(task, job));
     return {};
 }

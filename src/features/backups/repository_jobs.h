@@ -38,6 +38,9 @@ class RepositoryWork {
     std::vector<std::string> warnings_;
 };
 
+/// Returns whether opening the repository at `place` uses files of this node.
+bool uses_server_files(std::string_view place, const RepositoryKeys& keys);
+
 /// Resumes an interrupted BACKUP job.
 Status resume_backup(DurableJob& job, SessionContext& session);
 /// Resumes an interrupted RESTORE job.

@@ -2,6 +2,7 @@
 
 #include "ddl/tables/storage_clauses.h"
 #include "features/changefeeds/define_feed.h"
+#include "features/changefeeds/feed_access.h"
 #include "features/changefeeds/feed_job.h"
 #include "features/changefeeds/feed_run.h"
 #include "features/support/stream_jobs.h"
@@ -116,8 +117,11 @@ Result<std::string> execute_create_changefeed(const ast::Statement& syntax, Sess
     if (statement.sink) TRY(require_writable("CREATE CHANGEFEED", session));
     FeedRequest request = TRY(define_feed(statement, session));
     const FeedDefinition& feed = request.feed;
-    if (feed.sink)
-        TRY(open_feed_sink(TRY(SinkAddress::parse(*feed.sink)), {}, session.cancel_token()));
+    if (feed.sink) {
+        const SinkAddress address = TRY(SinkAddress::parse(*feed.sink));
+        TRY(check_sink_files(address, session));
+        TRY(open_feed_sink(address, {}, session.cancel_token()));
+    }
     // Creating the slot waits for other writers, so the table locks must be released.
     TRY(session.next_transaction());
 

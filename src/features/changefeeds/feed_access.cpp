@@ -2,6 +2,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/check_access.h"
+#include "ddl/sharding/operator_statement.h"
 
 namespace aerolith {
 namespace {
@@ -41,6 +42,13 @@ Status check_feed_access(const FeedDefinition& feed, StatementContext& session) 
     TRY(check_privileges(accesses, {}, session));
     return session.report_access(accesses,
                                  check_history_access(accesses, session.current_role(), session));
+}
+
+Status check_sink_files(const SinkAddress& address, CatalogView& session) {
+    if (address.scheme != "file" && !address.parameters.contains("ssl.key.location") &&
+        !address.parameters.contains("ssl.certificate.location"))
+        return {};
+    return check_host_access("use server files in a changefeed", session);
 }
 
 Result<std::vector<RelationPtr>> feed_leaves(const FeedDefinition& feed, const Catalog& catalog) {

@@ -2,6 +2,7 @@
 
 #include "ddl/statement_context.h"
 #include "replication/feeds/feed_definition.h"
+#include "replication/feeds/sink_address.h"
 
 namespace aerolith {
 
@@ -9,6 +10,9 @@ namespace aerolith {
 /// uses, because events contain old rows. Fails with 42501, also if row-level security applies to the role.
 /// Audits the read.
 Status check_feed_access(const FeedDefinition& feed, StatementContext& session);
+
+/// Applies check_host_access() if the sink writes files, or reads credentials from them.
+Status check_sink_files(const SinkAddress& address, CatalogView& session);
 
 /// Returns the tables and partitions that store the feed's rows, in the order of their OIDs. Skips tables that
 /// `catalog` lacks. Fails with 0A000 if the change stream does not cover one of them.

@@ -4,6 +4,7 @@
 #include "common/statement_boundary.h"
 #include "common/unmetered.h"
 #include "ddl/access/authorize.h"
+#include "features/changefeeds/feed_access.h"
 #include "features/changefeeds/feed_run.h"
 #include "features/support/stream_jobs.h"
 #include "session/state/session_transaction.h"
@@ -19,6 +20,7 @@ Status deliver_feed_with_retries(const FeedDefinition& feed, FeedProgress& progr
     constexpr std::chrono::milliseconds kMinBackoff{100}, kMaxBackoff{10'000};
     const FeedRunId run{job.stored().record.number, job.stored().claim};
     const SinkAddress address = TRY(SinkAddress::parse(feed.sink.value_or("")));
+    TRY(check_sink_files(address, session));
     const auto sink = TRY(open_feed_sink(address, run, session.cancel_token()));
     const auto attempt = [&]() -> Status {
         const auto slot = TRY(change_stream(session).acquire_slot(

@@ -3,6 +3,7 @@
 #include "copy/copy_file.h"
 #include "copy/file_format.h"
 #include "ddl/access/authorize.h"
+#include "ddl/sharding/operator_statement.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/remote_links.h"
 #include "functions/json/populate.h"
@@ -165,6 +166,7 @@ Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> argu
             return scan_remote_table(*table, role != kInvalidOid ? role : session.current_role(),
                                      session, remote);
         case ForeignHandler::kFile:
+            TRY(check_host_access("read a table of file_fdw", session));
             return scan_foreign_file(*table);
         case ForeignHandler::kNone:
             break;

@@ -2,6 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/objects/large_object.h"
+#include "ddl/sharding/operator_statement.h"
 #include "features/large_objects/open_large_objects.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
@@ -250,6 +251,7 @@ Error file_error(const Error& cause, std::string_view failed, std::string_view p
 
 Result<Value> lo_import(StatementContext& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_import()", session));
+    TRY(check_host_access("import a server file", session));
     const auto path = arguments[0].as<std::string_view>();
     Result<std::unique_ptr<File>> file = open_server_file(path, true);
     if (!file.ok()) return file_error(file.error(), "open", path);
@@ -270,6 +272,7 @@ Result<Value> lo_import(StatementContext& session, const ObjectArguments& argume
 
 Result<Value> lo_export(SessionContext& session, SessionTransaction& transaction,
                         const ObjectArguments& arguments) {
+    TRY(check_host_access("export to a server file", session));
     const Oid oid = oid_at(arguments, 0);
     const auto path = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);

@@ -1,4 +1,5 @@
 #include "ddl/access/authorize.h"
+#include "ddl/sharding/operator_statement.h"
 #include "features/ledger/ledger_disclosure.h"
 #include "features/ledger/ledger_erasure.h"
 #include "features/ledger/ledger_signing.h"
@@ -185,6 +186,8 @@ Result<Value> ledger_checkpoint_call(SessionContext& session, const std::vector<
     if (!arguments.empty() && !authority_of(session).is_superuser(session.current_role()))
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser to publish a ledger checkpoint");
+    if (!arguments.empty() && arguments[0].as<std::string_view>().starts_with("file:"))
+        TRY(check_host_access("write a ledger checkpoint to a server file", session));
     const std::string text = TRY(take_ledger_checkpoint(session));
     if (!arguments.empty())
         TRY(publish_ledger_checkpoint(text, arguments[0].as<std::string_view>(),

@@ -1,6 +1,7 @@
 // The functions of adminpack, which change files on the session's node.
 #include "copy/server_file.h"
 #include "ddl/access/authorize.h"
+#include "ddl/sharding/operator_statement.h"
 #include "extensions/support/definitions.h"
 #include "session/session_function.h"
 
@@ -14,6 +15,7 @@ Result<std::string> writable_path(const Value& argument, StatementContext& sessi
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser or have privileges of the pg_write_server_files role to "
                      "change a file");
+    TRY(check_host_access("change a server file", session));
     const std::string path(argument.as<std::string_view>());
     return path.starts_with('/') ? path : session.data_directory() + "/" + path;
 }

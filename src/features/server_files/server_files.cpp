@@ -8,6 +8,7 @@
 #include "catalog/tablespaces.h"
 #include "copy/server_file.h"
 #include "ddl/access/authorize.h"
+#include "ddl/sharding/operator_statement.h"
 #include "functions/set/single_row.h"
 #include "functions/set/value_rows.h"
 #include "functions/vectorise.h"
@@ -33,6 +34,7 @@ ServerPath server_log_directory(SessionContext& session) {
 
 /// Resolves a file name against the data directory. Only pg_read_server_files may leave it and the log directory.
 Result<std::string> permitted_server_path(SessionContext& session, std::string_view name) {
+    TRY(check_host_access("read a server file or directory", session));
     const ServerPath path = ServerPath(name).lexically_normal();
     if (path.empty()) return std::string();
     std::error_code ignored;

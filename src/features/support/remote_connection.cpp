@@ -10,6 +10,7 @@
 #include "common/fair_share.h"
 #include "common/unmetered.h"
 #include "ddl/access/authorize.h"
+#include "ddl/sharding/operator_statement.h"
 #include "ddl/statement_context.h"
 #include "extensions/support/definitions.h"
 #include "features/support/newer_connection_options.h"
@@ -133,6 +134,22 @@ bool needs_remote_input(PGconn* connection) {
     return PQisBusy(connection);
 }
 
+/// Applies check_host_access() if libpq would read credentials from a file that `options` name, or use a Unix socket.
+Status check_connection_host_access(const ForeignOptions& options, CatalogView& session) {
+    const auto value = [&](const char* name) {
+        const auto found = options.find(name);
+        return found == options.end() ? std::string() : found->second;
+    };
+    for (const char* name : {"passfile", "service", "sslcert", "sslkey"})
+        if (!value(name).empty())
+            TRY(check_host_access(fmt::format("use the connection option \"{}\"", name), session));
+    // An empty element of the list selects the default socket.
+    const std::string hosts =
+        fmt::format(",{},", value(value("hostaddr").empty() ? "host" : "hostaddr"));
+    if (hosts.find_first_of("/@") == hosts.npos && hosts.find(",,") == hosts.npos) return {};
+    return check_host_access("connect to a Unix socket", session);
+}
+
 void append_remote_rows(const PGresult* from, RemoteResult& to) {
     to.width = static_cast<std::size_t>(PQnfields(from));
     for (int row = 0; row < PQntuples(from); ++row) {
@@ -178,6 +195,7 @@ Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions 
     if (needs_password && options["password"].empty())
         return no_password().detail(
             "Non-superusers must provide a password in the connection string or user mapping.");
+    TRY(check_connection_host_access(options, session));
     for (const auto& [name, supported] : kNewerConnectionOptions) {
         const auto given = options.find(std::string(name));
         if (given != options.end() && given->second != supported &&

@@ -1,5 +1,6 @@
 #include "catalog/parameter_acl.h"
 #include "ddl/access/authorize.h"
+#include "ddl/sharding/operator_statement.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
@@ -155,13 +156,13 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, SessionCo
             SqlState::kInsufficientPrivilege,
             is_all ? "permission denied to perform ALTER SYSTEM RESET ALL"
                    : fmt::format("permission denied to set parameter \"{}\"", statement.name));
-    SettingFiles& files = *session.parts().setting_files;
+    TRY(check_host_command("ALTER SYSTEM", session));
     if (is_all) {
-        TRY(files.reset_all());
+        TRY(session.parts().setting_files->reset_all());
     } else {
         const std::optional<std::string> value = TRY(value_to_keep(statement, session.settings()));
         const std::string name = TRY(try_file_setting(statement.name, value));
-        TRY(files.alter(name, value));
+        TRY(session.parts().setting_files->alter(name, value));
         if (value) features.notify(&SessionHooks::on_stored_setting, name, *value);
     }
     return std::string("ALTER SYSTEM");
