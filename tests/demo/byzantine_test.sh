@@ -1,5 +1,6 @@
 #!/bin/bash
 # byzantine_test.sh <aerolith>: four nodes in byzantine mode answer what a quorum has confirmed, and go on without one.
+# Then examples/consortium runs on the same nodes.
 set -uo pipefail
 readonly aerolith=$1
 directory=$(mktemp -d)
@@ -66,6 +67,9 @@ start_demo
 check "the data is there" "5" "$(ask 1 'SELECT count(*) FROM t')"
 check "it goes on" "" "$(await_output '' ask 3 'INSERT INTO t VALUES (6, 3)')"
 stop_demo
+
+"$(dirname "$0")/../../examples/consortium/run.sh" "$aerolith" "$port" "$directory"
+check "the consortium example" "0" "$?"
 
 [[ $failed -gt 0 ]] && tail -50 "$log"
 echo "$passed passed, $failed failed"
