@@ -14,8 +14,10 @@ static Result<IndexRules> read_committed_rules(MvccStore& store) {
     const auto rows = store.engine().iterate(Family::kRows, span.start, span.end);
     for (rows->seek(span.start); rows->valid(); rows->next()) {
         if (TRY(read_version_head(rows->value())).deleted) continue;
-        const auto index = load_big<std::uint32_t>(rows->key().data() + span.start.size());
-        rules[index] = TRY(decode_fields<IndexRule>(rows->value().substr(VersionHead::kBytes)));
+        // In byzantine mode, a faulty gateway can write a malformed row.
+        const auto rule = decode_fields<IndexRule>(rows->value().substr(VersionHead::kBytes));
+        if (rule.ok() && rows->key().size() == committed_rule_key(0).size())
+            rules[load_big<std::uint32_t>(rows->key().data() + span.start.size())] = *rule;
     }
     TRY(rows->status());
     return rules;
