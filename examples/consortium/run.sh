@@ -9,7 +9,6 @@ export PGHOST=$work PGDATABASE=postgres
 
 clean_up() {
     local status=$?
-    exec 7>&- 8<&-
     [[ -z $demo ]] || kill "$demo" 2> /dev/null || true
     wait
     ((status == 0)) || tail -n 50 "$work/consortium.log" >&2
@@ -24,12 +23,6 @@ fail() { echo "FAILED: $1" >&2; exit 1; }
 sql() { psql -XqAt -v ON_ERROR_STOP=1 -p $((port + $1 - 1)) -U "$2" "${@:3}"; }
 # member <node> <SQL>: runs the statements as the role of that node's organization.
 member() { sql "$1" "${roles[$1]}" -c "$2"; }
-# operator <SQL>: runs the statement in the superuser's session that stays open at node 1.
-operator() {
-    local line
-    printf '%s;\n\\echo .\n' "$1" >&7
-    while read -r line <&8 && [[ $line != . ]]; do echo "$line"; done
-}
 
 # eventually <command>...: repeats the command until it succeeds, and leaves its output in $output.
 eventually() {
@@ -58,7 +51,7 @@ for node in 1 2 3 4; do
     organization=${organizations[node]} role=${roles[node]}
     eventually approve "ALTER NODE $node SET (organization = '$organization')"
     eventually sql 1 postgres -c "
-        CREATE ROLE $role LOGIN; ALTER ROLE $role SET aerolith.organization = '$organization';
+        CREATE ROLE $role LOGIN IN ROLE pg_operate_cluster; ALTER ROLE $role SET aerolith.organization = '$organization';
         CREATE SCHEMA $organization AUTHORIZATION $role; GRANT USAGE ON SCHEMA $organization TO PUBLIC"
     sed -i "1i local all $role trust" "$work/node$node/pg_hba.conf"
     eventually sql "$node" postgres -c 'SELECT pg_reload_conf()'
@@ -66,12 +59,9 @@ for node in 1 2 3 4; do
 done
 
 step 'They disable the superuser, so each node has only the authority of its own role.'
-mkfifo "$work/requests" "$work/replies"
-psql -XqAt -p "$port" -U postgres < "$work/requests" > "$work/replies" 2>&1 &
-exec 7> "$work/requests" 8< "$work/replies"
-eventually prints '' operator 'ALTER ROLE postgres NOLOGIN'
-eventually prints 4 operator 'SELECT count(*) FROM aerolith.node_authority WHERE NOT is_unrestricted'
-operator "SELECT format('node %s: %s', node, organization) FROM aerolith.node_authority ORDER BY node"
+eventually sql 1 postgres -c 'ALTER ROLE postgres NOLOGIN'
+eventually prints 4 member 1 'SELECT count(*) FROM aerolith.node_authority WHERE NOT is_unrestricted'
+member 1 "SELECT format('node %s: %s', node, organization) FROM aerolith.node_authority ORDER BY node"
 
 step 'Acme lists its parts, and Globex orders one.'
 eventually member 1 'CREATE TABLE acme.part (id int PRIMARY KEY, price int); INSERT INTO acme.part VALUES (1, 100);
@@ -89,8 +79,8 @@ echo "Initech still reads the price $output."
 step "2. Umbrella tries to remove Acme's node."
 eventually rejected 'needs the approval of more nodes' member 4 'ALTER NODE 1 REMOVE'
 echo "$output"
-eventually prints 2 operator "SELECT needed FROM aerolith.proposals WHERE approved_by = '4'"
-eventually prints 4 operator "SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'"
+eventually prints 2 member 1 "SELECT needed FROM aerolith.proposals WHERE approved_by = '4'"
+eventually prints 4 member 1 "SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'"
 echo "The cluster still has $output voters."
 
 step "3. As the leader, Umbrella's node lets Acme delete a part while Globex orders it."
@@ -98,8 +88,8 @@ misbehave lie.grant_row_locks
 # An honest leader makes the DELETE wait for the order's lock on the part.
 break_foreign_key() {
     local part outcome
-    [[ $(operator 'SELECT node FROM aerolith.evidence') != 4 ]] || return 0
-    prints t operator 'SELECT aerolith.transfer_leadership(4)' > /dev/null || return
+    [[ $(member 1 'SELECT node FROM aerolith.evidence') != 4 ]] || return 0
+    prints t member 1 'SELECT aerolith.transfer_leadership(4)' > /dev/null || return
     part=$(member 1 'INSERT INTO acme.part SELECT 100 + (random() * 1e9)::int, 50 RETURNING id') || return
     outcome=$(sql 2 bob -c "BEGIN; INSERT INTO globex.purchase VALUES ($part)" \
         -c "\\! psql -Xq -p $port -U alice -c \"SET lock_timeout = '2s'; DELETE FROM acme.part WHERE id = $part\"" \
@@ -118,15 +108,14 @@ eventually member 1 'INSERT INTO acme.part VALUES (2, 70) ON CONFLICT DO NOTHING
 eventually member 2 'INSERT INTO globex.purchase VALUES (2) ON CONFLICT DO NOTHING'
 eventually prints 70 member 3 'SELECT price FROM globex.purchase JOIN acme.part ON id = part WHERE id = 2'
 echo "Globex has ordered a new part for $output."
-eventually prints t operator 'SELECT leader <> 4 FROM aerolith.raft_groups WHERE consensus_group = 1'
+eventually prints t member 1 'SELECT leader <> 4 FROM aerolith.raft_groups WHERE consensus_group = 1'
 
 step 'Each of them has the evidence.'
 eventually sql 3 carol -P format=aligned -P tuples_only=off -P footer=off -c 'SELECT node, violation FROM aerolith.evidence'
 echo "$output"
-operator 'SELECT proof FROM aerolith.evidence' > "$work/proof.json"
+member 1 'SELECT proof FROM aerolith.evidence' > "$work/proof.json"
 
 step 'The cluster stops. Anyone with the CA certificate can check the proof.'
-exec 7>&- 8<&-
 kill "$demo"
 wait "$demo" || fail 'the cluster did not stop cleanly'
 demo=''

@@ -44,7 +44,8 @@ Error not_operator_error() {
     return Error(SqlState::kInsufficientPrivilege,
                  "only the operator of this node can approve a cluster change in byzantine mode")
         .hint(
-            "Connect as a superuser through the node's Unix socket, and send ALTER NODE, ALTER "
+            "Connect through the node's Unix socket as a superuser or a member of "
+            "pg_operate_cluster, and send ALTER NODE, ALTER "
             "CLUSTER or SELECT aerolith.approve('ID') as a statement of its own.");
 }
 

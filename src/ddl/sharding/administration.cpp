@@ -32,7 +32,8 @@ std::string_view tag_of(Verb verb) {
 Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContext& context) {
     // These statements are not transactional: ROLLBACK could not undo them.
     TRY(outside_block(tag, context));
-    TRY(require_superuser("administer a cluster", context));
+    if (!is_operator_statement(context, tag))
+        TRY(require_superuser("administer a cluster", context));
     ClusterNode* cluster = context.storage().cluster();
     if (!cluster)
         return Error(SqlState::kObjectNotInPrerequisiteState,

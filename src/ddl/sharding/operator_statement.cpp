@@ -2,6 +2,7 @@
 
 #include <cctype>
 
+#include "catalog/predefined_roles.h"
 #include "ddl/access/authorize.h"
 #include "ddl/statement_context.h"
 #include "txn/node/cluster_node.h"
@@ -17,9 +18,13 @@ static std::string without_case_and_spaces(std::string_view text) {
     return plain;
 }
 
+bool may_operate_cluster(CatalogView& context) {
+    return authority_of(context).acts_as(context.current_role(), kOperateClusterRole);
+}
+
 bool is_operator_statement(StatementContext& context, std::string_view start) {
-    return is_superuser(context) && without_case_and_spaces(context.local_client_statement())
-                                        .starts_with(without_case_and_spaces(start));
+    return may_operate_cluster(context) && without_case_and_spaces(context.local_client_statement())
+                                               .starts_with(without_case_and_spaces(start));
 }
 
 static bool distrusts_superusers(CatalogView& context) {

@@ -9,9 +9,12 @@ namespace aerolith {
 class CatalogView;
 class StatementContext;
 
+/// Returns whether the current role is a superuser, or has the privileges of pg_operate_cluster.
+bool may_operate_cluster(CatalogView& context);
+
 /// Returns whether this node's operator has sent the running statement, and its text begins with `start`, ignoring case
-/// and white space. The operator is a superuser on the Unix socket. Other organizations can define views, defaults and
-/// triggers that run in the operator's session, so only the text shows what the operator has requested.
+/// and white space. The operator is on the Unix socket, and may_operate_cluster(). Other organizations can define views,
+/// defaults and triggers that run in the operator's session, so only the text shows the operator's request.
 bool is_operator_statement(StatementContext& context, std::string_view start);
 
 /// Fails with 42501 in byzantine mode, where a superuser need not be this node's operator, and must not reach the

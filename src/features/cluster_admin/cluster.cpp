@@ -115,6 +115,10 @@ Result<Value> upgrade(CatalogView& session) {
 Result<ClusterAdministration> administration_for_call(std::string_view function,
                                                       std::string_view id,
                                                       StatementContext& session) {
+    if (!may_operate_cluster(session))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for function {}",
+                     function)
+            .hint("Connect as a superuser or as a member of pg_operate_cluster.");
     ClusterNode* cluster = TRY(cluster_for(session));
     return cluster->administration(
         is_operator_statement(session, fmt::format("SELECT aerolith.{}('{}')", function, id)));

@@ -1,6 +1,7 @@
 #include "cluster/membership/cluster_version.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/signing/fault_proof.h"
+#include "ddl/sharding/operator_statement.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -156,7 +157,7 @@ Status produce_evidence(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [node, evidence] : replica.evidence()) {
         const std::string& name = replica.signing().cluster;
         const auto offence = contradiction(evidence.context(name), evidence);
-        if (context.session.roles().is_superuser())  // the proof may quote log entries
+        if (may_operate_cluster(context.session))  // the proof may quote log entries
             row.set("proof", fault_proof_to_json({name, evidence}));
         TRY(row.set("consensus_group", evidence.group)
                 .set("node", node)

@@ -27,7 +27,7 @@ class ClaimFencer {
     Status step(CommitGroups& groups, GroupId group);
 
   private:
-    Timestamp noticed_at_;  // the newest commit when the current delay began, or 0
+    Timestamp noticed_at_;            // the newest commit when the current delay began, or 0
     std::int64_t next_proposal_ = 0;  // in monotonic nanoseconds
     LeaderWatch::Request request_;
 };

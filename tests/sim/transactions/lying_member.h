@@ -12,7 +12,7 @@ enum class GroupLie : std::uint8_t {
     kLowTimestamp,  ///< applies a commit below its timestamp
     kFalseRows,     ///< reports that no row exists
     kFalseHandover,  ///< hands over keys without their rows, and reports adoptions that it has not logged
-    kGrantRows,       ///< grants row locks that others hold
+    kGrantRows,  ///< grants row locks that others hold
     /// Commits the share of another gateway, in that node's name or its own, or an index that is ahead of the log
     kForgedDecision,
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
