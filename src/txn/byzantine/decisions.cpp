@@ -13,7 +13,13 @@ Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
     for (const std::string& key : keys)
         rows.push_back(
             {LockManager::row_tag(key), static_cast<std::uint8_t>(RowLockMode::kUpdate)});
-    TRY(groups.host().locks.acquire_all(owner, rows, cancel));
+    LockManager& locks = groups.host().locks;
+    // After a change to crash mode, groups still abort their checked commits, but the leader grants rows only singly.
+    if (groups.host().byzantine)
+        TRY(locks.acquire_all(owner, rows, cancel));
+    else
+        for (const auto& [tag, mode] : rows)
+            TRY(locks.acquire(owner, tag, mode, WaitPolicy::kBlock, cancel));
     return {};
 }
 
