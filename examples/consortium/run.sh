@@ -85,11 +85,12 @@ echo "The cluster still has $output voters."
 
 step "3. As the leader, Umbrella's node lets Acme delete a part while Globex orders it."
 misbehave lie.grant_row_locks
+shard=$(member 1 'SELECT min(shard_id) FROM aerolith.shards WHERE consensus_group > 1')
 # An honest leader makes the DELETE wait for the order's lock on the part.
 break_foreign_key() {
     local part outcome
     [[ $(member 1 'SELECT node FROM aerolith.evidence') != 4 ]] || return 0
-    prints t member 1 'SELECT aerolith.transfer_leadership(4)' > /dev/null || return
+    member 1 "ALTER SHARD $shard LEADER TO NODE 4" || return
     part=$(member 1 'INSERT INTO acme.part SELECT 100 + (random() * 1e9)::int, 50 RETURNING id') || return
     outcome=$(sql 2 bob -c "BEGIN; INSERT INTO globex.purchase VALUES ($part)" \
         -c "\\! psql -Xq -p $port -U alice -c \"SET lock_timeout = '2s'; DELETE FROM acme.part WHERE id = $part\"" \

@@ -85,7 +85,7 @@ def test_a_change_needs_two_operators(cluster):
     retry(first, "DROP ROLE IF EXISTS clerk; CREATE ROLE clerk; ALTER ROLE postgres PASSWORD 'shared'")
     message = first.fails("55000", change)
     second.wait_for("SELECT change, approved_by, needed FROM aerolith.proposals",
-                    [('set the labels of node 5 to "rack=a"', "1", 2)])
+                    [('set the labels of node 5 to "organization=globex,rack=a"', "1", 2)])
     proposal = second.value("SELECT id FROM aerolith.proposals")
     for words in "Approved by: 1. Missing approvals: 1.", f"aerolith cluster approve {proposal}":
         assert words in message, message
@@ -106,7 +106,7 @@ def test_a_change_needs_two_operators(cluster):
     second.wait_for("SELECT approved_by FROM aerolith.proposals", "3")
     assert "has begun" in run(BINARY, "cluster", "approve", proposal, "--host", WORK, "--port", second.port)
     first.wait_for("SELECT labels, (SELECT count(*) FROM aerolith.proposals) FROM aerolith.nodes WHERE node = 5",
-                   [("rack=a", 0)])
+                   [("organization=globex,rack=a", 0)])
 
 
 def test_superusers_cannot_reach_the_files_of_a_node(cluster):
@@ -196,6 +196,8 @@ def test_a_large_transaction_and_the_archive(cluster):
     retry(outsider, "INSERT INTO account SELECT n, n, repeat(md5(n::text), 50) FROM generate_series(100, 899) n ON CONFLICT DO NOTHING")
     retry(outsider, "DELETE FROM account WHERE id >= 890")
     moment = outsider.value("SELECT (now() + '2 ms')::text")
+    # The archive ends at the last commit.
+    retry(outsider, f"SELECT pg_sleep_until('{moment}')", "COMMENT ON TABLE journal IS 'later'")
     wait_until(lambda: verifies(f"WITH (until = '{moment}')"), "the archive")
     for node in cluster.nodes:
         node.sql("ALTER SYSTEM RESET aerolith.backup_to", "SELECT pg_reload_conf()")
@@ -331,6 +333,22 @@ def break_a_foreign_key(cluster, groups):
     equal(retry(cluster, "SELECT * FROM child WHERE parent NOT IN (SELECT id FROM parent)"), [])
 
 
+def share_an_advisory_lock(cluster):
+    """The leaders of commit groups grant the locks on the rows of tables, but the system group's leader grants this one."""
+    retry(cluster, "CREATE TABLE IF NOT EXISTS holder (n int)")
+
+    def attempt():
+        with contextlib.closing(cluster.nodes[0].connect()) as one, contextlib.closing(cluster.nodes[1].connect()) as two:
+            for each in one, two:
+                each.cursor().execute("BEGIN; SET lock_timeout = '2s'; SELECT pg_advisory_xact_lock(1); "
+                                      "INSERT INTO holder VALUES (1)")
+            one.cursor().execute("COMMIT")
+            two.cursor().execute("COMMIT")
+        raise AssertionError("both holders of the lock have committed")
+
+    convict_node_4(cluster, "lie.grant_row_locks", [1], attempt, "let two transactions commit under conflicting locks")
+
+
 def check_proof(cluster, node):
     proof, file = json.loads(node.value("SELECT proof FROM aerolith.evidence")), WORK / "proof.json"
     verify = BINARY, "verify", file, "--ca", cluster.authority / "ca.crt"
@@ -363,7 +381,7 @@ def test_a_lying_system_leader_is_named(cluster):
         if offence:
             convict_node_4(cluster, lie, [1], lambda: cluster.sql("CREATE TABLE t (); DROP TABLE t"), offence)
         else:
-            break_a_foreign_key(cluster, [1])
+            share_an_advisory_lock(cluster)
         check_proof(cluster, cluster.nodes[0])
         cluster.kill()
 

@@ -290,7 +290,7 @@ class TrustingNode(Node):
 
     def start(self, wait=True):
         self.data.mkdir(exist_ok=True)
-        (self.data / "pg_hba.conf").write_text("local all all trust\n")
+        (self.data / "pg_hba.conf").write_text("local all all trust\nhost all all all scram-sha-256\n")
         super().start(wait)
 
 

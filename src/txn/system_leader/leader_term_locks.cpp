@@ -10,11 +10,13 @@
 
 namespace aerolith {
 
-/// Returns the requested lock, unless a failpoint makes the leader record row locks in a mode that conflicts with none.
+/// Returns the requested lock, unless a failpoint makes the leader record row and advisory locks in a weak mode.
 static LockName lock_to_record(const LeaderComponents& parts, LockName lock) {
-    if (parts.byzantine && lock.lock_class == LockClass::kRow &&
-        tells_lie(*parts.byzantine, lies::kGrantRowLocks))
+    if (!parts.byzantine || !tells_lie(*parts.byzantine, lies::kGrantRowLocks)) return lock;
+    if (lock.lock_class == LockClass::kRow)
         lock.mode = static_cast<std::uint8_t>(RowLockMode::kKeyShare);
+    if (lock.lock_class == LockClass::kAdvisory)
+        lock.mode = static_cast<std::uint8_t>(RelationLockMode::kAccessShare);
     return lock;
 }
 
