@@ -7,16 +7,30 @@
 namespace aerolith {
 namespace {
 
-/// The kinds of objects in a schema that their owners may define. All others need a superuser.
-constexpr char kOwnerDefinedKinds[] = {static_cast<char>(ObjectClass::kRelation),
-                                       FunctionDescriptor::kClass,
-                                       TypeDescriptor::kClass,
-                                       OperatorDescriptor::kClass,
-                                       CollationDescriptor::kClass,
-                                       ConversionDescriptor::kClass,
-                                       StatisticsDescriptor::kClass,
-                                       DictionaryDescriptor::kClass,
-                                       ConfigurationDescriptor::kClass};
+struct OwnerDefinedKind {
+    char kind;
+    std::string_view words;
+};
+
+/// The kinds of objects that their owners may define. All others need a superuser. Before you add a kind, make its
+/// ObjectSummary list each object that it affects.
+constexpr OwnerDefinedKind kOwnerDefinedKinds[] = {
+    {static_cast<char>(ObjectClass::kRelation), "relation"},
+    {FunctionDescriptor::kClass, "function"},
+    {TypeDescriptor::kClass, "type"},
+    {OperatorDescriptor::kClass, "operator"},
+    {CastDescriptor::kClass, "cast"},
+    {CollationDescriptor::kClass, CollationDescriptor::kWords},
+    {ConversionDescriptor::kClass, ConversionDescriptor::kWords},
+    {StatisticsDescriptor::kClass, StatisticsDescriptor::kWords},
+    {DictionaryDescriptor::kClass, DictionaryDescriptor::kWords},
+    {ConfigurationDescriptor::kClass, ConfigurationDescriptor::kWords}};
+
+const OwnerDefinedKind* find_owner_defined_kind(ObjectClass kind) {
+    const auto found =
+        std::ranges::find(kOwnerDefinedKinds, static_cast<char>(kind), &OwnerDefinedKind::kind);
+    return found == std::end(kOwnerDefinedKinds) ? nullptr : found;
+}
 
 template <class Descriptor>
 bool have_equal_encoding(const Descriptor& left, const Descriptor& right) {
@@ -37,17 +51,6 @@ RelationDescriptor without_truncated_fields(std::string_view row) {
         for (IndexColumn& column : index.columns) column.collation_version.clear();
     }
     return table;
-}
-
-std::string describe_summary(const DescriptorAddress& address, const ObjectSummary* object) {
-    using enum ObjectClass;
-    const std::string_view kind = address.kind == kRelation   ? "relation"
-                                  : address.kind == kRole     ? "role"
-                                  : address.kind == kSchema   ? "schema"
-                                  : address.kind == kDatabase ? "database"
-                                                              : "object";
-    return object ? fmt::format("{} \"{}\"", kind, object->name)
-                  : fmt::format("{} {}", kind, address.oid);
 }
 
 }  // namespace
@@ -81,10 +84,9 @@ Result<std::string> CatalogRules::check() {
     }
     for (const auto& [address, change] : changes_)
         if (change.row && !change.after)
-            return fmt::format("The definition of {} is malformed.",
-                               describe_summary(address, find(address)));
+            return fmt::format("The definition of {} is malformed.", describe(address));
     for (const auto& [address, change] : changes_) {
-        const auto name = [this, &at = address] { return describe_summary(at, find(at)); };
+        const auto name = [this, &at = address] { return describe(at); };
         if (!TRY(is_allowed(address, change)))
             return fmt::format("No role of the node may make this change to {}.", name());
         if (!change.after) continue;
@@ -107,8 +109,7 @@ Result<std::string> CatalogRules::check_index(std::uint32_t id) const {
     for (const DescriptorAddress& holder : holders)
         if (holder.kind != ObjectClass::kRelation ||
             !(authority_.may_write(holder) || changes_.contains(holder)))
-            return fmt::format("No role of the node may change the rows of {}.",
-                               describe_summary(holder, find(holder)));
+            return fmt::format("No role of the node may change the rows of {}.", describe(holder));
     if (!holders.empty() || TRY(gateway_.has_allocated(id))) return std::string();
     return fmt::format("Index {} belongs to no table of the node's roles.", id);
 }
@@ -122,14 +123,50 @@ Result<std::string> CatalogRules::check_name(const std::string& key) const {
                                   static_cast<ObjectClass>(key[kClassAt]),
                                   load_little<Oid>(old->data())};
     if (!find(named) || changes_.contains(named)) return std::string();
-    return fmt::format("No role of the node may release the name of {}.",
-                       describe_summary(named, find(named)));
+    return fmt::format("No role of the node may release the name of {}.", describe(named));
 }
 
 const ObjectSummary* CatalogRules::find(const DescriptorAddress& address) const {
     if (const ObjectSummary* before = gateway_.catalog.find(address)) return before;
     const auto change = changes_.find(address);
     return change != changes_.end() && change->second.after ? &*change->second.after : nullptr;
+}
+
+const ObjectSummary* CatalogRules::find_holder(std::uint32_t id, Oid database) const {
+    for (const DescriptorAddress& holder : gateway_.catalog.holders_of(id))
+        if (holder.database == database) return find(holder);
+    for (const auto& [address, change] : changes_)
+        if (address.database == database && change.after && change.after->ids.contains(id))
+            return &*change.after;
+    return nullptr;
+}
+
+std::string CatalogRules::describe(const DescriptorAddress& address) const {
+    using enum ObjectClass;
+    const OwnerDefinedKind* known = find_owner_defined_kind(address.kind);
+    const std::string_view kind = known                       ? known->words
+                                  : address.kind == kRole     ? "role"
+                                  : address.kind == kSchema   ? "schema"
+                                  : address.kind == kDatabase ? "database"
+                                                              : "object";
+    const ObjectSummary* object = find(address);
+    if (!object) return fmt::format("{} {}", kind, address.oid);
+    if (static_cast<char>(address.kind) != CastDescriptor::kClass)
+        return fmt::format("{} \"{}\"", kind, object->name);
+    const auto type = [&](Oid oid) {
+        const ObjectSummary* holder = find_holder(oid, address.database);
+        return holder ? fmt::format("\"{}\"", holder->name) : fmt::format("with OID {}", oid);
+    };
+    return fmt::format("the cast from type {} to type {}", type(object->signature[0]),
+                       type(object->signature[1]));
+}
+
+bool CatalogRules::owns(const ObjectSummary& object, Oid database) const {
+    return authority_.acts_as(object.owner, database) ||
+           std::ranges::any_of(object.owning_types, [&](Oid oid) {
+               const ObjectSummary* type = find_holder(oid, database);
+               return type && authority_.acts_as(type->owner, database);
+           });
 }
 
 Result<bool> CatalogRules::is_allowed(const DescriptorAddress& address,
@@ -140,15 +177,16 @@ Result<bool> CatalogRules::is_allowed(const DescriptorAddress& address,
     if (address.kind == ObjectClass::kDatabase)
         return old && change.row && may_change_database(*old, *change.row);
     if (address.kind == ObjectClass::kSchema) return may_change_schema(address, change);
-    if (std::ranges::count(kOwnerDefinedKinds, static_cast<char>(address.kind)) == 0) return false;
+    if (!find_owner_defined_kind(address.kind)) return false;
     if (may_change_in_schema(address, change)) return true;
     return old && change.row && authority_.may_write(address) &&
            have_equal_encoding(without_truncated_fields(*old),
                                without_truncated_fields(*change.row));
 }
 
+// A role that the node gains here would outlast the SECURITY DEFINER function that has allowed it, so those do not count.
 bool CatalogRules::may_change_role(Oid oid, const Change& change) const {
-    const RoleClosure& roles = authority_.roles();
+    const RoleClosure& roles = authority_.session_roles();
     const auto is_managed = [&](const RoleDescriptor& role) {
         return roles.creates_roles() && is_managed_role(role, authority_.organization());
     };
@@ -156,9 +194,16 @@ bool CatalogRules::may_change_role(Oid oid, const Change& change) const {
     if (!change.row) return is_managed(*stored);
     RoleDescriptor before = stored ? *stored : RoleDescriptor();
     RoleDescriptor after = decode_role(*change.row).value();
+    const auto is_own = [&](const RoleDescriptor* role) {
+        return role && is_managed_role(*role, authority_.organization());
+    };
+    const bool is_own_member = is_own(stored ? stored : &after);
     const auto may_grant = [&](const Membership& membership) {
         const DescriptorAddress group{kInvalidOid, ObjectClass::kRole, membership.role};
         const bool is_created = !gateway_.catalog.find(group) && find(group);
+        // Other organizations can hold a shared role, such as pg_operate_cluster, independently of this one.
+        if (!is_own_member && !is_created && !is_own(gateway_.catalog.roles().role(group.oid)))
+            return false;
         return roles.administers(group.oid) ||
                (roles.creates_roles() && (roles.contains(group.oid) || is_created));
     };
@@ -184,9 +229,12 @@ bool CatalogRules::may_change_database(std::string_view old_row, std::string_vie
     const auto is_own = [&](Oid role) { return authority_.acts_as(role, before.oid); };
     for (DatabaseDescriptor* each : {&before, &after})
         std::erase_if(each->default_acls, [&](const DefaultAcl& acl) { return is_own(acl.role); });
-    if (is_own(before.owner) && is_own(after.owner))
-        return before.default_acls == after.default_acls;
-    return have_equal_encoding(before, after);
+    if (!is_own(before.owner) || !is_own(after.owner)) return have_equal_encoding(before, after);
+    // An extension can list the objects of any owner as its members.
+    DatabaseDescriptor expected = after;
+    expected.default_acls = before.default_acls;
+    expected.extensions = before.extensions;
+    return have_equal_encoding(expected, after);
 }
 
 bool CatalogRules::is_own_temporary_schema(const ObjectSummary& schema, Oid database) const {
@@ -219,12 +267,17 @@ bool CatalogRules::may_change_in_schema(const DescriptorAddress& address,
     const ObjectSummary* schema =
         find(address.sibling(ObjectClass::kSchema, (after ? after : before)->schema));
     const bool is_temporary = schema && is_own_temporary_schema(*schema, database);
+    const auto owns_holder = [&](Oid oid) {
+        const ObjectSummary* holder = find_holder(oid, database);
+        return holder && owns(*holder, database);
+    };
     if (!after)
-        return is_temporary || authority_.acts_as(before->owner, database) ||
+        return is_temporary || owns(*before, database) ||
                (schema && authority_.acts_as(schema->owner, database));
-    if ((before && !authority_.acts_as(before->owner, database)) ||
-        !authority_.acts_as(after->owner, database) || !may_link_tables(address, *after))
+    if ((before && !owns(*before, database)) || !owns(*after, database) ||
+        !std::ranges::all_of(after->attached_to, owns_holder) || !may_link_tables(address, *after))
         return false;
+    if (static_cast<char>(address.kind) == CastDescriptor::kClass) return true;  // has no schema
     return (before && before->schema == after->schema) || is_temporary ||
            (schema && authority_.has_any(privilege::kCreate, schema->acl, database));
 }
@@ -247,12 +300,9 @@ bool CatalogRules::may_link_tables(const DescriptorAddress& address,
 
 bool CatalogRules::is_name_taken(const DescriptorAddress& address,
                                  const ObjectSummary& after) const {
-    using enum ObjectClass;
-    if (address.kind != kRelation && address.kind != kType && address.kind != kSchema &&
-        !is_shared(address.kind))
-        return false;
     const auto is_same = [&](const ObjectSummary& other) {
-        return other.name == after.name && other.schema == after.schema;
+        return other.name == after.name && other.schema == after.schema &&
+               other.signature == after.signature;
     };
     if (const ObjectSummary* before = gateway_.catalog.find(address); before && is_same(*before))
         return false;

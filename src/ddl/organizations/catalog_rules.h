@@ -47,11 +47,17 @@ class CatalogRules {
     bool may_change_schema(const DescriptorAddress& address, const Change& change) const;
     bool may_change_in_schema(const DescriptorAddress& address, const Change& change) const;
     bool may_link_tables(const DescriptorAddress& address, const ObjectSummary& after) const;
+    /// Returns whether the node's roles own the object, or one of its ObjectSummary::owning_types.
+    bool owns(const ObjectSummary& object, Oid database) const;
     bool is_own_temporary_schema(const ObjectSummary& schema, Oid database) const;
     bool is_name_taken(const DescriptorAddress& address, const ObjectSummary& after) const;
     Result<bool> may_claim(std::uint32_t id, const DescriptorAddress& claimant) const;
     /// Returns the object as it is before the commit, or else as the commit creates it, or else nullptr.
     const ObjectSummary* find(const DescriptorAddress& address) const;
+    /// Like find(), for the object of `database` that has `id` among its ObjectSummary::ids.
+    const ObjectSummary* find_holder(std::uint32_t id, Oid database) const;
+    /// Returns the kind and name of an object, for a message.
+    std::string describe(const DescriptorAddress& address) const;
 
     const RestrictedGateway& gateway_;
     const NodeAuthority& authority_;

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "catalog/native_code.h"
+#include "catalog/predefined_roles.h"
 #include "ddl/organizations/node_authority.h"
 #include "ddl/organizations/oid_ranges.h"
 #include "jobs/job_table.h"
@@ -199,6 +201,89 @@ TEST_CASE_FIXTURE(Consortium, "node authority: a node cannot gain roles") {
         const std::string key = with_big_endian(with_big_endian({}, kJobIndex), std::uint64_t{1});
         CHECK(allows(1, {{key, encode_fields(std::uint8_t{1}, job)}}) == (owner == kAlice));
     }
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: an object attaches only to the node's objects") {
+    for (const Oid target : {kOrders, kPrices}) {
+        CAPTURE(target);
+        const auto allows_object = [&](auto object) {
+            static_cast<ObjectHead&>(object) = table(kNew, kAlice);
+            return allows(1, {row(static_cast<ObjectClass>(object.kClass), object)});
+        };
+        StatisticsDescriptor statistics;
+        statistics.table = target;
+        CHECK(allows_object(statistics) == (target == kOrders));
+        TypeDescriptor range;
+        range.range = RangeDefinition{kNew, type_oid::kText, kNew, 0, 0, {target}};
+        CHECK(allows_object(range) == (target == kOrders));
+        RelationDescriptor sequence = table(kNew, kAlice);
+        sequence.sequence = SequenceDescriptor();
+        sequence.sequence->owner_table = target;
+        CHECK(allows(1, {row(sequence)}) == (target == kOrders));
+    }
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: a function cannot duplicate another") {
+    FunctionDescriptor function;
+    static_cast<ObjectHead&>(function) = table(kPrices + 5, kBob);
+    apply({row(ObjectClass::kFunction, function)});
+    function.oid = kNew;
+    function.owner = kAlice;
+    CHECK(!allows(1, {row(ObjectClass::kFunction, function)}));
+    function.parameters.emplace_back().type = type_oid::kText;
+    CHECK(allows(1, {row(ObjectClass::kFunction, function)}));
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: casts and range constructors follow their types") {
+    constexpr Oid kType = 20'030;
+    const auto cast_row = [](const CastDescriptor& cast) {
+        return row(static_cast<ObjectClass>(CastDescriptor::kClass), cast);
+    };
+    CastDescriptor cast;
+    cast.oid = kNew;
+    cast.name = cast_name(kType, type_oid::kText);
+    cast.spec = {kType, type_oid::kText, CastContext::kExplicit, CastMethod::kInOut};
+    FunctionDescriptor constructor;
+    static_cast<ObjectHead&>(constructor) = table(kNew, kBootstrapRole);
+    constructor.language = kNativeLanguage;
+    constructor.body = range_constructors().of_bounds.declaration;
+    constructor.result = kType;
+    for (const Oid owner : {kBob, kAlice}) {
+        TypeDescriptor type;
+        static_cast<ObjectHead&>(type) = table(kType, owner);
+        apply({row(ObjectClass::kType, type)});
+        CHECK(allows(1, {cast_row(cast)}) == (owner == kAlice));
+        CHECK(allows(1, {row(ObjectClass::kFunction, constructor)}) == (owner == kAlice));
+    }
+    cast.spec.method = CastMethod::kBinary;
+    CHECK(!allows(1, {cast_row(cast)}));
+    constructor.security_definer = true;
+    CHECK(!allows(1, {row(ObjectClass::kFunction, constructor)}));
+}
+
+TEST_CASE_FIXTURE(Consortium, "node authority: a node controls only its own memberships") {
+    RoleDescriptor alice = role(kAlice, "acme"), bob = role(kBob, "globex");
+    alice.create_role = true;
+    alice.member_of = bob.member_of = {{kOperateClusterRole}};
+    FunctionDescriptor definer;
+    static_cast<ObjectHead&>(definer) = table(kPrices + 5, kBob);
+    definer.security_definer = true;
+    apply({row(alice), row(bob), row(ObjectClass::kFunction, definer)});
+    const auto allows_change = [&](RoleDescriptor changed, const auto& change) {
+        change(changed);
+        return allows(1, {row(changed)});
+    };
+    const auto revoke = [](RoleDescriptor& member) { member.member_of.clear(); };
+    const auto grant = [](Oid group) {
+        return [group](RoleDescriptor& member) { member.member_of.push_back({group}); };
+    };
+    CHECK(allows_change(alice, revoke));
+    CHECK(!allows_change(bob, revoke));
+    CHECK(allows_change(role(kNew, "acme"), grant(kOperateClusterRole)));
+    CHECK(allows_change(bob, grant(kAlice)));
+    REQUIRE(allows(1, {write_to(kPrices)}));
+    CHECK(!allows_change(alice, grant(kBob)));
+    CHECK(!allows_change(bob, [](RoleDescriptor& changed) { changed.password = "new"; }));
 }
 
 TEST_CASE_FIXTURE(Consortium, "node authority: the sealed history of a ledger only grows") {

@@ -14,6 +14,8 @@ class NodeAuthority {
 
     const std::string& organization() const { return organization_; }
     const RoleClosure& roles() const { return roles_; }
+    /// Returns roles() without those that only SECURITY DEFINER functions add.
+    const RoleClosure& session_roles() const { return session_roles_; }
     /// Returns whether the nodes can act as a superuser, or the cluster has no roles yet.
     bool is_unrestricted() const {
         return roles_.has_superuser() || catalog_.roles().roles().empty();
@@ -35,7 +37,8 @@ class NodeAuthority {
     NodeAuthority(std::string organization, const ReplicaCatalog& catalog)
         : organization_(std::move(organization)),
           catalog_(catalog),
-          roles_(RoleClosure::of_organization(organization_, catalog.roles())) {}
+          session_roles_(RoleClosure::of_organization(organization_, catalog.roles())),
+          roles_(session_roles_) {}
 
     bool is_among(Oid role, Oid database, const RoleClosure& roles) const;
     bool grants_any(Privileges privileges, const Acl& acl, Oid database,
@@ -52,6 +55,7 @@ class NodeAuthority {
 
     const std::string organization_;
     const ReplicaCatalog& catalog_;
+    const RoleClosure session_roles_;
     RoleClosure roles_;
     std::vector<DescriptorAddress> definers_;
     std::set<DescriptorAddress> writable_;

@@ -1,6 +1,7 @@
 #include "ddl/organizations/replica_catalog.h"
 
 #include "catalog/authority.h"
+#include "catalog/native_code.h"
 #include "storage/mvcc/local_index_ids.h"
 #include "storage/mvcc/mvcc_store.h"
 
@@ -17,13 +18,47 @@ void add_summary_details(const SchemaDescriptor& schema, ObjectSummary& summary)
     summary.acl = effective_acl(schema.acl, AclKind::kSchema, schema.owner);
 }
 
+/// Returns whether CREATE TYPE ... AS RANGE could have made the function, which then runs no code of its creator.
+bool is_range_constructor(const FunctionDescriptor& function) {
+    const RangeConstructors& all = range_constructors();
+    const std::string_view bodies[] = {
+        all.of_bounds.declaration, all.of_bounds_and_flags.declaration, all.of_no_range.declaration,
+        all.of_ranges.declaration, all.of_one_range.declaration};
+    return function.owner == kBootstrapRole && function.language == kNativeLanguage &&
+           std::ranges::count(bodies, function.body) > 0 && !function.security_definer &&
+           !function.aggregate && function.settings.empty() && function.trees().empty();
+}
+
 void add_summary_details(const FunctionDescriptor& function, ObjectSummary& summary) {
+    summary.signature = function.input_types();
+    if (is_range_constructor(function)) summary.owning_types = {function.result};
     summary.acl = effective_acl(function.acl, AclKind::kFunction, function.owner);
     summary.is_security_definer = function.security_definer;
 }
 
 void add_summary_details(const TypeDescriptor& type, ObjectSummary& summary) {
-    summary.ids.insert(type.array);
+    summary.ids.insert({type.array, type.relation});
+    if (!type.range) return;
+    summary.attached_to = type.range->parts;
+    summary.attached_to.push_back(type.range->range);
+    summary.attached_to.push_back(type.range->multirange);
+}
+
+void add_summary_details(const OperatorDescriptor& op, ObjectSummary& summary) {
+    summary.signature = {op.left, op.right};
+}
+
+// As in PostgreSQL, a binary-coercible cast needs a superuser.
+void add_summary_details(const CastDescriptor& cast, ObjectSummary& summary) {
+    summary.owner = kBootstrapRole;
+    summary.signature = {cast.spec.source, cast.spec.target};
+    if (cast.spec.method != CastMethod::kBinary && cast.schema == kInvalidOid &&
+        cast.name == cast_name(cast.spec.source, cast.spec.target))
+        summary.owning_types = summary.signature;
+}
+
+void add_summary_details(const StatisticsDescriptor& statistics, ObjectSummary& summary) {
+    summary.attached_to = {statistics.table};
 }
 
 void add_summary_details(const EventTriggerDescriptor& trigger, ObjectSummary& summary) {
@@ -49,6 +84,8 @@ void add_summary_details(const RelationDescriptor& relation, ObjectSummary& summ
             summary.acl.insert(summary.acl.end(), column.acl->begin(), column.acl->end());
     add_summary_ids(relation, summary.ids);
     summary.parents = relation.parents;
+    if (relation.sequence && relation.sequence->owner_table != kInvalidOid)
+        summary.attached_to = {relation.sequence->owner_table};
     const auto changes_rows = [](char action) { return action != 'a' && action != 'r'; };
     for (const ConstraintDescriptor& key : relation.constraints) {
         if (key.kind != 'f') continue;

@@ -35,6 +35,12 @@ struct ObjectSummary {
     std::vector<Oid> cascades_from;  ///< the referenced tables whose changes can change this table
     std::vector<Oid> writes_to;      ///< all that a view's query or a rule uses as the owner
     std::vector<Oid> triggers;       ///< the functions of the triggers, or of an event trigger
+    /// The argument types of a function or operator, or the source and target of a cast.
+    std::vector<Oid> signature;
+    /// The tables, types and other objects whose behavior the object changes, or that are dropped with it.
+    std::vector<Oid> attached_to;
+    /// For a cast or a range type's constructor: the types whose owners control it, in place of `owner`.
+    std::vector<Oid> owning_types;
     bool is_security_definer = false;
 
     /// Returns nullopt if `row` is not a descriptor for `address`.
