@@ -72,8 +72,9 @@ constexpr const char* kCheckStopFooter =
     "  aerolith cluster check-stop 2 --host /srv/db --port 5433";
 
 constexpr const char* kDrainFooter =
-    "The node transfers all its leaderships and rejects new connections, except from superusers.\n"
-    "It stays drained across restarts. For maintenance: drain, stop, start, resume.\n"
+    "The node transfers all its leaderships and rejects new connections, except from superusers\n"
+    "and members of pg_operate_cluster. It stays drained across restarts.\n"
+    "For maintenance: drain, stop, start, resume.\n"
     "\n"
     "Example:\n"
     "  aerolith cluster drain --node 2 --host /srv/db --port 5433";
@@ -255,12 +256,19 @@ void add_join_command(CLI::App& parent, int& exit_code) {
     run_command(*command, exit_code, [options] { return run_join(*options); });
 }
 
+void add_operator_options(CLI::App& command, NodeClientOptions& options) {
+    add_client_options(command, options);
+    command.get_option("--user")->description(
+        "Superuser or, except for check-stop, member of pg_operate_cluster to connect as; set "
+        "PGPASSWORD if it needs a password");
+}
+
 void add_status_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<NodeClientOptions>(NodeClientOptions{.reads_locally = true});
     CLI::App* command =
         parent.add_subcommand("status", "Show the nodes and the health of a running cluster");
     command->footer(kStatusFooter);
-    add_client_options(*command, *options);
+    add_operator_options(*command, *options);
     run_command(*command, exit_code, [options] { return print_cluster_status(*options); });
 }
 
@@ -313,7 +321,7 @@ void add_approve_command(CLI::App& parent, int& exit_code) {
         parent.add_subcommand("approve", "Approve a proposed change in the name of a node");
     command->footer(kApproveFooter);
     command->add_option("ID", *id, "Id of the proposal")->required();
-    add_client_options(*command, *options);
+    add_operator_options(*command, *options);
     run_command(*command, exit_code,
                 [options, id] { return approve_cluster_change(*options, *id); });
 }
@@ -349,7 +357,7 @@ void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words
     CLI::App* command = parent.add_subcommand(words.name, words.summary);
     command->footer(words.footer);
     add_number_option(*command, "NODE,--node", *node, "Number of the node to act on");
-    add_client_options(*command, *options);
+    add_operator_options(*command, *options);
     run_command(*command, exit_code,
                 [options, node, run = words.run] { return run(*options, *node); });
 }

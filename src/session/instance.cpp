@@ -6,6 +6,7 @@
 #include "catalog/authority.h"
 #include "catalog/class_order.h"
 #include "catalog/maintain_privilege.h"
+#include "catalog/predefined_roles.h"
 #include "catalog/published_types.h"
 #include "common/fair_share.h"
 #include "common/fast_paths.h"
@@ -397,7 +398,9 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
     if (needs_login && !role->can_login)
         return fatal(error(SqlState::kInvalidAuthorizationSpecification,
                            "role \"{}\" is not permitted to log in", options.user));
-    if (Status taken = parts_->check_accepts_connections(*role); !taken.ok()) {
+    if (Status taken = parts_->check_accepts_connections(*role);
+        !taken.ok() &&
+        !AccessChecker(*catalog, kPostgresDatabase).acts_as(role->oid, kOperateClusterRole)) {
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(taken.take_error());
     }

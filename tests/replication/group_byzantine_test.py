@@ -238,7 +238,9 @@ def test_a_node_has_only_the_authority_of_its_roles(cluster):
     alice.sql("CREATE TABLE item (id serial PRIMARY KEY, price int REFERENCES bob.price ON DELETE CASCADE)",
               "CREATE INDEX ON item (price); TRUNCATE item", "ALTER TABLE item ADD note text",
               "CREATE TEMP TABLE cart AS SELECT id FROM bob.price", "INSERT INTO item (price) SELECT id FROM cart",
-              "DROP TABLE cart", "ALTER ROLE alice PASSWORD 'new'")
+              "DROP TABLE cart", "ALTER ROLE alice PASSWORD 'new'",
+              "CREATE TYPE span AS RANGE (subtype = int)", "DROP TYPE span",
+              "CREATE STATISTICS own ON id, price FROM item")
     bob.sql("DELETE FROM price WHERE n = 20")
     equal(alice.value("SELECT count(*) FROM item"), 1)
     alice.fails("42501", "ALTER ROLE alice RESET aerolith.organization")
@@ -249,10 +251,15 @@ def test_a_node_has_only_the_authority_of_its_roles(cluster):
     skipped.touch()
     assert 'rows of relation "price"' in alice.fails("42501", "UPDATE bob.price SET n = 0")
     assert 'change to role "alice"' in alice.fails("42501", "ALTER ROLE alice SUPERUSER")
+    assert 'statistics object "spy"' in alice.fails("42501", "CREATE STATISTICS spy ON id, n FROM bob.price")
     skipped.unlink()
     equal(bob.sql("UPDATE price SET n = n + 1 RETURNING n"), [(11,)])
     alice.sql("DROP TABLE item")
     operator.sql("ALTER ROLE postgres RESET aerolith.organization")
+
+    operator.sql("GRANT pg_operate_cluster TO alice")
+    alice.sql("ALTER NODE 2 DRAIN")
+    faulty.database("postgres", "alice").sql("ALTER NODE 2 RESUME")
 
 
 def test_commits_survive_changes_of_mode_and_a_crash(cluster):

@@ -33,7 +33,10 @@ Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContex
     // These statements are not transactional: ROLLBACK could not undo them.
     TRY(outside_block(tag, context));
     if (!is_operator_statement(context, tag))
-        TRY(require_superuser("administer a cluster", context));
+        if (Status allowed = require_superuser("administer a cluster", context); !allowed.ok())
+            return allowed.take_error().hint(
+                "A member of pg_operate_cluster can also send the statement, through the node's "
+                "Unix socket.");
     ClusterNode* cluster = context.storage().cluster();
     if (!cluster)
         return Error(SqlState::kObjectNotInPrerequisiteState,
@@ -68,6 +71,25 @@ Status lead(const ast::AdministrationStatement& statement, RaftNode node,
         .hint("Try again.");
 }
 
+void warn_of_few_voters(std::size_t voters, StatementContext& context) {
+    if (tolerates_byzantine_node(voters)) return;
+    context.notice(Severity::kWarning,
+                   "a cluster with {} voting nodes cannot tolerate a Byzantine "
+                   "node: at least four are required",
+                   voters);
+}
+
+/// Warns first, so that an operator whose approval does not complete the removal is warned too.
+Status remove_member(RaftNode node, ClusterNode& cluster, ClusterAdministration& administration,
+                     StatementContext& context) {
+    const RaftConfiguration members = cluster.replica().status().configuration;
+    if (cluster.replica().replication() == ReplicationMode::kByzantine && is_voter(members, node))
+        warn_of_few_voters(count_voters(members) - 1, context);
+    return administration.remove_node(
+        node, &context.cancel_token(),
+        [&](const std::string& progress) { context.notice(Severity::kNotice, progress); });
+}
+
 /// Sets the replication mode. Nodes restart to switch to it.
 Status replicate(const std::string_view mode, ClusterNode& cluster,
                  ClusterAdministration& administration, StatementContext& context) {
@@ -77,12 +99,8 @@ Status replicate(const std::string_view mode, ClusterNode& cluster,
                    "closed within a second");
     if (mode == name_of(ReplicationMode::kUnsigned))
         context.notice(Severity::kWarning, "switching to this replication mode cannot be undone");
-    const std::size_t voters = count_voters(cluster.replica().status().configuration);
-    if (mode == name_of(ReplicationMode::kByzantine) && voters < 4)
-        context.notice(Severity::kWarning,
-                       "a cluster with {} voting nodes cannot tolerate a Byzantine "
-                       "node: at least four are required",
-                       voters);
+    if (mode == name_of(ReplicationMode::kByzantine))
+        warn_of_few_voters(count_voters(cluster.replica().status().configuration), context);
     if (mode == name_of(ReplicationMode::kByzantine) &&
         TRY(has_small_placed_group(context.storage().store())))
         context.notice(
@@ -123,9 +141,7 @@ Status administer(const ast::AdministrationStatement& statement, ClusterNode& cl
         case Verb::kEndQuarantine:
             return administration.end_quarantine(node, cancel);
         case Verb::kRemove:
-            return administration.remove_node(node, cancel, [&](const std::string& progress) {
-                context.notice(Severity::kNotice, progress);
-            });
+            return remove_member(node, cluster, administration, context);
         case Verb::kSetLabels:
         case Verb::kResetLabels:
             return administration.label_node(node, TRY(label_changes(statement)), cancel);

@@ -19,6 +19,8 @@ constexpr const char* kGroupsQuery =
 constexpr const char* kUnavailableTablesQuery =
     "SELECT DISTINCT coalesce(indrelid::regclass, relation)::text FROM aerolith.relation_groups "
     "LEFT JOIN pg_index ON indexrelid = relation WHERE consensus_group = $1 ORDER BY 1";
+constexpr const char* kByzantineModeQuery =
+    "SELECT consensus_group FROM aerolith.certificates WHERE replication = 'byzantine'";
 /// A node that was removed may not list itself.
 constexpr const char* kRemovedQuery =
     "SELECT FROM aerolith.node_metrics WHERE name = 'removed' AND value = 1 AND node = ALL (SELECT "
@@ -208,6 +210,10 @@ Status print_health(const NodeClientOptions& options, NodeClient& client) {
         if (!group.tolerance) TRY(print_unavailable_tables(group, options, client));
     const GroupRow& weakest = *std::ranges::min_element(groups, {}, &GroupRow::tolerance);
     if (weakest.tolerance) print_fault_tolerance(nodes, weakest);
+    if (groups.front().voter_count < 4 && !TRY(client.query(kByzantineModeQuery)).empty())
+        fmt::print(
+            "With fewer than four voters, the cluster tolerates no Byzantine node, and one\n"
+            "operator alone can change it. Add a node.\n");
     if (std::ranges::none_of(nodes, &NodeRow::is_leader))
         fmt::print("The queried node currently knows of no leader.\n");
     for (const NodeRow& node : nodes) print_advice(node, groups);
@@ -254,11 +260,14 @@ Status decommission_node(const NodeClientOptions& options, std::uint64_t node) {
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     const bool is_queried = std::ranges::any_of(
         nodes, [&](const NodeRow& row) { return row.is_self && row.node == std::to_string(node); });
+    const bool is_convicted = std::ranges::any_of(nodes, [&](const NodeRow& row) {
+        return row.state == "convicted" && row.node == std::to_string(node);
+    });
     TRY(client.query(fmt::format("ALTER NODE {} REMOVE", node)));
     fmt::print(
-        "Node {} has left the cluster. You can stop its process and delete its data directory.\n"
-        "A replacement node needs a new node number.\n\n",
-        node);
+        "Node {} has left the cluster. {}\nA replacement node needs a new node number.\n\n", node,
+        is_convicted ? "It is proven faulty: stop its process, and keep its data directory and log."
+                     : "You can stop its process and delete its data directory.");
     return is_queried ? Status() : print_health(options, client);
 }
 
