@@ -132,9 +132,10 @@ void StatementMeter::look(std::size_t size) {
         (size < kLarge || (owns_allocations() && memory_samples::is_enabled()) ||
          process_memory::has_room_for(static_cast<std::int64_t>(size))))
         return;
-    // Vital code may allocate many times before it returns, so the stack is only walked occasionally.
+    // Vital code may allocate many times before it returns, so the stack is only walked occasionally. Stop
+    // points, which have the size 0, are far apart, and skipping them would delay the end for long.
     constexpr std::uint32_t kTimeout = 64;
-    if (refusals_++ % kTimeout != 0 || !can_end_statement()) return;
+    if ((size != 0 && refusals_++ % kTimeout != 0) || !can_end_statement()) return;
     armed_ = false;
     if (overflows_) throw StatementFailure{stack_depth_exceeded()};
     throw StatementFailure{is_cancelled ? use_.stop.error() : out_of_memory(size)};
