@@ -96,8 +96,12 @@ Result<ExprPtr> bind_distinct(BindContext& context, const ast::Operator& op, con
     } else {
         left.push_back(TRY(bind_expr(context, *op.left, scope, place)));
         right.push_back(TRY(bind_expr(context, *op.right, scope, place)));
-        if (left[0]->is_null_constant() || right[0]->is_null_constant()) {
-            ExprPtr tested = std::move(right[0]->is_null_constant() ? left[0] : right[0]);
+        // A NULL with a cast needs an equality operator, like any other value.
+        const auto is_bare_null = [](const Expr& operand) {
+            return operand.is_null_constant() && operand.type.oid == type_oid::kUnknown;
+        };
+        if (is_bare_null(*left[0]) || is_bare_null(*right[0])) {
+            ExprPtr tested = std::move(is_bare_null(*right[0]) ? left[0] : right[0]);
             return boolean_of(negated ? ExprKind::kIsNull : ExprKind::kIsNotNull,
                               TRY(context.coercer.resolve_unknown(std::move(tested))), op.location);
         }
