@@ -31,6 +31,7 @@ struct ApiOptions {
     int max_sessions = 100;
     int timeout_seconds = 30;  ///< for a stalled client, and for a request that waits for a session
     JwtOptions jwt;
+    std::string application_name = "aerolith api";
     std::vector<std::pair<std::string, std::string>> session_settings;
 };
 

@@ -1,7 +1,6 @@
 #include "api/routes.h"
 
 #include "api/collections/http_handler.h"
-#include "api/console/console.h"
 #include "api/graphql/endpoint.h"
 #include "api/rest/handler.h"
 #include "api/sql/sql_route.h"
@@ -13,8 +12,7 @@ std::vector<Route> make_routes() {
             {"/api/v1/sql", handle_sql_request},
             {"/api/v1/rest", rest::handle_request},
             {"/api/v1/openapi.json", rest::handle_openapi},
-            graphql::make_route(),
-            {"/console", serve_console_file}};
+            graphql::make_route()};
 }
 
 }  // namespace aerolith::api

@@ -13,6 +13,8 @@ struct Route {
     std::string_view prefix;  ///< such as "/api/v1/collections"
     /// Runs on a fiber, concurrently with other requests. A returned error becomes the response; see core/errors.h.
     std::function<Status(Exchange&)> handle;
+    /// Set if the handler does not use the gateway; see HttpSite::gateway.
+    bool stays_on_loop = false;
 };
 
 /// Returns the routes of all protocols. State that they capture is destroyed after the last connection has closed, and

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "security/digest.h"
+#include "security/hash.h"
 #include "security/secure_random.h"
 
 namespace aerolith {
@@ -23,6 +24,10 @@ Result<SecretBox> SecretBox::derive(std::string_view passphrase, std::string_vie
         return Error(SqlState::kSystemError,
                      "could not derive an encryption key from the passphrase");
     return SecretBox(std::move(key));
+}
+
+SecretBox SecretBox::of_random_secret(std::string_view secret) {
+    return SecretBox(sha256(std::string("secret box ").append(secret)));
 }
 
 std::string SecretBox::seal(std::string_view plain, std::string_view label) const {

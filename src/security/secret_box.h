@@ -17,6 +17,8 @@ class SecretBox {
 
     /// Derives the key from `passphrase` and a salt of kSaltBytes bytes. Deliberately slow: takes 100 ms or more.
     static Result<SecretBox> derive(std::string_view passphrase, std::string_view salt);
+    /// Derives the key quickly from `secret`, which must be random and too long to guess.
+    static SecretBox of_random_secret(std::string_view secret);
 
     /// Encrypts `plain` and returns the nonce, ciphertext and tag, concatenated. `label` identifies the content and is
     /// authenticated as associated data: open() must be given the same label.

@@ -5,12 +5,6 @@ aerolith_package(cli11 HEADER CLI/CLI.hpp)
 target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq pkg_sodium)
 target_compile_definitions(aerolith_server PRIVATE AEROLITH_VERSION="${PROJECT_VERSION}")
 
-# The console is one page in the program.
-file(READ http/console.html console_page)
-file(CONFIGURE OUTPUT generated/console_page.inc CONTENT "R\"page(@console_page@)page\"\n" @ONLY)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS http/console.html)
-target_include_directories(aerolith_server PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
-
 set(build_info ${CMAKE_CURRENT_BINARY_DIR}/generated/build_info.cpp)
 add_custom_target(build_info BYPRODUCTS ${build_info} COMMENT "Reading the commit" VERBATIM
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DBUILD=${AEROLITH_BUILD_NAME} -DOUT=${build_info}

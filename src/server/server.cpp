@@ -187,9 +187,8 @@ Result<std::unique_ptr<MonitoringServer>> start_http(const ServerOptions& option
                                                      const std::atomic<Instance*>& instance) {
     const int port = options.http_port.value_or(kDefaultHttpPort);
     if (port == 0) return std::unique_ptr<MonitoringServer>();
-    const ApiLink link{options.api.port, !options.certificate_file.empty()};
-    auto started = MonitoringServer::start(options.http_listen, port,
-                                           http_routes(instance, !options.no_console, link));
+    auto started = MonitoringServer::start(options.http_listen, port, http_routes(instance),
+                                           !options.no_console);
     if (started.ok()) {
         write_log(Severity::kLog,
                   fmt::format("serving {}/metrics, /health and /ready on {} port {}",
@@ -316,6 +315,7 @@ Status run_server(ServerOptions options) {
     std::unique_ptr<api::ApiServer> api_server;
     if (options.api.port != 0)
         api_server = TRY(api::ApiServer::start(options.api, *instance, wire->shared()));
+    if (http) http->open_console(*instance, wire->shared(), options.api.session_settings);
     open_instance = instance.get();
     notify_service_manager();
     if (!has_joined && !stop_requested())
@@ -333,7 +333,7 @@ Status run_server(ServerOptions options) {
     wire->stop_accepting();
     if (api_server) api_server->stop_accepting();
     instance->terminate_sessions();
-    if (!wire->wait_until_idle(kStopLimit) ||
+    if (!wire->wait_until_idle(kStopLimit) || (http && !http->stop(kStopLimit)) ||
         (api_server && !api_server->wait_until_idle(kStopLimit))) {
         // Statements are still using the storage, so it cannot be closed. All acknowledged commits are in the log.
         write_log(

@@ -49,7 +49,7 @@ def test_guesses_lock_out_only_their_origin(node):
     def status(password, address):
         client = Client(MONITORING_PORT, basic("postgres", password))
         client.connection.source_address = (address, 0)
-        return client.get("/status.json").status
+        return client.get("/metrics/tenants").status
 
     equal({status(guess, "127.0.0.1") for guess in [*range(10), PASSWORD]}, {401})
     equal(status(PASSWORD, "127.0.0.2"), 200)

@@ -74,7 +74,6 @@ def test_http():
         admin.post(PATH, body).expect(400)
     node.client().post(PATH, {"query": query}, headers={"Content-Type": "text/plain"}).expect(415)
     post(query, node.client(None)).expect(401)
-    assert "script-src 'self'" in node.client(None).get("/console").expect(200).headers["Content-Security-Policy"]
 
 
 def test_types():

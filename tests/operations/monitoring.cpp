@@ -33,10 +33,9 @@ std::string http_get(int port, const std::string& path, const char* login = null
     return fmt::format("{} {}", status, body);
 }
 
-void await_http(int port, const std::string& path, const std::string& part,
-                const char* login = nullptr) {
+void await_http(int port, const std::string& path, const std::string& part) {
     std::string seen;
-    wait_until([&] { return (seen = http_get(port, path, login)).find(part) != seen.npos; },
+    wait_until([&] { return (seen = http_get(port, path)).find(part) != seen.npos; },
                [&] { return fmt::format("{} stays without {}: {}", path, part, seen); });
 }
 
@@ -175,8 +174,6 @@ void backups_stay_visible(Cluster& cluster, int port) {
     for (int i = 0; i < 110; ++i) client.ask("ANALYZE grown");
     client.expect_rows("SELECT count(*) FROM aerolith.jobs WHERE kind LIKE '%BACKUP'", "2");
     await_http(port, "/metrics", "\naerolith_last_backup_age_seconds ");
-    await_http(port, "/status.json", R"("kind":"BACKUP")", kWatcher);
-    await_http(port, "/status.json", R"("last_backup_age":)", kWatcher);
 }
 
 void http_tells_the_truth(Cluster& cluster) {
@@ -197,28 +194,19 @@ void http_tells_the_truth(Cluster& cluster) {
         "CREATE ROLE plain LOGIN PASSWORD 'x'; CREATE ROLE no_login PASSWORD 'x' IN ROLE "
         "pg_monitor; "
         "CREATE ROLE expired LOGIN PASSWORD 'x' VALID UNTIL '2020-01-01' IN ROLE pg_monitor");
-    for (const char* path : {"/", "/status.json"}) {
-        expect_part(http_get(port, path), "401 ");
-        for (const char* login :
-             {"watcher:x", "plain:x", "no_login:x", "expired:x", "postgres:", "nobody:x"})
-            expect_part(http_get(port, path, login), "401 ");
-    }
-    expect_part(http_get(port, "/", kWatcher), "200 <!doctype html>");
+    expect_part(http_get(port, "/metrics/tenants"), "401 ");
+    for (const char* login :
+         {"watcher:x", "plain:x", "no_login:x", "expired:x", "postgres:", "nobody:x"})
+        expect_part(http_get(port, "/metrics/tenants", login), "401 ");
+    expect_part(http_get(port, "/metrics/tenants", kWatcher), "200 ");
+    expect_part(http_get(port, "/"), "200 <!doctype html>");
     expect_part(http_get(port, "/none"), "404 ");
-    expect_part(http_get(port, "/status.json", kWatcher, "Host: example.org"), "403 ");
-    client.expect_rows(fmt::format("SELECT jsonb_array_length($json${}$json$::jsonb -> 'nodes')",
-                                   http_get(port, "/status.json", kWatcher).substr(4)),
-                       "3");
+    expect_part(http_get(port, "/", kWatcher, "Host: example.org"), "403 ");
 
     backups_stay_visible(cluster, port);
 
     client.ask("SELECT pg_create_logical_replication_slot('hidden_name', 'pgoutput')");
     await_http(port, "/metrics", "\naerolith_slot_invalidated 0\n");
-    await_http(port, "/status.json", "slot hidden_name", kWatcher);
-
-    client.ask("CREATE TABLE mapped (id int PRIMARY KEY) WITH (replicas = 2)");
-    await_http(port, "/status.json", R"({"relation":"postgres.mapped","shard":)", kWatcher);
-    await_http(port, "/status.json", R"(":"complete")", kWatcher);
 
     client.ask("ALTER NODE 1 DRAIN");
     await_http(port, "/ready", "503 node 1 is being drained");
@@ -227,7 +215,6 @@ void http_tells_the_truth(Cluster& cluster) {
     cluster.signal(2, SIGKILL);
     cluster.signal(3, SIGKILL);
     await_http(port, "/ready", "503 this node has no known leader");
-    await_http(port, "/status.json", R"({"node":3,"answers":false,)", kWatcher);
     cluster.signal(1, SIGKILL);
     cluster.start(1, {"--http-port", std::to_string(port), "--no-console"});
     await_http(port, "/health", "200 alive");

@@ -63,14 +63,7 @@ checks() {
     done
 }
 
-console() {
-    psql -c "CREATE ROLE console LOGIN PASSWORD 'console' IN ROLE pg_monitor" || return
-    chromium --headless --no-sandbox --no-proxy-server --user-data-dir="$work/browser" --virtual-time-budget=7000 \
-        --dump-dom "http://console:console@127.0.0.1:$http/" 2>/dev/null >"$work/page" || return
-    grep -o '>Healthy<' "$work/page" && grep -o '>Last backup: [a-z0-9]' "$work/page" \
-        && grep -oF 'copy pgbench_accounts from stdin' "$work/page" \
-        && [[ $(grep -o '<polyline' "$work/page" | wc -l) == 6 ]]
-}
+console() { need npm nodejs && /usr/bin/python3 -B tests/api/clients/run.py "$build/aerolith" console; }
 
 s3() {
     need weed seaweedfs || return

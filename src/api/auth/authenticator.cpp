@@ -67,6 +67,10 @@ Status verify_api_token(std::string_view token, const Catalog& catalog, Login& l
 
 }  // namespace
 
+std::string user_of_basic_credentials(std::string_view authorization) {
+    return decode_basic_credentials(authorization).value_or(BasicCredentials()).user;
+}
+
 Authenticator::Authenticator(const ApiOptions& options, Instance& instance, const WireShared& wire)
     : options_(options),
       instance_(instance),
@@ -75,12 +79,15 @@ Authenticator::Authenticator(const ApiOptions& options, Instance& instance, cons
       salt_(secure_random_bytes(16)) {}
 
 Result<LoginPtr> Authenticator::authenticate(std::string_view authorization,
-                                             const ClientAddress& client, const Catalog& catalog) {
+                                             const ClientAddress& client,
+                                             const SessionTarget& target, const Catalog& catalog) {
+    const char variant = static_cast<char>(client.is_encrypted + 2 * target.has_fixed_settings +
+                                           4 * target.reads_locally);
     const std::string key =
-        sha256((salt_ + client.host + (client.is_encrypted ? '+' : ' ')).append(authorization));
+        sha256((salt_ + client.host + variant + target.database + '\0').append(authorization));
     LoginPtr login = find_cached(key, catalog);
     if (!login) {
-        login = TRY(log_in(authorization, client, catalog));
+        login = TRY(log_in(authorization, client, target, catalog));
         cache(key, login);
     } else if (login->has_password()) {
         // Otherwise a throttled client could still recognize the right password.
@@ -133,7 +140,7 @@ void Authenticator::cache(const std::string& key, LoginPtr login) {
 }
 
 Result<LoginPtr> Authenticator::log_in(std::string_view authorization, const ClientAddress& client,
-                                       const Catalog& catalog) {
+                                       const SessionTarget& target, const Catalog& catalog) {
     if (authorization.empty() && options_.anonymous_role.empty())
         return bad_credentials("request has no credentials")
             .hint("Send a password, an API token or a JWT in the Authorization header.");
@@ -141,12 +148,18 @@ Result<LoginPtr> Authenticator::log_in(std::string_view authorization, const Cli
     login->client = client;
     login->rules = wire_.rules();
     SessionOptions& session = login->session;
-    session.database = options_.database;
-    session.application_name = "aerolith api";
+    session.database = target.database.empty() ? options_.database : target.database;
+    session.application_name = options_.application_name;
     session.client_address = client.host;
     session.client_port = 0;  // The connections of one host share sessions.
     session.settings = options_.session_settings;
     session.settings.emplace_back("client_encoding", "UTF8");
+    if (target.has_fixed_settings)
+        session.settings.insert(session.settings.end(), {{"search_path", "pg_catalog"},
+                                                         {"DateStyle", "ISO"},
+                                                         {"TimeZone", "UTC"},
+                                                         {"standard_conforming_strings", "on"}});
+    if (target.reads_locally) session.settings.emplace_back("read_from", "local");
     if (client.is_encrypted) session.encryption.emplace();
 
     const std::optional<BasicCredentials> basic = decode_basic_credentials(authorization);

@@ -17,6 +17,9 @@ struct WireShared;
 
 namespace aerolith::api {
 
+/// Returns the user that the value of an Authorization header names; empty unless its scheme is Basic.
+std::string user_of_basic_credentials(std::string_view authorization);
+
 /// Verifies credentials, and caches the successes so that a repeated request costs one hash. A cached login is checked
 /// again after each change of the catalog or the configuration. Thread-safe; must be called on fibers.
 class Authenticator {
@@ -28,7 +31,7 @@ class Authenticator {
 
     /// Implements Gateway::authenticate().
     Result<LoginPtr> authenticate(std::string_view authorization, const ClientAddress& client,
-                                  const Catalog& catalog);
+                                  const SessionTarget& target, const Catalog& catalog);
     /// Fails if `login` is no longer valid. Returns an updated copy, or nullptr if it is up to date.
     Result<LoginPtr> refresh(const Login& login, const Catalog& catalog);
 
@@ -36,7 +39,7 @@ class Authenticator {
     LoginPtr find_cached(const std::string& key, const Catalog& catalog);
     void cache(const std::string& key, LoginPtr login);
     Result<LoginPtr> log_in(std::string_view authorization, const ClientAddress& client,
-                            const Catalog& catalog);
+                            const SessionTarget& target, const Catalog& catalog);
     Status verify_bearer(std::string_view authorization, const Catalog& catalog, Login& login);
     Status verify_basic(const std::string& password, const Catalog& catalog, Login& login);
     /// Applies login throttling to the outcome of a check, and logs and audits a failure.

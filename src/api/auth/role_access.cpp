@@ -104,8 +104,12 @@ Status derive_role_access(Login& login, const Catalog& catalog, const SettingFil
     if (!role || (login.role_id != kInvalidOid && login.role_id != role->oid))
         return error(kLoginRejected, "role \"{}\" does not exist", login.role);
     login.role_id = role->oid;
-    const DatabaseDescriptor& database = *catalog.find_database(login.session.database);
     TRY(check_stored_credential(login, *role, rule));
+    const DatabaseDescriptor* found = catalog.find_database(login.session.database);
+    if (!found)
+        return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
+                     login.session.database);
+    const DatabaseDescriptor& database = *found;
     TRY(check_role_may_connect(login, *role, database, catalog));
 
     login.catalog_number = catalog.number();

@@ -15,7 +15,7 @@ namespace aerolith::api {
 Result<const HbaRule*> find_admitting_rule(const Login& login);
 
 /// Checks that the credential of `login` is still stored and that its role may connect, and sets the derived members.
-/// Fails with 28000, or with 42501 without the CONNECT privilege. REQUIRES: `catalog` has the login's database.
+/// Fails with 28000, with 42501 without the CONNECT privilege, or with 3D000 if the database does not exist.
 Status derive_role_access(Login& login, const Catalog& catalog, const SettingFiles& files);
 
 }  // namespace aerolith::api

@@ -15,6 +15,15 @@ struct ClientAddress {
     bool is_encrypted = false;
 };
 
+/// The sessions that a client of the console asks for. The default is that of the API.
+struct SessionTarget {
+    std::string database;  ///< empty for ApiOptions::database
+    /// Fixes search_path and the output formats, which the owner of the database could otherwise choose.
+    bool has_fixed_settings = false;
+    /// Sets read_from to local, with which a superuser needs no leader.
+    bool reads_locally = false;
+};
+
 /// An authenticated client. It is immutable, small, and holds no session. Only Gateway::authenticate() creates one.
 struct Identity {
     std::string role;

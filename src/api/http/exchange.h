@@ -41,6 +41,9 @@ class Exchange {
     virtual Gateway& gateway() = 0;
     /// Authenticates the request on the first call.
     virtual Result<IdentityPtr> identity() = 0;
+    /// Authenticates the request with `authorization` instead of its header. REQUIRES: it has no identity yet.
+    virtual Result<IdentityPtr> authenticate(std::string_view authorization,
+                                             const SessionTarget& target) = 0;
     /// Authenticates the request and borrows a session on the first call. The session is released when the handler
     /// returns, and cancelled if the client disconnects. Call body() first, so that a slow client holds no session.
     virtual Result<SqlSession*> session() = 0;

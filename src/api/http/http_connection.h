@@ -109,8 +109,7 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
     BufferCharge input_charge_, output_charge_;
     bool expects_input_ = false, is_input_full_ = false, expects_writable_ = false;
     bool has_fiber_ = false;
-    static inline SharedResource slots_;
-    FairShare slot_{slots_};
+    FairShare slot_{thread_.server.slots()};
     std::atomic<bool> is_protected_{false};
     std::atomic<Oid> role_{kInvalidOid};
     Event* socket_event_ = nullptr;

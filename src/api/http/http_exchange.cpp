@@ -29,9 +29,10 @@ bool HttpExchange::serve() {
     }
     connection_.consume(*head);
     keeps_alive_ = thread_.site.keeps_alive && parser_.keeps_alive();
-    const auto call = [this] { return call_route(); };
-    const Status status =
-        thread_.site.gateway ? run_handler(thread_.site.gateway->workers(), call) : call();
+    const Route* route = find_route(thread_.site.routes, request_.target);
+    const auto call = [this, route] { return call_route(route); };
+    const bool leaves_loop = thread_.site.gateway && !(route && route->stays_on_loop);
+    const Status status = leaves_loop ? run_handler(thread_.site.gateway->workers(), call) : call();
     release_session();
     return_to(thread_.loop);
     if (!status.ok()) {
@@ -49,10 +50,9 @@ bool HttpExchange::serve() {
     return true;
 }
 
-Status HttpExchange::call_route() {
+Status HttpExchange::call_route(const Route* route) {
     if (thread_.site.policy && TRY(thread_.site.policy(*this))) return {};
     policy_headers_size_ = headers_.size();
-    const Route* route = find_route(thread_.site.routes, request_.target);
     if (!route)
         return reject(404, Error(SqlState::kUndefinedObject, "path does not exist in the API"));
     if (const std::string_view coding = request_.header("content-encoding");
@@ -74,8 +74,12 @@ int HttpExchange::status_of(const Error& error) const {
 
 Result<IdentityPtr> HttpExchange::identity() {
     if (identity_) return identity_;
-    IdentityPtr verified =
-        TRY(thread_.site.gateway->authenticate(request_.header("authorization"), client()));
+    return authenticate(request_.header("authorization"), {});
+}
+
+Result<IdentityPtr> HttpExchange::authenticate(std::string_view authorization,
+                                               const SessionTarget& target) {
+    IdentityPtr verified = TRY(thread_.site.gateway->authenticate(authorization, client(), target));
     TRY(connection_.assign(*verified, ConnectionUse::kRequest));
     identity_ = std::move(verified);
     return identity_;

@@ -18,6 +18,8 @@ class HttpExchange final : public Exchange {
     const ClientAddress& client() const override { return connection_.client(); }
     Gateway& gateway() override { return *thread_.site.gateway; }
     Result<IdentityPtr> identity() override;
+    Result<IdentityPtr> authenticate(std::string_view authorization,
+                                     const SessionTarget& target) override;
     Result<SqlSession*> session() override;
     Result<std::string_view> body() override;
     Result<std::optional<std::string_view>> read_body() override;
@@ -32,7 +34,7 @@ class HttpExchange final : public Exchange {
 
   private:
     // Defined in http_exchange.cpp.
-    Status call_route();
+    Status call_route(const Route* route);
     void release_session();
     Status receive(std::uint64_t limit, std::string_view setting);
     Status parse_buffered_body();

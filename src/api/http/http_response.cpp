@@ -50,7 +50,8 @@ void HttpExchange::append_head(std::string& out) {
         .append(" ")
         .append(reason_phrase(status_));
     out.append("\r\nX-Content-Type-Options: nosniff\r\n").append(headers_);
-    if (status_ == 401) append_header_line("WWW-Authenticate", thread_.site.challenge, out);
+    if (status_ == 401 && headers_.find("WWW-Authenticate:") == headers_.npos)
+        append_header_line("WWW-Authenticate", thread_.site.challenge, out);
     if (status_ == 429 || status_ == 503) out += "Retry-After: 1\r\n";
     if (may_have_content()) {
         if (!content_type_.empty() &&

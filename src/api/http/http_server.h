@@ -3,6 +3,7 @@
 #include <map>
 
 #include "api/routes.h"
+#include "common/fair_share.h"
 #include "monitoring/api_counters.h"
 #include "wire/net/listener.h"
 
@@ -16,11 +17,13 @@ struct HttpSite {
     /// Runs before the route, if set. Returns true if it has answered the request. An error response keeps its headers.
     std::function<Result<bool>(Exchange&)> policy = {};
     /// Authenticates requests and lends sessions. Without it, routes run on the event loop, and may call only
-    /// Exchange::request(), client(), cancel_token(), set_header() and respond().
+    /// Exchange::request(), client(), cancel_token(), set_header() and respond(). A server with a single loop may set it
+    /// later, on that loop.
     Gateway* gateway = nullptr;
     /// Returns the TLS context for a new connection, or nullptr.
     std::function<std::shared_ptr<TlsContext>()> tls = {};
-    std::string_view challenge;  ///< the WWW-Authenticate header of a response with status 401
+    std::string_view
+        challenge;  ///< the default WWW-Authenticate header of a response with status 401
     int max_connections = 0;
     std::chrono::seconds timeout;  ///< for a stalled client
     bool keeps_alive = true;       ///< whether a connection may have several requests
@@ -43,6 +46,8 @@ class HttpServer {
     /// Closes the listeners and the idle connections, and cancels the requests that are running.
     void stop_accepting();
     std::size_t thread_count() const { return loops_.size(); }
+    /// Returns the connections that the roles share. Thread-safe.
+    SharedResource& slots() const { return slots_; }
     bool is_stopping() const { return is_stopping_; }
     bool is_idle() const { return site_.counters.connections == 0; }
 
@@ -50,6 +55,7 @@ class HttpServer {
     bool admit(HttpThread& thread) const;
 
     HttpSite site_;
+    mutable SharedResource slots_;
     Listener::Threads& loops_;
     std::map<const IoThread*, std::unique_ptr<HttpThread>> threads_;
     std::vector<std::unique_ptr<Listener>> listeners_;

@@ -52,36 +52,41 @@ FiberExecutor& Gateway::workers() const {
 }
 
 /// Waits until this node has applied all commits, so that a revocation on another node takes effect at once.
-Status Gateway::catch_up() {
+Status Gateway::catch_up(const SessionOptions& asked) {
     if (is_stopping_) return gateway_is_stopping();
-    TRY(instance_.parts().await_roles({}));
+    TRY(instance_.parts().await_roles(asked));
     return {};
 }
 
-Result<CatalogPtr> Gateway::local_catalog() {
+Result<CatalogPtr> Gateway::local_catalog(const std::string& name) {
     CatalogPtr catalog = TRY(instance_.parts().catalog(kPostgresDatabase));
-    const DatabaseDescriptor* database = catalog->find_database(options_.database);
+    const DatabaseDescriptor* database = catalog->find_database(name);
     if (database && database->oid != kPostgresDatabase) {
         catalog = TRY(instance_.parts().catalog(database->oid));
-        database = catalog->find_database(options_.database);
+        database = catalog->find_database(name);
     }
     if (database) return catalog;
-    return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
-                 options_.database);
+    return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
 }
 
 Result<IdentityPtr> Gateway::authenticate(std::string_view authorization,
-                                          const ClientAddress& client) {
+                                          const ClientAddress& client,
+                                          const SessionTarget& target) {
     const OnEventLoop on_loop(Fiber::current()->executor(), workers());
-    TRY(catch_up());
-    const CatalogPtr catalog = TRY(local_catalog());
-    LoginPtr login = TRY(authenticator_.authenticate(authorization, client, *catalog));
+    TRY(target.reads_locally ? catch_up({.user = user_of_basic_credentials(authorization),
+                                         .settings = {{"read_from", "local"}}})
+                             : catch_up());
+    // A client must not learn whether the database of its choice exists before its password is checked.
+    const CatalogPtr catalog =
+        TRY(target.database.empty() ? local_catalog(options_.database)
+                                    : instance_.parts().catalog(kPostgresDatabase));
+    LoginPtr login = TRY(authenticator_.authenticate(authorization, client, target, *catalog));
     TRY(instance_.parts().check_accepts_connections(*catalog->role(login->role_id)));
     return IdentityPtr(std::move(login));
 }
 
 Status Gateway::revalidate(const Identity& identity) {
-    const CatalogPtr catalog = TRY(local_catalog());
+    const CatalogPtr catalog = TRY(local_catalog(login_of(identity).session.database));
     TRY(authenticator_.refresh(login_of(identity), *catalog));
     return {};
 }
@@ -95,7 +100,7 @@ Result<SessionLease> Gateway::borrow(const Identity& identity, CancelToken* canc
     FiberExecutor* current = &Fiber::current()->executor();
     FiberExecutor& executor = std::ranges::count(threads_, current) > 0 ? *current : workers();
     const OnEventLoop on_loop(executor, workers());
-    CatalogPtr catalog = TRY(local_catalog());
+    CatalogPtr catalog = TRY(local_catalog(login_of(identity).session.database));
     const LoginPtr updated = TRY(authenticator_.refresh(login_of(identity), *catalog));
     SessionLease session = TRY(pool_.borrow(updated ? *updated : login_of(identity),
                                             std::move(catalog), executor, cancel));

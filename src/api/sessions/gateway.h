@@ -9,7 +9,7 @@ namespace aerolith::api {
 /// open_session() must be called on a fiber; other threads get one from spawn().
 class Gateway {
   public:
-    /// `threads` are the API's I/O threads. All arguments must outlive the gateway.
+    /// `threads` are the API's I/O threads; without any, sessions run on the workers and spawn() is not available. All arguments must outlive the gateway.
     Gateway(const ApiOptions& options, Instance& instance, const WireShared& wire,
             std::vector<FiberExecutor*> threads);
     /// Checks the options. Must be called first.
@@ -28,7 +28,8 @@ class Gateway {
     /// Verifies the value of an Authorization header: "Basic ...", "Bearer ..." with an API token or a JWT, or empty
     /// for the anonymous role. Call it once per request, because it also charges the role's rate limit. Fails with
     /// 28P01 or 28000, and with 53400 above the rate limit.
-    Result<IdentityPtr> authenticate(std::string_view authorization, const ClientAddress& client);
+    Result<IdentityPtr> authenticate(std::string_view authorization, const ClientAddress& client,
+                                     const SessionTarget& target = {});
     /// Fails with 28000 if the credential has expired or was revoked or changed, or the role may no longer connect.
     /// Uses only this node's catalog. Long-lived streams call it before they deliver data.
     Status revalidate(const Identity& identity);
@@ -51,8 +52,8 @@ class Gateway {
     Result<SessionLease> borrow(const Identity& identity, CancelToken* cancel);
 
   private:
-    Status catch_up();
-    Result<std::shared_ptr<const Catalog>> local_catalog();
+    Status catch_up(const SessionOptions& asked = {});
+    Result<std::shared_ptr<const Catalog>> local_catalog(const std::string& name);
 
     const ApiOptions& options_;
     Instance& instance_;

@@ -128,6 +128,10 @@ Status handle_sql_request(Exchange& exchange) {
         return exchange.reject(
             405, Error(SqlState::kProtocolViolation, "SQL must be sent with POST /api/v1/sql"));
     }
+    return run_sql_request(exchange);
+}
+
+Status run_sql_request(Exchange& exchange) {
     if (const IdentityPtr identity = TRY(exchange.identity()); !login_of(*identity).has_password())
         return Error(SqlState::kInsufficientPrivilege,
                      "permission denied to run SQL without a password");

@@ -8,5 +8,7 @@ namespace aerolith::api {
 /// the client sent a password, with which it could also connect through the wire protocol. Any other client could use
 /// SQL to reach unexposed schemas, forge claims, or set itself a password.
 Status handle_sql_request(Exchange& exchange);
+/// Like handle_sql_request(), for any method and path.
+Status run_sql_request(Exchange& exchange);
 
 }  // namespace aerolith::api

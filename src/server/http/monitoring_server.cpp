@@ -3,6 +3,7 @@
 #include <mutex>
 #include <thread>
 
+#include "api/console/console.h"
 #include "api/http/http_server.h"
 #include "common/statement_boundary.h"
 #include "runtime/blocking.h"
@@ -69,20 +70,37 @@ class HandlerQueue {
 
 class HttpPort final : public MonitoringServer {
   public:
-    explicit HttpPort(std::vector<HttpRoute> routes) : routes_(std::move(routes)) {
+    HttpPort(std::vector<HttpRoute> routes, bool with_console) : routes_(std::move(routes)) {
         loops_.push_back(std::make_unique<IoThread>("http", std::chrono::microseconds()));
-        server_.emplace(api::HttpSite{.routes = {{"", std::bind_front(&HttpPort::handle, this)}},
-                                      .challenge = R"(Basic realm="AerolithDB", charset="UTF-8")",
-                                      .max_connections = kMaxHttpConnections,
-                                      .timeout = std::chrono::seconds(10),
-                                      .keeps_alive = false,
-                                      .counters = counters_},
-                        loops_);
+        server_.emplace(
+            api::HttpSite{.routes = {{"", std::bind_front(&HttpPort::handle, this), true}},
+                          .policy = std::bind_front(&HttpPort::check_host, this),
+                          // After a Basic challenge, a browser would show its own login dialog.
+                          .challenge = "Bearer",
+                          .max_connections = kMaxHttpConnections,
+                          .timeout = std::chrono::seconds(10),
+                          .keeps_alive = false,
+                          .counters = counters_},
+            loops_);
+        if (with_console) console_.emplace(server_->site());
     }
     ~HttpPort() override {
-        server_->stop_accepting();
-        while (!server_->is_idle()) std::this_thread::sleep_for(std::chrono::milliseconds(5));
+        while (!HttpPort::stop(std::chrono::seconds(1))) continue;
         loops_.front()->stop();
+    }
+
+    void open_console(Instance& instance, const WireShared& wire,
+                      std::vector<std::pair<std::string, std::string>> settings) override {
+        if (console_) console_->open(instance, wire, std::move(settings), *loops_.front());
+    }
+
+    bool stop(std::chrono::milliseconds limit) override {
+        if (!server_->is_stopping()) server_->stop_accepting();
+        for (const Deadline deadline = Deadline::after(limit); !server_->is_idle();) {
+            if (deadline.passed()) return false;
+            std::this_thread::sleep_for(std::chrono::milliseconds(5));
+        }
+        return true;
     }
 
     Status listen(const std::string& address, int port) {
@@ -96,16 +114,25 @@ class HttpPort final : public MonitoringServer {
     }
 
   private:
+    /// Returns true if it has rejected the request.
+    Result<bool> check_host(api::Exchange& exchange) const {
+        exchange.set_header("Cache-Control", "no-store");
+        if (!is_local_ || names_this_machine(exchange.request().header("host"))) return false;
+        TRY(exchange.respond(403,
+                             "forbidden: the Host header must be localhost or a loopback address\n",
+                             "text/plain"));
+        return true;
+    }
+
     Status handle(api::Exchange& exchange) {
         const HttpResponse response = answer(exchange);
-        exchange.set_header("Cache-Control", "no-store");
+        if (response.status == 401)
+            exchange.set_header("WWW-Authenticate", R"(Basic realm="AerolithDB", charset="UTF-8")");
         return exchange.respond(response.status, response.body, response.content_type);
     }
 
     HttpResponse answer(api::Exchange& exchange) {
         const api::Request& request = exchange.request();
-        if (is_local_ && !names_this_machine(request.header("host")))
-            return {403, "forbidden: the Host header must be localhost or a loopback address\n"};
         if (request.method != "GET" && request.method != "HEAD")
             return {405, "method not allowed: only GET and HEAD are supported\n"};
         const std::string_view target = request.target;
@@ -123,14 +150,16 @@ class HttpPort final : public MonitoringServer {
     ApiCounters counters_;
     Listener::Threads loops_;
     std::optional<api::HttpServer> server_;
+    std::optional<api::Console> console_;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<MonitoringServer>> MonitoringServer::start(const std::string& address,
                                                                   int port,
-                                                                  std::vector<HttpRoute> routes) {
-    auto server = std::make_unique<HttpPort>(std::move(routes));
+                                                                  std::vector<HttpRoute> routes,
+                                                                  bool with_console) {
+    auto server = std::make_unique<HttpPort>(std::move(routes), with_console);
     if (Status bound = server->listen(address, port); !bound.ok())
         return error(SqlState::kIoError, "could not serve HTTP: {}", bound.error().message())
             .hint("Choose another port with --http-port, or pass --http-port 0 to disable HTTP.");

@@ -5,10 +5,6 @@
 namespace aerolith {
 namespace {
 
-constexpr std::string_view kConsolePage =
-#include "console_page.inc"
-    ;
-
 HttpResponse readiness(Instance& instance) {
     const Result<std::string> ready = instance.check_ready();
     return ready.ok() ? HttpResponse{200, "ready\n" + *ready}
@@ -26,14 +22,6 @@ HttpResponse tenant_metrics(Instance& instance) {
     return {200, std::move(*text), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
-HttpResponse cluster_status(Instance& instance) {
-    return {200, status_json(instance.parts()), "application/json"};
-}
-
-HttpResponse console_page(Instance&) {
-    return {200, std::string(kConsolePage), "text/html; charset=utf-8"};
-}
-
 HttpResponse after_login(Instance& instance, const HttpLogin& login,
                          HttpResponse (*answer)(Instance&)) {
     const Result<bool> allowed =
@@ -47,8 +35,7 @@ HttpResponse after_login(Instance& instance, const HttpLogin& login,
 
 }  // namespace
 
-std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console,
-                                   ApiLink api) {
+std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance) {
     const auto when_open = [&instance](HttpResponse (*answer)(Instance&), bool needs_login) {
         return [&instance, answer, needs_login](const HttpLogin& login) {
             Instance* open = instance.load();
@@ -56,7 +43,7 @@ std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool 
             return needs_login ? after_login(*open, login, answer) : answer(*open);
         };
     };
-    std::vector<HttpRoute> routes{
+    return {
         {"/health",
          [](const HttpLogin&) {
              return HttpResponse{200, "alive\n"};
@@ -65,14 +52,6 @@ std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool 
         {"/metrics", when_open(scraped_metrics, false)},
         {"/metrics/tenants", when_open(tenant_metrics, true), true},
     };
-    if (!with_console) return routes;
-    routes.push_back({"/", when_open(console_page, true), true});
-    routes.push_back({"/status.json", when_open(cluster_status, true), true});
-    const std::string link = fmt::format(R"({{"port":{},"tls":{}}})", api.port, api.has_tls);
-    routes.push_back({"/api.json", [link](const HttpLogin&) {
-                          return HttpResponse{200, link, "application/json"};
-                      }});
-    return routes;
 }
 
 }  // namespace aerolith

@@ -65,4 +65,24 @@ Status produce_shards(SystemViewContext& context, RowBuilder& row) {
     return {};
 }
 
+/// Only the leaders of commit groups sample their load. A shard whose leader does not answer is omitted.
+Status produce_shard_load(SystemViewContext& context, RowBuilder& row) {
+    ClusterNode* cluster = context.session.storage().cluster();
+    if (!cluster) return {};
+    const auto shards = context.session.storage().shard_map().shards();
+    std::vector<ShardId> ids;
+    std::vector<AssignedKeys> ranges;
+    for (const Shard& shard : *shards) {
+        if (shard.group == kSystemGroup || has_no_keys(shard)) continue;
+        ids.push_back(shard.id);
+        ranges.push_back({shard.group, rows_of(shard)});
+    }
+    const MeasuredKeys measured =
+        measure_keys(cluster->transactions().groups(), ranges, false, statement_cancel_token());
+    for (std::size_t i = 0; i < ids.size(); ++i)
+        if (const std::optional<RangeLoad>& load = measured.loads[i])
+            TRY(row.set("shard_id", ids[i].value).set("writes_per_second", load->writes).emit());
+    return {};
+}
+
 }  // namespace aerolith

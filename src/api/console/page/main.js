@@ -1,23 +1,137 @@
-import {listCollections} from "./collections.js";
-import {action, byId, request, setLogin} from "./common.js";
-import "./sql.js";
+// Shows the login form, or the frame with the page that the URL's fragment names. A page is a function that receives a
+// view and returns its content. The fragment never contains SQL, so a link cannot run a statement.
+import {checkReady, logIn, logOut, query, server, tab} from "./client.js";
+import {fill, h, icon, stored} from "./dom.js";
+import {badge, button, failure, live, note} from "./widgets.js";
+import {databases} from "./databases.js";
+import {editor} from "./editor.js";
+import {jobs} from "./jobs.js";
+import {nodes} from "./nodes.js";
+import {overview} from "./overview.js";
+import {backups, evidence, feeds, tenants} from "./services.js";
+import {sessions} from "./sessions.js";
+import {shards} from "./shards.js";
+import {statements} from "./statements.js";
 
-async function showView() {
-  const view = location.hash == "#collections" ? "collections" : "sql";
-  for (const main of document.querySelectorAll("main")) main.hidden = main.id != `${view}-view`;
-  for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.hash == `#${view}`;
-  if (view == "sql") byId("statement").focus();
-  else await listCollections();
+const kMenu = {
+  Monitor: {overview: ["Overview", overview], sessions: ["Sessions", sessions], statements: ["Statements", statements],
+            jobs: ["Jobs", jobs]},
+  Data: {databases: ["Databases", databases], editor: ["SQL editor", editor]},
+  Cluster: {nodes: ["Nodes", nodes], shards: ["Groups and shards", shards], backups: ["Backups", backups],
+            feeds: ["Feeds", feeds], tenants: ["Tenants", tenants], evidence: ["Evidence", evidence]},
+};
+const kPages = Object.assign(Object.create(null), ...Object.values(kMenu));
+const kRefreshMillis = 4000;
+const preferences = stored(localStorage), prefersDark = matchMedia("(prefers-color-scheme: dark)");
+const brand = () => h("div.brand", h("img", {src: "console/logo.svg", alt: ""}), "AerolithDB");
+
+function applyTheme() {
+  document.documentElement.dataset.theme = preferences.theme ?? (prefersDark.matches ? "dark" : "light");
+  dispatchEvent(new Event("themechange"));
 }
 
-byId("login").onsubmit = action(async () => {
-  setLogin(byId("user").value, byId("password").value);
-  byId("password").value = "";
-  const {results} = await request("sql", {sql: "SELECT current_user, current_database()"});
-  byId("role").textContent = results[0].rows[0].join(" @ ");
-  byId("login").hidden = true;
-  document.querySelector("nav").hidden = false;
-  window.onhashchange = action(showView);
-  await showView();
-});
-byId("log-out").onclick = () => location.reload();
+function switchTheme() {
+  const isDark = document.documentElement.dataset.theme != "dark";
+  preferences.theme = isDark == prefersDark.matches ? null : isDark ? "dark" : "light";
+  applyTheme();
+}
+
+function showLogin() {
+  const field = (label, properties) => h("label", label, h("input", {required: true, ...properties}));
+  const problem = h("div", tab.hasExpired && note("Your login has ended. Log in again."));
+  async function onsubmit(event) {
+    event.preventDefault();
+    const {user, password, database} = event.target.elements;
+    try {
+      await logIn(user.value, password.value, database.value);
+      tab.hasExpired = false;
+    } catch (error) {
+      return fill(problem, failure(error));
+    }
+    await showFrame();
+  }
+  fill(document.body, h("form.login", {onsubmit}, brand(), h("h1", "Log in to the console"),
+    field("Role", {name: "user", autocomplete: "username", value: tab.role ?? "postgres"}),
+    field("Password", {name: "password", type: "password", autocomplete: "current-password"}),
+    field("Database", {name: "database", value: tab.home ?? "postgres"}),
+    problem, h("button.primary", "Log in"),
+    note("Use the password of a SQL role. The console has that role's privileges. To set a password, run ",
+         h("code", "\\password"), " in psql.")));
+  document.querySelector("[name=password]").focus();
+}
+
+// Returns the text and the tone of the cluster's worst problem.
+function verdict(status, unready) {
+  if (server.readsLocally) return ["No leader: writes are blocked", "bad"];
+  if (status.groups_down) return ["A group is down", "bad"];
+  if (status.full_disks) return [`The disk of node ${status.full_disks} is full`, "bad"];
+  if (status.convicted) return [`Node ${status.convicted} is proven faulty`, "bad"];
+  if (status.unreachable) return [`No response from node ${status.unreachable}`, "bad"];
+  if (status.under_replicated) return ["A group is under-replicated", "warn"];
+  return unready ? [unready, "warn"] : ["Healthy", "good"];
+}
+
+async function showFrame() {
+  const health = h("a.health", {href: "#/nodes"}), place = h("small"), banner = h("div.banner", {hidden: true});
+  const title = h("h1"), toolbar = h("div.tools"), content = h("main");
+  const links = entries => Object.entries(entries).map(([name, [label]]) =>
+    h("a", {href: `#/${name}`, title: label}, icon(name), h("span", label)));
+  const menu = h("nav", Object.entries(kMenu).map(([group, entries]) => [h("h3", group), links(entries)]));
+  const iconButton = (name, label, work) => button(icon(name), work, "plain", {title: label, ariaLabel: label});
+  fill(document.body,
+    h("aside", brand(), menu, h("footer", h("div", h("strong", tab.role), place),
+      iconButton("theme", "Switch between light and dark", switchTheme), iconButton("leave", "Log out", logOut))),
+    h("div.page", h("header", title, health, toolbar), banner, content), h("div.toasts"));
+
+  async function refreshStatus() {
+    const unready = await checkReady();
+    banner.hidden = !server.readsLocally;
+    fill(banner, "This node has no leader. Only superusers can use the console, and they see this node's local data.");
+    try {
+      const [status] = await query("status");
+      Object.assign(server, {clockOffset: status.now - Date.now() / 1000, isSuperuser: status.is_superuser,
+                             seesAll: status.sees_all});
+      fill(place, `on node ${status.node}`);
+      fill(health, badge(...verdict(status, unready)));
+    } catch (error) {
+      fill(health, badge(unready || error.message, "bad"));
+    }
+  }
+
+  let view;
+  function showPage() {
+    view?.controller.abort();
+    for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+    const [path, search] = location.hash.slice(2).split("?"), name = kPages[path] ? path : "overview";
+    const [label, page] = kPages[name], parts = [];
+    view = {
+      parameters: new URLSearchParams(search), controller: new AbortController(), reload: showPage,
+      tools: (...tools) => fill(toolbar, tools),
+      // Like live(), and refreshes the element periodically while the page is shown.
+      live: (load, needs) => parts[parts.push(live(load, needs)) - 1],
+      refresh: options => Promise.all(parts.map(part => part.refresh(options))),
+    };
+    for (const link of menu.querySelectorAll("a")) link.ariaCurrent = link.hash == `#/${name}` ? "page" : null;
+    document.title = `${label} · AerolithDB`;
+    fill(title, label);
+    fill(toolbar);
+    fill(content, page(view));
+  }
+
+  await refreshStatus();
+  onhashchange = showPage;
+  showPage();
+  for (;;) {
+    await new Promise(resolve => setTimeout(resolve, kRefreshMillis));
+    if (document.hidden) continue;
+    await refreshStatus();
+    // A page whose query hangs must not stop the refresh of the next page.
+    const hasLeft = new Promise(resolve => view.controller.signal.onabort = resolve);
+    await Promise.race([view.refresh({isPeriodic: true}), hasLeft]);
+  }
+}
+
+prefersDark.onchange = applyTheme;
+applyTheme();
+if (tab.ticket) showFrame();
+else showLogin();

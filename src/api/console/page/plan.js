@@ -1,6 +1,7 @@
-import {addHeadings, element} from "./common.js";
-
-const number = value => value?.toLocaleString("en", {maximumFractionDigits: 2}) ?? "";
+// Displays the output of EXPLAIN (FORMAT JSON) as a tree.
+import {h} from "./dom.js";
+import {millis, number} from "./format.js";
+import {card, column, figure, meter, table} from "./widgets.js";
 
 function title(node) {
   const part = (key, before, after = "") => node[key] ? before + node[key] + after : "";
@@ -8,27 +9,19 @@ function title(node) {
     + part("Index Name", " using ") + part("Relation Name", " on ") + part("Function Name", " on ");
 }
 
-// Displays the output of EXPLAIN (FORMAT JSON) as a tree. A bar shows the time or cost of a node without its inputs.
-export function showPlan(parent, {Plan: root, "Execution Time": time}) {
-  const isMeasured = time !== undefined;
+// A bar shows the time or the cost of an operator without its inputs.
+export function planCard({Plan: root, "Execution Time": time}) {
+  const isMeasured = time !== undefined, format = isMeasured ? millis : number;
   const total = node => (isMeasured ? node["Actual Total Time"] * node["Actual Loops"] : node["Total Cost"]) || 0;
-  element(parent, "h2", isMeasured ? `Plan, executed in ${number(time)} ms` : "Plan");
-  const table = element(parent, "table", "", {className: "plan"});
-  addHeadings(table, ["operator", "estimated rows", ...isMeasured ? ["rows", "loops", "ms"] : ["cost"], "own share"]);
-
-  function addNode(node, depth) {
-    const row = table.insertRow(), inputs = node.Plans ?? [], cell = element(row, "td");
-    cell.style.paddingLeft = `${20 * depth}px`;
-    element(cell, "strong", title(node));
-    for (const [key, value] of Object.entries(node)) {
-      if (/(Cond|Filter|Key|Method)$/.test(key))
-        element(cell, "code", `${key}: ${[value].flat().join(", ")}`, {className: "faint"});
-    }
-    const measured = isMeasured ? [node["Actual Rows"], node["Actual Loops"]] : [];
-    for (const value of [node["Plan Rows"], ...measured, total(node)]) element(row, "td", number(value));
-    const own = inputs.reduce((rest, input) => rest - total(input), total(node));
-    element(element(row, "td"), "progress", "", {max: total(root) || 1, value: Math.max(0, own)});
-    for (const input of inputs) addNode(input, depth + 1);
-  }
-  addNode(root, 0);
+  const flatten = (node, depth) => [
+    {...node, depth, total: total(node), own: Math.max(0, (node.Plans ?? []).reduce((rest, input) => rest - total(input), total(node)))},
+    ...(node.Plans ?? []).flatMap(input => flatten(input, depth + 1))];
+  const operator = (depth, node) => h("div.operator", {style: {"--depth": depth}}, h("strong", title(node)),
+    Object.entries(node).filter(([key]) => /(Cond|Filter|Key|Method)$/.test(key))
+      .map(([key, value]) => h("code", `${key}: ${[value].flat().join(", ")}`)));
+  return card(isMeasured ? `Plan, executed in ${millis(time)}` : "Plan", table(flatten(root, 0), [
+    column("Operator", "depth", operator, "wide"), figure("Estimated rows", "Plan Rows"),
+    ...isMeasured ? [figure("Rows", "Actual Rows"), figure("Loops", "Actual Loops")] : [],
+    figure(isMeasured ? "Time" : "Cost", "total", format), figure("Own share", "own", own => meter(own, total(root), format(own))),
+  ], {isSortable: false}));
 }
