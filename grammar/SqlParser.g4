@@ -84,5 +84,6 @@ alterStatement
 
 dropStatement
     : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | dropOperators | dropCast
-             | dropUserMapping | dropOperatorClass | dropSubscription | dropTransform | dropResourceGroup )
+             | dropUserMapping | dropOperatorClass | dropSubscription | dropTransform | dropResourceGroup
+             | dropChangefeed )
     ;

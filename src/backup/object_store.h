@@ -29,8 +29,9 @@ class ObjectStore {
 /// store.
 Result<std::unique_ptr<ObjectStore>> open_object_store(std::string_view uri, CancelToken& cancel);
 
-/// Opens a store in a local directory, which is created on the first write.
-std::unique_ptr<ObjectStore> open_directory_store(std::string path);
+/// Opens a store in a local directory, which is created on the first write. `readers` has the read
+/// permissions, such as 0040 for the group, that the files and directories which the store creates get in addition.
+std::unique_ptr<ObjectStore> open_directory_store(std::string path, unsigned readers = 0);
 /// Opens an S3 store. `place` is "bucket/prefix". The configuration comes from the standard AWS environment variables:
 /// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN, AWS_REGION and AWS_ENDPOINT_URL. Fails
 /// with 55000 if the credentials are not set.

@@ -89,10 +89,23 @@ const ast::Statement* job(BuildContext& b, Cursor c) {
                                             : Verb::kCancel;
     c.skip();
     c.accept(sql::K_JOB);
+    if (!c.is(sql::INTEGER) && !c.is(sql::NUMERIC)) {
+        statement->changefeed = ident(b, c);
+        return statement;
+    }
     // The lexer returns integers that exceed 32 bits as NUMERIC, so check the digits instead of the token type.
     if (b.raw(c.token()).find_first_not_of("0123456789") != std::string_view::npos)
         b.syntax_error(c.token());
     statement->number = integer_value(b, c.token());
+    return statement;
+}
+
+const ast::Statement* drop_changefeed(BuildContext& b, Cursor c) {
+    auto* statement = b.make<ast::JobStatement>(b.verb_place(c));
+    c.accept(sql::K_CHANGEFEED);
+    statement->verb = ast::JobVerb::kCancel;
+    statement->changefeed = ident(b, c);
+    statement->is_drop = true;
     return statement;
 }
 

@@ -32,12 +32,24 @@ class FileFeedSink final : public FeedSink {
     std::uint64_t files_ = 0;
 };
 
+Result<std::unique_ptr<ObjectStore>> open_sink_store(const SinkAddress& address,
+                                                     CancelToken& cancel) {
+    static constexpr std::string_view kFileParameters[] = {"readable_by"};
+    TRY(address.check_parameters(std::span(kFileParameters, address.scheme == "file" ? 1 : 0)));
+    if (address.parameters.empty()) return open_object_store(address.url(), cancel);
+    const std::string& readers = address.parameters.begin()->second;
+    if (readers != "group" && readers != "all")
+        return Error(SqlState::kInvalidParameterValue,
+                     "sink parameter \"readable_by\" must be \"group\" or \"all\"");
+    TRY(check_place(address.url()));
+    return open_directory_store(address.location, readers == "all" ? 0044 : 0040);
+}
+
 }  // namespace
 
 Result<std::unique_ptr<FeedSink>> open_file_sink(const SinkAddress& address, FeedRunId run,
                                                  CancelToken& cancel) {
-    TRY(address.check_parameters({}));
-    auto store = TRY(open_object_store(address.url(), cancel));
+    auto store = TRY(open_sink_store(address, cancel));
     return std::unique_ptr<FeedSink>(std::make_unique<FileFeedSink>(std::move(store), run));
 }
 

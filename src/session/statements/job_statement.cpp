@@ -1,6 +1,7 @@
 #include "ddl/access/authorize.h"
 #include "jobs/durable_job.h"
 #include "parser/ast/job.h"
+#include "replication/feeds/feed_name.h"
 #include "runtime/job_names.h"
 #include "session/statements/session_statements.h"
 
@@ -68,7 +69,11 @@ Status steer_non_durable_job(std::uint64_t number, JobVerb verb, SessionContext&
 Result<std::string> execute_job(const ast::Statement& syntax, SessionContext& session) {
     constexpr const char* kCommands[] = {"PAUSE JOB", "RESUME JOB", "CANCEL JOB"};
     const auto& statement = syntax.as<ast::JobStatement>();
-    const auto number = static_cast<std::uint64_t>(statement.number);
+    auto number = static_cast<std::uint64_t>(statement.number);
+    const auto owns = [&](Oid role) { return check_owner(role, session).ok(); };
+    if (!statement.changefeed.empty())
+        number = TRY(find_changefeed(statement.changefeed, session.database(), owns,
+                                     session.storage().transactions(), session.cancel_token()));
     std::optional<bool> was_running;
     const auto change = [&](std::optional<StoredJob>& job) {
         if (job && !was_running) was_running = job->record.state == JobState::kRunning;
@@ -79,6 +84,7 @@ Result<std::string> execute_job(const ast::Statement& syntax, SessionContext& se
         TRY(steer_non_durable_job(number, statement.verb, session));
     else if (*was_running && statement.verb != JobVerb::kResume)
         session.parts().cluster_sessions.cancel_job(number, session.cancel_token());
+    if (statement.is_drop) return std::string("DROP CHANGEFEED");
     return std::string(kCommands[static_cast<std::size_t>(statement.verb)]);
 }
 
