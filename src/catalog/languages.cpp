@@ -28,7 +28,8 @@ const Language& language_of(const FunctionDescriptor& function) {
     static constexpr Language kMissing{
         .validate = [](FunctionDescriptor& routine, std::string_view, const Catalog&) -> Status {
             return missing_language(routine).hint(
-                "Use CREATE EXTENSION to load the language into the database.");
+                "Write the routine in SQL or PL/pgSQL. Languages that need a shared library cannot "
+                "be loaded.");
         },
         .compile = [](const FunctionDescriptor& routine, std::vector<Oid>, FunctionSql&, bool)
             -> Result<std::shared_ptr<plpgsql::Program>> { return missing_language(routine); }};

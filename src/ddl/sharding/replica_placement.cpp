@@ -52,6 +52,12 @@ void warn_of_few_copies(const RelationDescriptor& table, std::size_t copies,
 
 Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
     warn_of_few_copies(table, table.replicas, context);
+    if (!context.storage().cluster() && table.replicas > 1 &&
+        table.replicas != RelationDescriptor::kAllReplicas)
+        context.notice(Severity::kWarning,
+                       "table \"{}\" has one replica, not {}, until this standalone server becomes "
+                       "part of a cluster",
+                       table.name, table.replicas);
     if (table.placement.empty()) return {};
     if (table.replicas == RelationDescriptor::kAllReplicas)
         return Error(SqlState::kInvalidParameterValue,

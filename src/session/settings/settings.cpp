@@ -4,6 +4,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "catalog/built_in_access.h"
+#include "catalog/virtual_table.h"
 #include "common/scoped_value.h"
 #include "common/version.h"
 #include "postgresql/setting_summaries.h"
@@ -139,7 +140,9 @@ bool is_custom_name(std::string_view name) {
 
 Result<const SettingSpec*> Settings::get(std::string_view name) const {
     if (const SettingSpec* spec = find(name)) return spec;
-    return no_such_setting(name);
+    if (!VirtualTables::find("aerolith", name)) return no_such_setting(name);
+    return no_such_setting(name).hint(fmt::format(
+        "Use SELECT * FROM aerolith.{}. In psql, \\dv aerolith_* lists such views.", name));
 }
 
 Result<const SettingSpec*> Settings::get_or_declare(std::string_view name) {

@@ -170,6 +170,15 @@ Result<const TypeInfo*> NameLookup::look_up_type(const ast::ObjectName& name) co
     return element ? find_type(element->array) : nullptr;
 }
 
+/// Returns an empty string unless the name is a type of a widely used extension that is not part of PostgreSQL.
+static std::string hint_for_missing_type(std::string_view name) {
+    if (name == "vector" || name == "halfvec" || name == "sparsevec")
+        return "Run CREATE EXTENSION vector. If it is installed, add its schema to search_path.";
+    if (name == "geometry" || name == "geography")
+        return "PostGIS is not available. The types point, box and polygon are built in.";
+    return {};
+}
+
 Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used) const {
     if (name.set_of)
         return error(SqlState::kSyntaxError, "cannot use SETOF here").at(name.location);
@@ -183,6 +192,7 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used)
         info = replace_removed_type(name.name, environment_.eval);
     if (!info)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", full)
+            .hint(hint_for_missing_type(name.name.base()))
             .at(name.location);
     if (info->oid >= kFirstUserOid)
         if (const TypePtr own =
