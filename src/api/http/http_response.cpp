@@ -20,6 +20,8 @@ Status HttpExchange::respond(int status, std::string_view body, std::string_view
     if (is_truncated_) return Error(SqlState::kConnectionFailure, "response has already begun");
     status_ = status;
     content_ = body;
+    // In a terminal, the next output would otherwise continue the line.
+    if (content_type == kJsonType && !body.empty()) content_ += '\n';
     content_type_ = content_type;
     return {};
 }
