@@ -25,7 +25,7 @@ printf '%s\n' /etc/{default,logrotate.d}/aerolith >"$root/DEBIAN/conffiles"
 mkdir -p "$root/usr/share/man/man1"
 {
     printf '.TH AEROLITH 1\n.SH NAME\naerolith \\- a SQL and JSON database for PostgreSQL clients\n'
-    for command in "" start backup restore cluster cert demo doc migrate decrypt verify completion; do
+    for command in "" start status stop sql backup restore cluster cert demo doc migrate decrypt verify completion; do
         printf '.SH "aerolith %s"\n.nf\n' "$command"
         "$root/usr/bin/aerolith" $command --help | sed 's/\\/\\e/g; s/^/\\\&/'
         echo .fi

@@ -191,7 +191,7 @@ def command_line(binary, *command):
     text = output_of(binary, *command, "--help")
     yield f"## aerolith {' '.join(command)}" if command else "# Command line"
     yield f"```text\n{text.strip()}\n```"
-    subcommands = text.partition("\nSubcommands:\n")[2].partition("\n\n")[0]
+    subcommands = "\n".join(re.findall(r"^Commands.*:\n((?:  .*\n)+)", text, re.M))
     for name in re.findall(r"^  (\S+)", subcommands, re.M):
         yield from command_line(binary, *command, name)
 

@@ -1,6 +1,6 @@
 aerolith_library(server DEPENDS aerolith_api aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog
   PCH session
-  COLD backup certificate cluster completion decrypt demo doc migrate program re server start ver)
+  COLD backup certificate cli cluster completion decrypt demo doc first local migrate program re server sql sta ver)
 aerolith_package(cli11 HEADER CLI/CLI.hpp)
 target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq pkg_sodium)
 target_compile_definitions(aerolith_server PRIVATE AEROLITH_VERSION="${PROJECT_VERSION}")

@@ -6,18 +6,27 @@
 
 namespace aerolith {
 
-/// Adds --host, --port and --user to a command that connects to a running node.
+/// Adds the options that select a running node. As in psql, -h is the host and not the help.
 inline void add_client_options(CLI::App& command, NodeClientOptions& options) {
-    command
-        .add_option("--host", options.host,
-                    "Client address of any node, or the directory of its Unix socket")
-        ->capture_default_str();
-    command.add_option("--port", options.port, "Client port of that node")
-        ->check(CLI::Range(1, 65535))
-        ->capture_default_str();
-    command
-        .add_option("--user", options.user, "Superuser role to connect as; set PGPASSWORD if it needs a password")
-        ->capture_default_str();
+    command.set_help_flag("--help", "Print this help message and exit");
+    const auto add = [&](const char* names, auto& value, const char* help) {
+        // An unset shell variable must not select the default server.
+        return command.add_option(names, value, help)
+            ->group("Connection")
+            ->check(
+                [](const std::string& text) { return text.empty() ? "must not be empty" : ""; });
+    };
+    CLI::Option* host = add("-h,--host", options.host,
+                            "Client address of any node, or the directory of its Unix socket "
+                            "(default: PGHOST, or this machine)");
+    add("-p,--port", options.port, "Client port of that node (default: PGPORT, or 5433)")
+        ->check(CLI::Range(1, 65535));
+    add("-D,--data-dir", options.data_directory,
+        "Data directory of a server on this machine, in place of -h and -p")
+        ->excludes(host);
+    add("-U,--user", options.user,
+        "Superuser role to connect as; set PGPASSWORD if it needs a password (default: PGUSER, or "
+        "postgres)");
 }
 
 }  // namespace aerolith

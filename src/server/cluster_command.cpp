@@ -34,7 +34,7 @@ constexpr const char* kJoinFooter =
     "  aerolith start --data-dir /srv/db2";
 
 constexpr const char* kStatusFooter = R"(Examples:
-  aerolith cluster status --host /srv/db --port 5433
+  aerolith cluster status
   PGPASSWORD=... aerolith cluster status --host 10.0.0.1)";
 
 constexpr const char* kRecoverFooter =
@@ -53,7 +53,7 @@ constexpr const char* kDecommissionFooter =
     "A three-node cluster cannot shrink: add the replacement node first.\n"
     "\n"
     "Example:\n"
-    "  aerolith cluster decommission --node 2 --host /srv/db --port 5433";
+    "  aerolith cluster decommission --node 2";
 
 constexpr const char* kRepairFooter =
     "Use this when a commit group is down and its missing nodes are permanently lost. The command\n"
@@ -62,14 +62,14 @@ constexpr const char* kRepairFooter =
     "running. If the command is interrupted, repeat it. It exits with status 1 if a check fails.\n"
     "\n"
     "Example:\n"
-    "  aerolith cluster repair --lost-nodes 5,6 --host /srv/db --port 5433";
+    "  aerolith cluster repair --lost-nodes 5,6";
 
 constexpr const char* kCheckStopFooter =
     "Exits with status 0 if all rows stay available while the node is stopped. Otherwise prints\n"
     "the reason and exits with status 1. Stop one node at a time, and check again for each.\n"
     "\n"
     "Example:\n"
-    "  aerolith cluster check-stop 2 --host /srv/db --port 5433";
+    "  aerolith cluster check-stop 2";
 
 constexpr const char* kDrainFooter =
     "The node transfers all its leaderships and rejects new connections, except from superusers\n"
@@ -77,14 +77,14 @@ constexpr const char* kDrainFooter =
     "For maintenance: drain, stop, start, resume.\n"
     "\n"
     "Example:\n"
-    "  aerolith cluster drain --node 2 --host /srv/db --port 5433";
+    "  aerolith cluster drain --node 2";
 
 constexpr const char* kQuarantineFooter =
     "The node keeps its number, its voter status and its data. The command fails if the remaining\n"
     "nodes could not form a quorum.\n"
     "\n"
     "Example:\n"
-    "  aerolith cluster quarantine --node 2 --host /srv/db --port 5433";
+    "  aerolith cluster quarantine --node 2";
 
 constexpr const char* kApproveFooter =
     "In byzantine mode, a change of the cluster needs the approval of several nodes. Run this\n"
@@ -92,7 +92,7 @@ constexpr const char* kApproveFooter =
     "aerolith.proposals lists the ids.\n"
     "\n"
     "Example:\n"
-    "  aerolith cluster approve 5f0c6f1d2b7e49a3c8d1e07b94a6f352 --host /srv/db --port 5433";
+    "  aerolith cluster approve 5f0c6f1d2b7e49a3c8d1e07b94a6f352";
 
 struct SetupOptions {
     NodeSetup setup;
@@ -206,7 +206,7 @@ void run_command(CLI::App& command, int& exit_code, const Run& run) {
 }
 
 void add_setup_options(CLI::App& command, SetupOptions& options) {
-    command.add_option("--data-dir", options.setup.data_directory, "Data directory of the node")
+    command.add_option("-D,--data-dir", options.setup.data_directory, "Data directory of the node")
         ->required();
     command
         .add_option(
@@ -260,7 +260,7 @@ void add_operator_options(CLI::App& command, NodeClientOptions& options) {
     add_client_options(command, options);
     command.get_option("--user")->description(
         "Superuser or, except for check-stop, member of pg_operate_cluster to connect as; set "
-        "PGPASSWORD if it needs a password");
+        "PGPASSWORD if it needs a password (default: PGUSER, or postgres)");
 }
 
 void add_status_command(CLI::App& parent, int& exit_code) {
@@ -277,7 +277,7 @@ void add_recover_command(CLI::App& parent, int& exit_code) {
     CLI::App* command =
         parent.add_subcommand("recover", "Recover a standalone database from one surviving node");
     command->footer(kRecoverFooter);
-    command->add_option("--data-dir", options->survivor, "Data directory of the surviving node")
+    command->add_option("-D,--data-dir", options->survivor, "Data directory of the surviving node")
         ->required();
     command
         ->add_option("--into", options->target,

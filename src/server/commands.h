@@ -9,6 +9,9 @@ namespace aerolith {
 /// Registers the `start` subcommand with `app`. Like the other subcommands in this file, it runs during parsing and
 /// sets `exit_code` to 1 if it fails.
 void add_start_command(CLI::App& app, int& exit_code);
+void add_server_status_command(CLI::App& app, int& exit_code);
+void add_stop_command(CLI::App& app, int& exit_code);
+void add_sql_command(CLI::App& app, int& exit_code);
 void add_backup_commands(CLI::App& app, int& exit_code);
 void add_certificate_command(CLI::App& app, int& exit_code);
 void add_cluster_command(CLI::App& app, int& exit_code);

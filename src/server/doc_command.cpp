@@ -4,6 +4,7 @@
 #include "server/commands.h"
 #include "server/doc/actions.h"
 #include "server/doc/output.h"
+#include "server/first_login.h"
 #include "server/report.h"
 
 namespace aerolith {
@@ -12,9 +13,9 @@ namespace {
 
 constexpr const char* kDocFooter =
     R"(The credentials are an API token in AEROLITH_TOKEN, or the password of --user in AEROLITH_PASSWORD.
+Without --url, the command finds the server on this machine, and uses its generated password.
 
-Example:
-  export AEROLITH_URL=http://127.0.0.1:8080 AEROLITH_PASSWORD=secret
+Example, after `aerolith start --api-port 8080`:
   aerolith doc create people
   aerolith doc put people ada '{"name": "Ada", "born": 1815}'
   aerolith doc query people '{"born": {"$lt": 1900}}')";
@@ -24,9 +25,10 @@ class DocCommands {
   public:
     DocCommands(CLI::App& parent, int& exit_code) : parent_(parent), exit_code_(exit_code) {
         // With CLI11's envname(), the subcommands that do not run would overwrite the shared options.
-        options_->user = variable("AEROLITH_USER", "postgres");
-        options_->ca_file = variable("AEROLITH_CA_FILE");
-        std::istringstream urls(variable("AEROLITH_URL"));
+        options_->user = environment_value("AEROLITH_USER", "postgres");
+        options_->password = environment_value("AEROLITH_PASSWORD");
+        options_->ca_file = environment_value("AEROLITH_CA_FILE");
+        std::istringstream urls(environment_value("AEROLITH_URL"));
         for (std::string url; std::getline(urls, url, ',');)
             if (!url.empty()) options_->urls.push_back(url);
         options_->format = isatty(STDOUT_FILENO) ? "table" : "json";
@@ -63,9 +65,12 @@ class DocCommands {
         watch.add_option("--limit", options_->limit, "Exit after this many events")
             ->check(CLI::PositiveNumber);
 
-        CLI::App& load =
-            formatted("import", "Store one document per line, in one transaction", doc::run_import);
-        text(load, "file", options_->file, "NDJSON file; the default is standard input");
+        CLI::App& load = formatted("import", "Store the documents of a file, in one transaction",
+                                   doc::run_import);
+        text(
+            load, "file", options_->file,
+            "File with one document per line, or with a JSON array; the default is standard input");
+        load.add_flag("--create", options_->create, "Create the collection if it does not exist");
         load.add_flag("--replace", options_->replace, "Replace the documents whose _id exists");
         add_encryption(load);
         add_progress(load);
@@ -94,12 +99,23 @@ class DocCommands {
   private:
     using Action = Status (*)(doc::Invocation&);
 
-    static std::string variable(const char* name, const char* fallback = "") {
-        const char* value = std::getenv(name);
-        return value && *value ? value : fallback;
+    /// Without a URL, uses the API of the default server and, for role postgres, its generated password.
+    static Status choose_server(doc::DocOptions& options) {
+        if (!options.urls.empty()) return {};
+        const Result<LocalServer> local = choose_local_server({}, 0);
+        if (!local.ok() || local->api_url.empty())
+            return Error(SqlState::kConnectionFailure,
+                         "found no server with an HTTP API on this machine")
+                .hint("Start the server with --api-port 8080, or pass --url.");
+        options.urls = {local->api_url};
+        if (options.password.empty() && options.user == "postgres" &&
+            environment_value("AEROLITH_TOKEN").empty())
+            options.password = read_generated_password(local->directory);
+        return {};
     }
 
-    static Status invoke(Action action, const doc::DocOptions& options) {
+    static Status invoke(Action action, doc::DocOptions options, bool is_remote) {
+        if (is_remote) TRY(choose_server(options));
         doc::FieldCipher cipher = TRY(doc::FieldCipher::load(options));
         doc::Invocation call{options, doc::ApiClient(options), std::move(cipher)};
         TRY(action(call));
@@ -124,18 +140,18 @@ class DocCommands {
             ->check(reject_empty);
     }
 
-    CLI::App& local(const char* name, const char* help, Action action) {
+    CLI::App& local(const char* name, const char* help, Action action, bool is_remote = false) {
         return *parent_.add_subcommand(name, help)
-                    ->callback([action, options = options_, &exit_code = exit_code_] {
-                        exit_code = report_outcome(invoke(action, *options));
+                    ->callback([action, is_remote, options = options_, &exit_code = exit_code_] {
+                        exit_code = report_outcome(invoke(action, *options, is_remote));
                     });
     }
 
     CLI::App& remote(const char* name, const char* help, Action action) {
-        CLI::App& command = local(name, help, action);
+        CLI::App& command = local(name, help, action, true);
         list(command, "--url", options_->urls,
-             "URL of the API, or the URLs of several nodes (AEROLITH_URL)")
-            ->required(options_->urls.empty());
+             "URL of the API, or the URLs of several nodes (default: AEROLITH_URL, or the server "
+             "on this machine)");
         text(command, "-U,--user", options_->user,
              "Role for password authentication (AEROLITH_USER)")
             ->capture_default_str();

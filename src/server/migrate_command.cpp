@@ -2,6 +2,8 @@
 #include <cstring>
 
 #include "server/commands.h"
+#include "server/local_server.h"
+#include "server/migrate/connection.h"
 #include "server/migrate/steps.h"
 #include "server/report.h"
 
@@ -32,11 +34,10 @@ void add_migrate_options(CLI::App& command, migrate::MigrationOptions& options) 
         ->envname("AEROLITH_MIGRATE_FROM")
         ->required();
     command
-        .add_option(
-            "--to", options.to,
-            "URL of the target, for a superuser; the database name defaults to the source's")
-        ->envname("AEROLITH_MIGRATE_TO")
-        ->capture_default_str();
+        .add_option("--to", options.to,
+                    "URL of the target, for a superuser; the database name defaults to the "
+                    "source's (default: the server on port 5433 of this machine)")
+        ->envname("AEROLITH_MIGRATE_TO");
     const std::array actions{
         command.add_flag("--check", options.check,
                          "Report what is unsupported, and change nothing"),
@@ -87,6 +88,12 @@ void add_migrate_command(CLI::App& app, int& exit_code, char** argv) {
             throw CLI::ValidationError("migrate", "unknown option or unexpected argument");
         hide_process_argument(argv, options->from);
         hide_process_argument(argv, options->to);
+        // PGHOST and PGPORT do not select the target, because they often describe the source.
+        if (const auto local = find_server_on_port(kDefaultPort);
+            local && command->count("--to") == 0)
+            options->to = migrate::connection_string({{"host", local->socket_directory},
+                                                      {"port", std::to_string(local->port)},
+                                                      {"user", "postgres"}});
         exit_code = report_outcome(migrate::run_migration(*options));
     });
 }

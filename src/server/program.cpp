@@ -5,23 +5,39 @@
 #include <CLI/CLI.hpp>
 
 #include "features/list.h"
+#include "server/cli/help_format.h"
+#include "server/cli/usage_error.h"
 #include "server/commands.h"
 
 namespace aerolith {
 
 namespace {
 
-constexpr const char* kExamples =
-    "Examples:\n"
-    "  aerolith start                                  use ~/.aerolith and 127.0.0.1:5433\n"
-    "  aerolith start --data-dir /srv/db --port 6000   use another data directory and port\n"
-    "  aerolith demo --nodes 3                         run a three-node cluster locally\n"
-    "  aerolith backup file:///srv/backups             back up a running server or cluster\n"
-    "  aerolith cert --out /srv/tls                    create a self-signed TLS certificate\n"
-    "  aerolith start --listen '*' --certificate /srv/tls/server.crt --key /srv/tls/server.key\n"
-    "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n"
-    "\n"
-    "Connect with psql or any PostgreSQL driver. `aerolith start --help` lists all options.";
+constexpr const char* kExamples = R"(Examples:
+  aerolith start              run a server on ~/.aerolith and port 5433
+  aerolith sql                connect to it
+  aerolith demo --load        run a three-node cluster with a workload, and watch it in the console
+
+`aerolith help COMMAND` lists the options of a command.)";
+
+/// Puts the commands that were added since the last call under a heading of the help.
+void end_command_group(CLI::App& app, const char* heading) {
+    for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; }))
+        if (command->get_group() == app.get_group()) command->group(heading);
+}
+
+/// Returns the arguments in the reversed order that CLI11 takes. Turns `help COMMAND` into `COMMAND --help`, and does
+/// the same for a final -h, which some commands use for the host.
+std::vector<std::string> arguments_to_parse(int argc, char** argv) {
+    std::vector<std::string> arguments(argv + 1, argv + argc);
+    if (arguments.empty() || arguments.front() == "help") {
+        if (!arguments.empty()) arguments.erase(arguments.begin());
+        arguments.emplace_back("--help");
+    }
+    if (arguments.back() == "-h" && arguments.size() <= 3) arguments.back() = "--help";
+    std::ranges::reverse(arguments);
+    return arguments;
+}
 
 }  // namespace
 
@@ -33,24 +49,31 @@ int run_program(int argc, char** argv) {
     app.require_subcommand(1);
     int exit_code = 0;
     add_start_command(app, exit_code);
-    add_backup_commands(app, exit_code);
-    add_certificate_command(app, exit_code);
-    add_cluster_command(app, exit_code);
     add_demo_command(app, exit_code);
-    add_decrypt_command(app, exit_code);
+    add_server_status_command(app, exit_code);
+    add_stop_command(app, exit_code);
+    end_command_group(app, "Commands to run a server");
+    add_sql_command(app, exit_code);
     add_doc_command(app, exit_code);
     add_migrate_command(app, exit_code, argv);
+    add_backup_commands(app, exit_code);
+    end_command_group(app, "Commands for data");
+    add_cluster_command(app, exit_code);
+    add_certificate_command(app, exit_code);
+    add_decrypt_command(app, exit_code);
     add_verify_command(app, exit_code);
+    end_command_group(app, "Commands for clusters and security");
     add_version_command(app);
     add_completion_command(app);
-    if (argc < 2) {
-        fmt::print("{}", app.help());
-        return 0;
-    }
+    end_command_group(app, "Commands about this program");
+    use_readable_help(app);
     try {
-        app.parse(argc, argv);
+        std::vector<std::string> arguments = arguments_to_parse(argc, argv);
+        app.parse(arguments);
     } catch (const CLI::ParseError& error) {
-        return app.exit(error);
+        if (error.get_exit_code() == 0) return app.exit(error);  // --help and --version
+        report_usage_error(app, error.what());
+        return kUsageExitCode;
     }
     return exit_code;
 }

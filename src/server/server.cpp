@@ -18,6 +18,7 @@
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
 #include "server/build_info.h"
+#include "server/first_login.h"
 #include "server/http/monitoring_server.h"
 #include "server/log.h"
 #include "server/restart.h"
@@ -200,6 +201,31 @@ Result<std::unique_ptr<MonitoringServer>> start_http(const ServerOptions& option
     return started;
 }
 
+LocalServer describe_server(const ServerOptions& options, bool has_http) {
+    LocalServer server{options.data_directory, options.port, choose_socket_directory(options)};
+    if (has_http && !options.no_console)
+        server.console_url =
+            local_url(options.http_listen, options.http_port.value_or(kDefaultHttpPort), false);
+    if (options.api.port != 0)
+        server.api_url = local_url(options.api.listen.at(0), options.api.port,
+                                   !options.certificate_file.empty());
+    return server;
+}
+
+Result<std::unique_ptr<Instance>> open_node(const ServerOptions& options, const LocalServer& local,
+                                            const std::string& given_password) {
+    InstanceOptions instance = instance_options(options);
+    instance.directory_claimed = [local] {
+        if (const Status published = publish_local_server(local); !published.ok())
+            write_log(Severity::kWarning, published.error().message());
+    };
+    // An encrypted directory must not store a password in clear.
+    instance.first_password =
+        std::bind_front(first_password_verifier, given_password,
+                        !options.no_password && options.master_key.empty(), options.data_directory);
+    return Instance::open(std::move(instance), options.master_key);
+}
+
 void announce(const ServerOptions& options, const WireServer& wire, double seconds) {
     write_log(Severity::kLog, fmt::format("listening on {} port {}{}", options.listen, wire.port(),
                                           options.certificate_file.empty() ? "" : ", with TLS"));
@@ -288,6 +314,7 @@ Status run_server(ServerOptions options) {
     write_log(Severity::kLog, fmt::format("AerolithDB " AEROLITH_VERSION " ({}), data in {}",
                                           build_description(), options.data_directory));
 
+    const std::string given_password = TRY(read_given_password(options.password_file));
     report_faults();
     process_memory::set_limit(static_cast<std::int64_t>(memory_limit(options)));
     // Build the parser tables while the storage opens, so that the first statement is not slower than later ones.
@@ -297,8 +324,8 @@ Status run_server(ServerOptions options) {
     std::atomic<Instance*> open_instance = nullptr;
     // Start HTTP first, because recovery and waiting for other nodes can take a long time.
     std::unique_ptr<MonitoringServer> http = TRY(start_http(options, open_instance));
-    Result<std::unique_ptr<Instance>> opened =
-        Instance::open(instance_options(options), options.master_key);
+    const LocalServer local = describe_server(options, http != nullptr);
+    Result<std::unique_ptr<Instance>> opened = open_node(options, local, given_password);
     if (restart_requested()) return restart_process();
     instance = TRY(std::move(opened));
     uid_t owner = TRY(owner_of(options.data_directory));
@@ -317,6 +344,7 @@ Status run_server(ServerOptions options) {
         api_server = TRY(api::ApiServer::start(options.api, *instance, wire->shared()));
     if (http) http->open_console(*instance, wire->shared(), options.api.session_settings);
     open_instance = instance.get();
+    register_server_port(options.data_directory, options.port);
     notify_service_manager();
     if (!has_joined && !stop_requested())
         write_log(Severity::kWarning,
@@ -324,7 +352,11 @@ Status run_server(ServerOptions options) {
     while (!has_joined && !stop_requested())
         has_joined = instance->join([] { return !stop_requested(); }).ok();
     double seconds = static_cast<double>(system_clock().monotonic_nanos() - begin) / 1e9;
-    if (has_joined) announce(options, *wire, seconds);
+    if (has_joined) {
+        check_first_password(*instance, given_password);
+        announce(options, *wire, seconds);
+        print_login_instructions(*instance, local, !given_password.empty());
+    }
 
     wait_for_stop(options, *wire, *instance);
     if (restart_requested()) return restart_server(*wire, *instance);

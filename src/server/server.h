@@ -53,6 +53,9 @@ struct ServerOptions {
     int io_threads = 0;          // 0: one per core
     /// The source of the master key for encryption at rest. If empty, the source recorded in the data directory is used.
     std::string master_key;
+    /// The file with the superuser's first password. If empty, see read_given_password().
+    std::string password_file;
+    bool no_password = false;  // generate no password if none is given
     api::ApiOptions api;
 };
 

@@ -6,6 +6,7 @@
 #include "runtime/failpoint.h"
 #include "runtime/timeout_scale.h"
 #include "server/commands.h"
+#include "server/local_server.h"
 #include "server/report.h"
 #include "server/server.h"
 #include "txn/protocol/group_layout.h"
@@ -15,25 +16,21 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kFooter =
-    "Client authentication is configured in pg_hba.conf in the data directory (reloaded on "
-    "SIGHUP).\n"
-    "By default, the user who owns the data directory can connect through the Unix socket without "
-    "a\n"
-    "password, as role postgres or as the role with the same name as that user. Other users on "
-    "this\n"
-    "machine connect over TCP with a password (SCRAM-SHA-256).\n"
-    "\n"
-    "Examples:\n"
-    "  aerolith start\n"
-    "  aerolith start --data-dir /srv/db --port 6000 --cache-size 4GB\n"
-    "  aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key\n"
-    "\n"
-    "SIGTERM or Ctrl-C shuts down cleanly. Even kill -9 loses no acknowledged commit.";
+    R"(The first start creates the superuser postgres. Its password comes from --password-file or from
+AEROLITH_PASSWORD, or else is generated and stored in initial-password in the data directory.
+The system user who owns that directory needs no password on the Unix socket. Other clients connect
+over TCP with a password, as pg_hba.conf in the data directory specifies (reloaded on SIGHUP).
 
-std::string default_data_directory() {
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
-    const char* home = std::getenv("HOME");
-    return std::string(home ? home : ".") + "/.aerolith";
+Examples:
+  aerolith start
+  aerolith start -D /srv/db -p 6000 --cache-size 4GB
+  aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key
+
+SIGTERM, Ctrl-C or `aerolith stop` shuts down cleanly. Even kill -9 loses no acknowledged commit.)";
+
+/// Lists the options that are added from now on under this heading of the help.
+void begin_group(CLI::App& command, const char* heading) {
+    command.option_defaults()->group(heading);
 }
 
 std::string absolute(const std::string& path) {
@@ -46,7 +43,8 @@ CLI::Option* add_number(CLI::App& command, const char* name, int& value, int min
 }
 
 void add_network_options(CLI::App& command, ServerOptions& options) {
-    add_number(command, "--port", options.port, 1, 65535,
+    begin_group(command, "Network");
+    add_number(command, "-p,--port", options.port, 1, 65535,
                "TCP port for clients; also part of the Unix socket's name")
         ->capture_default_str();
     command
@@ -69,6 +67,7 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
         ->capture_default_str();
     command.add_flag("--no-console", options.no_console,
                      "Serve only /metrics, /health and /ready on the HTTP port");
+    begin_group(command, "TLS");
     auto* certificate = command.add_option("--certificate", options.certificate_file,
                                            "Server certificate in PEM format; enables TLS and is "
                                            "reloaded on SIGHUP (create one with `aerolith cert`)");
@@ -88,6 +87,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
     const auto add_size = [&](const char* name, auto& bytes, const char* help) {
         return command.add_option(name, bytes, help)->transform(CLI::AsSizeValue(false));
     };
+    begin_group(command, "Memory and threads");
     add_number(command, "--max-connections", options.max_connections, 1, 100000,
                "Maximum number of concurrent client connections")
         ->capture_default_str();
@@ -113,6 +113,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
     add_size("--work-mem", options.work_mem_bytes,
              "Memory for one sort or hash operation before it spills to disk, for example "
              "16MB (default: 4MB)");
+    begin_group(command, "Cluster and background work");
     add_size("--shard-size", options.shard_bytes,
              "Size above which a shard is split in a cluster; 0 disables splitting by size "
              "(default: 512MB)");
@@ -156,6 +157,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
 
 /// Adds the --api-* options to `aerolith start`. `options` must outlive the command.
 void add_api_options(CLI::App& command, api::ApiOptions& options) {
+    begin_group(command, "HTTP API");
     CLI::Option* port =
         add_number(command, "--api-port", options.port, 1, 65535,
                    "TCP port of the document, REST and GraphQL API, which is disabled "
@@ -170,9 +172,11 @@ void add_api_options(CLI::App& command, api::ApiOptions& options) {
     const auto add_limit = [&](const char* name, int& value, const char* help) {
         add(name, value, help)->check(CLI::Range(1, 1000000))->capture_default_str();
     };
-    port->needs(
-        add_list("--api-schemas", options.schemas,
-                 "Schemas that the API exposes, separated by commas; the first is the default"));
+    options.schemas = {"public"};
+    add_list(
+        "--api-schemas", options.schemas,
+        "Schemas that the API exposes, separated by commas; requests use the first unless they "
+        "name another (default: public)");
     add("--api-grpc-port", options.grpc_port,
         "TCP port of the gRPC service, which is disabled without this option")
         ->check(CLI::Range(1, 65535));
@@ -195,6 +199,7 @@ void add_api_options(CLI::App& command, api::ApiOptions& options) {
     add_limit("--api-timeout", options.timeout_seconds,
               "Seconds that the API waits for a stalled client or a free session");
 
+    begin_group(command, "JSON Web Tokens for the HTTP API");
     api::JwtOptions& jwt = options.jwt;
     add("--api-jwt-secret-file", jwt.secret_file,
         "File with the shared secret of JWTs, at least 32 bytes long");
@@ -219,29 +224,37 @@ void add_start_command(CLI::App& app, int& exit_code) {
     options->data_directory = default_data_directory();
     CLI::App* command = app.add_subcommand("start", "Run the server in the foreground");
     command->footer(kFooter);
+    command->add_option(
+        "-D,--data-dir", options->data_directory,
+        "Data directory; created on the first start (default: AEROLITH_DATA_DIR, or "
+        "~/.aerolith)");
+    command->add_option("--password-file", options->password_file,
+                        "File whose first line becomes the password of the superuser postgres in a "
+                        "new cluster (default: AEROLITH_PASSWORD, or a generated password)");
     command
-        ->add_option("--data-dir", options->data_directory,
-                     "Data directory; created on the first start")
-        ->capture_default_str();
+        ->add_flag("--no-password", options->no_password,
+                   "Generate no password for postgres if none is given")
+        ->envname("AEROLITH_NO_PASSWORD");
     command->add_option("--master-key", options->master_key,
                         "Encrypt the data directory with the master key from file:PATH, "
                         "command:COMMAND or a pkcs11: URI; later starts remember this source");
     add_network_options(*command, *options);
     add_api_options(*command, options->api);
     add_resource_options(*command, *options);
+    begin_group(*command, "Options");
     command
         ->add_option("-c,--set", options->settings,
                      "Set a configuration parameter as name=value, overriding postgresql.conf; may "
                      "be repeated")
         ->envname("AEROLITH_SET")
+        ->option_text("NAME=VALUE")
         ->allow_extra_args(false)
         ->check([](const std::string& setting) {
             return setting.find('=') == setting.npos ? "expected name=value" : "";
         });
     command
-        ->add_option(
-            "--log-level", options->log_level,
-            "Minimum severity of the server's own log messages: debug, info, warning or error")
+        ->add_option("--log-level", options->log_level,
+                     "Minimum severity of the server's own log messages")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
         ->capture_default_str();
     command->callback([command, options, &exit_code] {

@@ -194,6 +194,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         paths != options.settings.end())
         disabled_fast_paths = TRY(parse_fast_paths(paths->second));
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage, master_key));
+    options.directory_claimed();
     KeyManager& encryption = parts->storage->encryption();
     parts->cluster_sessions.set_node(parts->storage->cluster());
     jobs().set_node(node_of(*parts->storage));

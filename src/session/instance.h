@@ -35,6 +35,10 @@ struct InstanceOptions {
     int max_connections = 1000;
     /// Polled while a starting node waits for the rest of the cluster. Returning false ends the wait.
     std::function<bool()> keep_waiting = [] { return true; };
+    /// Called once this process has locked the data directory and opened its storage.
+    std::function<void()> directory_claimed = [] {};
+    /// Returns the superuser's password verifier, or an empty string. Called only to create the initial catalog.
+    std::function<Result<std::string>()> first_password = [] { return std::string(); };
     /// Makes the server reload its configuration files. Empty if the server has none.
     std::function<void()> reload;
     /// Setting values by name. They override the values in the configuration files.

@@ -50,6 +50,7 @@ Status Instance::Parts::bootstrap() {
     RoleDescriptor role;
     role.oid = kBootstrapRole;
     role.name = "postgres";
+    role.password = TRY(options.first_password());
     role.superuser = role.create_role = role.create_database = role.can_login = role.replication =
         role.bypass_row_security = true;
     CatalogStore shared(*transaction, kInvalidOid);

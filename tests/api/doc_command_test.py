@@ -28,7 +28,7 @@ def test_documents(node):
     equal(run(BINARY, "doc", "get", "people", "../é", "--etag").strip(), stored["etag"])
     doc("put", "people", "../é", '{"tags": [1]}', "--merge", "--if-match", stored["etag"])
     fails("P0004", "delete", "people", "../é", "--if-match", stored["etag"])
-    fails("must not be empty", "delete", "people", "../é", "--if-match", "", status=105)
+    fails("must not be empty", "delete", "people", "../é", "--if-match", "", status=2)
     fails("already exists", "put", "people", "grace", "{}", "--if-absent")
     equal(doc("query", "people", '{"tags": 1}', "--projection", '{"born": 1}'), [{"_id": "../é", "born": 1815}])
     equal(run(BINARY, "doc", "query", "people", "--sort", '{"born": -1}', "--format", "table").splitlines(),

@@ -22,6 +22,10 @@ chmod 1777 "$TMPDIR"  # PostgreSQL runs as another user.
 
 export AEROLITH_DEBUG_ASSERTS=${AEROLITH_DEBUG_ASSERTS:-1}
 
+# Like the PostgreSQL servers that they are compared with, test servers have no password. tests/demo tests the default.
+export AEROLITH_NO_PASSWORD=1
+unset AEROLITH_PASSWORD AEROLITH_DATA_DIR
+
 common=log_path=$TMPDIR/sanitizer:allocator_may_return_null=1
 export ASAN_OPTIONS=$common:handle_abort=1:malloc_context_size=10:${ASAN_OPTIONS:-}
 export UBSAN_OPTIONS=$common:print_stacktrace=1:${UBSAN_OPTIONS:-}

@@ -50,7 +50,7 @@ def check_encrypted(node):
     node.wait_for("SELECT state, old_keys, files - files_done, error FROM aerolith.encryption", [("encrypted", 0, 0, None)])
     header = MAGIC + struct.pack("<Q", node.value("SELECT data_key FROM aerolith.encryption"))
     for path, data in files(node.data).items():
-        is_public = path.parts[0] in ("AEROLITH", "cluster", "keyring") or path.suffix in (".conf", ".crt")
+        is_public = path.parts[0] in ("AEROLITH", "cluster", "keyring", "server.info") or path.suffix in (".conf", ".crt")
         if (is_public and path.name != "node.key") or not data[:4096].strip(b"\0"):
             continue
         assert data.startswith(header), f"{path} lacks the newest key"

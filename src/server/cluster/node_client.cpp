@@ -1,5 +1,9 @@
 #include "server/cluster/node_client.h"
 
+#include <charconv>
+
+#include "server/local_server.h"
+
 namespace aerolith {
 
 namespace {
@@ -16,38 +20,94 @@ Error failure_of(PGconn* connection, const PGresult* result) {
     };
     std::string message = field(PG_DIAG_MESSAGE_PRIMARY);
     if (message.empty()) message = without_line_end(PQerrorMessage(connection));
-    return Error(SqlState::kConnectionFailure, std::move(message))
+    Error failure(SqlState::kConnectionFailure, std::move(message));
+    failure.diagnostic().custom_code = field(PG_DIAG_SQLSTATE);
+    return std::move(failure)
         .detail(field(PG_DIAG_MESSAGE_DETAIL))
         .hint(field(PG_DIAG_MESSAGE_HINT));
 }
 
+Result<int> port_of_environment() {
+    const std::string text = environment_value("PGPORT", std::to_string(kDefaultPort));
+    int port = 0;
+    const char* end = text.data() + text.size();
+    if (std::from_chars(text.data(), end, port).ptr == end && port > 0) return port;
+    return error(SqlState::kInvalidParameterValue, "PGPORT is not one port number: \"{}\"", text)
+        .hint("Pass the port with -p.");
+}
+
+Error connect_failure(const NodeClientOptions& options, PGconn* connection) {
+    const std::string message = without_line_end(PQerrorMessage(connection));
+    if (PQconnectionNeedsPassword(connection))
+        return Error(SqlState::kInvalidPassword, message)
+            .hint(
+                "Set PGPASSWORD. On the server's machine, the system user who owns the data "
+                "directory needs no password if -h and -U are omitted.");
+    Error failure(SqlState::kConnectionFailure, message);
+    if (message.find("FATAL:") != message.npos) return failure;
+    if (const Result<LocalServer> local = choose_local_server({}, options.port);
+        !local.ok() && options.host == "127.0.0.1")
+        return std::move(failure).hint(local.error().diagnostic().hint);
+    return std::move(failure).hint(
+        "The server may still be starting. Select another one with -h and -p, or with -D.");
+}
+
 }  // namespace
 
+Result<NodeClientOptions> resolve_server(NodeClientOptions options) {
+    if (options.user.empty()) options.user = environment_value("PGUSER", "postgres");
+    if (options.password.empty() && environment_value("PGPASSWORD").empty())
+        options.password = environment_value("AEROLITH_PASSWORD");
+    if (options.host.empty() && options.data_directory.empty())
+        options.host = environment_value("PGHOST");
+    if (options.host.empty()) {
+        Result<LocalServer> local = choose_local_server(options.data_directory, options.port);
+        if (!local.ok() && !options.data_directory.empty()) return local.take_error();
+        if (local.ok() && options.port == 0) options.port = local->port;
+        // The default rules admit no other role through the socket.
+        options.host =
+            local.ok() && options.user == "postgres" ? local->socket_directory : "127.0.0.1";
+    }
+    if (options.port == 0) options.port = TRY(port_of_environment());
+    return options;
+}
+
+Result<PgConnection> open_connection(
+    const NodeClientOptions& options,
+    const std::vector<std::pair<std::string, std::string>>& parameters) {
+    // Later values override earlier ones, and a connection string in dbname overrides those before it.
+    std::vector<std::pair<std::string, std::string>> all{
+        {"host", options.host},
+        {"port", std::to_string(options.port)},
+        {"user", options.user},
+        {"password", options.password},
+        {"application_name", options.application},
+        {"connect_timeout", environment_value("PGCONNECT_TIMEOUT", "15")},
+        {"dbname", options.database}};
+    all.insert(all.end(), parameters.begin(), parameters.end());
+    std::vector<const char*> names, values;
+    for (const auto& [name, value] : all) {
+        names.push_back(name.c_str());
+        values.push_back(value.c_str());
+    }
+    names.push_back(nullptr);
+    PgConnection connection(
+        PQconnectdbParams(names.data(), values.data(), options.expands_database), PQfinish);
+    if (PQstatus(connection.get()) == CONNECTION_OK) return connection;
+    return connect_failure(options, connection.get());
+}
+
 Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
-    const std::string port = std::to_string(options.port);
     // A database's owner can set a search path with objects that would run as this user, and make any query fail.
     const std::string settings =
         std::string("-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0 ") +
         "-c transaction_timeout=0 -c idle_session_timeout=0 -c default_transaction_deferrable=off" +
         (options.reads_locally ? " -c read_from=local" : "");
-    const char* const names[] = {
-        "host",    "port", "user", "dbname", "application_name", "connect_timeout",
-        "options", nullptr};
-    const char* const values[] = {
-        options.host.c_str(), port.c_str(), options.user.c_str(), options.database.c_str(),
-        "aerolith cluster",   "15",         settings.c_str(),     nullptr};
-    NodeClient client(PQconnectdbParams(names, values, 0));
-    PGconn* connection = client.connection_.get();
-    if (PQstatus(connection) == CONNECTION_OK) {
-        TRY(
-            client.query("SELECT set_config(name, boot_val, false) FROM pg_settings "
-                         "WHERE source = 'database' AND context = 'user'"));
-        return client;
-    }
-    return Error(SqlState::kConnectionFailure, without_line_end(PQerrorMessage(connection)))
-        .hint(
-            "Pass the node's client address and port with --host and --port. If a password is "
-            "required, set PGPASSWORD.");
+    NodeClient client(TRY(open_connection(TRY(resolve_server(options)), {{"options", settings}})));
+    TRY(
+        client.query("SELECT set_config(name, boot_val, false) FROM pg_settings "
+                     "WHERE source = 'database' AND context = 'user'"));
+    return client;
 }
 
 Result<NodeClient::Rows> NodeClient::query(const std::string& sql,

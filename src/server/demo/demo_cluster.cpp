@@ -32,6 +32,11 @@ int free_port(int wanted) {
     return failure ? 0 : acceptor.local_endpoint().port();
 }
 
+/// Returns `wanted`, or any free port if that is in use.
+int preferred_port(int wanted) {
+    return free_port(wanted) != 0 ? wanted : free_port(0);
+}
+
 Result<std::string> new_directory() {
     char name[] = "/tmp/aerolith-demo-XXXXXX";
     if (!mkdtemp(name)) return Error(SqlState::kIoError, "could not create a directory in /tmp");
@@ -65,9 +70,7 @@ Result<NodeAddress> choose_address(Disk& disk, const NodeIdentity& identity, int
                      "port {}, which node {} needs for cluster traffic, is already in use",
                      configuration.listen.port, configuration.node);
     }
-    int chosen = free_port(port + 100);
-    if (chosen == 0) chosen = free_port(0);
-    return NodeAddress{kLoopback, static_cast<std::uint16_t>(chosen)};
+    return NodeAddress{kLoopback, static_cast<std::uint16_t>(preferred_port(port + 100))};
 }
 
 Status check_count(Disk& disk, const std::string& directory, int nodes) {
@@ -98,7 +101,9 @@ Status check_ports(const DemoCluster& cluster) {
         if (free_port(node.port) == 0)
             return error(SqlState::kSystemError,
                          "could not listen on port {}: it is in use or not permitted", node.port)
-                .hint("Choose other ports with --port.");
+                .hint(
+                    "Stop the other server with `aerolith stop`, or choose other ports with "
+                    "--port.");
     return {};
 }
 
@@ -147,7 +152,7 @@ Result<DemoCluster> prepare_demo(const DemoOptions& options) {
     for (int i = 0; i < options.nodes; ++i)
         cluster.nodes.push_back(
             {static_cast<RaftNode>(i + 1), fmt::format("{}/node{}", cluster.directory, i + 1),
-             options.port + i, free_port(options.port + kHttpPortDistance + i)});
+             options.port + i, preferred_port(options.port + kHttpPortDistance + i)});
     for (const DemoNode& node : cluster.nodes) {
         TRY(DataDirectory::check_format(disk, node.data_directory));
         TRY(check_demo_node(disk, node.data_directory));

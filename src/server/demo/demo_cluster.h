@@ -17,13 +17,16 @@ struct DemoOptions {
     std::optional<ReplicationMode> replication;
     /// Additional options for `aerolith start` on every node.
     std::vector<std::string> node_options;
+    std::string password_file;  ///< see read_given_password()
+    bool has_load = false;
+    int load_rate = 200;  ///< transactions per second of all clients together
 };
 
 struct DemoNode {
     RaftNode number = 0;
     std::string data_directory;
     int port = 0;
-    int http_port = 0;  ///< 0 disables HTTP
+    int http_port = 0;
 };
 
 /// A cluster on one machine, stored in directory/ca, directory/node1, directory/node2 and so on.
@@ -32,6 +35,8 @@ struct DemoCluster {
     std::string socket_directory;
     std::vector<DemoNode> nodes;
     std::vector<std::string> node_options;  ///< extra options for `aerolith start`
+    bool is_password_given = false;
+    int load_rate = 0;  ///< transactions per second; 0 runs no workload
 };
 
 /// Creates any missing certificates and writes the node configurations. Fails if a port is in use, or if an existing

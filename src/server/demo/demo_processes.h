@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Runs each node in its own process and merges their logs on standard output. SIGINT or SIGTERM stops the nodes, and a
-/// second signal kills them. Fails if all nodes exit without such a signal.
+/// Runs each node in its own process and appends its log to nodeN.log. SIGINT or SIGTERM stops the nodes, and a second
+/// signal kills them. Fails if all nodes exit without such a signal.
 Status run_demo_processes(const DemoCluster& cluster);
 
 }  // namespace aerolith

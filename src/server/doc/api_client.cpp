@@ -26,8 +26,7 @@ HttpRequest http_request_for(const ApiRequest& request, const DocOptions& option
                                              : "Content-Type: application/json");
     if (!request.body.empty()) http.body = request.body;
     if (const char* token = std::getenv("AEROLITH_TOKEN")) http.bearer_token = token;
-    if (const char* password = std::getenv("AEROLITH_PASSWORD"))
-        http.user_and_password = {options.user, password};
+    if (!options.password.empty()) http.user_and_password = {options.user, options.password};
     return http;
 }
 

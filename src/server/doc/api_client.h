@@ -24,7 +24,7 @@ struct ApiRequest {
     long max_silent_seconds = 0;
 };
 
-/// An HTTP client that keeps its connection open. It reads its credentials from AEROLITH_TOKEN or AEROLITH_PASSWORD.
+/// An HTTP client that keeps its connection open. It sends the options' password, or AEROLITH_TOKEN.
 class ApiClient {
   public:
     explicit ApiClient(const DocOptions& options) : options_(options) {}

@@ -9,10 +9,10 @@ namespace aerolith::doc {
 /// The command line of `aerolith doc`. server/doc_command.cpp describes each option.
 struct DocOptions {
     std::vector<std::string> urls;
-    std::string user, ca_file;
+    std::string user, password, ca_file;
 
     std::string collection, id, json, file, if_match, resume;
-    bool if_absent = false, merge = false, replace = false, etag = false;
+    bool if_absent = false, merge = false, replace = false, create = false, etag = false;
 
     std::string filter, jsonpath, sort, projection;
     std::int64_t limit = 0;

@@ -8,6 +8,61 @@ namespace aerolith::doc {
 
 namespace {
 
+/// Reads one document per line, or the elements of a JSON array. Finds only the boundaries: the server checks the JSON.
+class DocumentReader {
+  public:
+    explicit DocumentReader(std::istream& input) : input_(input) {}
+
+    /// Puts the next line, or the next element as one line, into `line`. Returns false at the end.
+    Result<bool> next(std::string& line) {
+        if (!std::exchange(has_begun_, true)) {
+            while (std::isspace(input_.peek())) blank_lines_ += input_.get() == '\n';
+            is_array_ = input_.peek() == '[';
+            if (is_array_) input_.get();
+            has_ended_ = is_array_ && (input_ >> std::ws).peek() == ']' && input_.get();
+        }
+        line.clear();
+        if (is_array_) return next_element(line);
+        // Errors name line numbers, so the lines before the first document count too.
+        return blank_lines_-- > 0 || std::getline(input_, line);
+    }
+
+  private:
+    static Error malformed(std::string_view cause) {
+        return error(SqlState::kInvalidTextRepresentation, "could not read the JSON array: {}",
+                     cause);
+    }
+
+    Result<bool> next_element(std::string& line) {
+        if (has_ended_) {
+            if ((input_ >> std::ws).eof()) return false;
+            return malformed("text follows its end");
+        }
+        int depth = 0;
+        bool is_string = false, is_escaped = false;
+        input_ >> std::ws;
+        for (char c = 0; input_.get(c); line += c == '\n' ? ' ' : c) {
+            if (is_string) {
+                if (c == '\n') return malformed("a string contains a line break");
+                is_string = is_escaped || c != '"';
+                is_escaped = !is_escaped && c == '\\';
+            } else if (depth == 0 && (c == ',' || c == ']')) {
+                has_ended_ = c == ']';
+                if (line.empty()) return malformed("an element is missing");
+                return true;
+            } else {
+                is_string = c == '"';
+                depth += (c == '{' || c == '[') - (c == '}' || c == ']');
+            }
+        }
+        return malformed("it does not end");
+    }
+
+    std::istream& input_;
+    bool has_begun_ = false, is_array_ = false, has_ended_ = false;
+    std::int64_t blank_lines_ = 0;
+};
+
 /// Seals the fields of one NDJSON line, for the id under which the server will store it.
 Result<std::string> sealed_line(const FieldCipher& cipher, const std::string& line,
                                 std::uint64_t number) {
@@ -32,13 +87,14 @@ Result<Json> upload_lines(Invocation& call, const std::string& path) {
     const std::uintmax_t size = std::filesystem::file_size(path, is_pipe);
     ProgressBar progress(call.options.progress, is_pipe ? 0 : size);
     std::uint64_t number = 0;
+    DocumentReader reader(input);
     ApiRequest request{
         "POST",
         collection_path(call.options, call.options.replace ? "import?replace=true" : "import")};
     request.upload = [&]() -> Result<std::string> {
         std::string chunk;
-        for (std::string line; chunk.size() < kChunkBytes && std::getline(input, line);
-             chunk += '\n') {
+        for (std::string line; chunk.size() < kChunkBytes; chunk += '\n') {
+            if (!TRY(reader.next(line))) break;
             ++number;
             if (line.find_first_not_of(" \t\r") == line.npos) continue;
             progress.advance(line.size() + 1);
@@ -54,6 +110,10 @@ Result<Json> upload_lines(Invocation& call, const std::string& path) {
 }  // namespace
 
 Status run_import(Invocation& call) {
+    if (call.options.create) {
+        Status created = run_create(call);
+        if (!created.ok() && created.error().diagnostic().custom_code != "42P07") return created;
+    }
     const std::string& file = call.options.file;
     const Json response =
         TRY(upload_lines(call, file.empty() || file == "-" ? "/dev/stdin" : file));
