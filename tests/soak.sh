@@ -2,12 +2,17 @@
 # soak.sh <build folder> <name> [rounds or seconds]: runs the long variant of a suite for ./dev soak.
 set -e
 build=$1
-declare -A default_rounds=([history]=600 [replication]=100 [memory]=20 [clones]=200 [quotas]=200 [stoppable]=5)
+declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [quotas]=200 [stoppable]=5)
 
 soak_history() {
     local seconds=${1:?how many seconds?}
     echo "A cluster of three under faults for $seconds s"
     "$build/tests/cluster/cluster_history" "$build/aerolith" 0 "$seconds"
+}
+
+soak_join() {
+    echo "Joining by token: $1 new clusters, then growth, shrinking and new addresses under pgbench"
+    AEROLITH_ROUNDS=$1 /usr/bin/python3 -B tests/replication/join_soak.py "$build/aerolith"
 }
 
 soak_resize() {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <ctime>
 
 #include "security/x509_tools.h"
 
@@ -37,16 +38,9 @@ std::string entry_of(X509_NAME* name, int id) {
     return size > 0 ? std::string(text, static_cast<std::size_t>(size)) : "";
 }
 
-Status check_request(X509_REQ* request, const std::string& cluster, std::uint64_t node) {
-    if (X509_REQ_verify(request, X509_REQ_get0_pubkey(request)) != 1)
-        return Error(SqlState::kInvalidParameterValue,
-                     "the certificate request is not signed by its own key");
-    X509_NAME* name = X509_REQ_get_subject_name(request);
-    if (entry_of(name, NID_commonName) != node_common_name(node) ||
-        entry_of(name, NID_organizationName) != cluster)
-        return error(SqlState::kInvalidParameterValue,
-                     "the certificate request is not for node {} of cluster \"{}\"", node, cluster);
-    return {};
+std::int64_t unix_seconds_of(const ASN1_TIME* time) {
+    std::tm fields{};
+    return ASN1_TIME_to_tm(time, &fields) == 1 ? timegm(&fields) : 0;
 }
 
 bool fill_authority(X509* certificate, EVP_PKEY* key, const std::string& cluster, int days) {
@@ -61,10 +55,15 @@ bool fill_authority(X509* certificate, EVP_PKEY* key, const std::string& cluster
            X509_sign(certificate, key, nullptr) > 0;
 }
 
-bool fill_node(X509* certificate, X509_REQ* request, X509* authority, const std::string& cluster,
-               std::uint64_t node, int days) {
-    return begin_certificate(certificate, X509_REQ_get0_pubkey(request), days) &&
-           X509_set_subject_name(certificate, X509_REQ_get_subject_name(request)) == 1 &&
+bool fill_node(X509* certificate, EVP_PKEY* key, X509* authority, std::uint64_t node, int days) {
+    // A node whose clock runs ahead must not issue a certificate that its peers reject.
+    constexpr long kBackdatedSeconds = 30 * 86400;
+    const std::string cluster = entry_of(X509_get_subject_name(authority), NID_organizationName);
+    X509_NAME* name = X509_get_subject_name(certificate);
+    return begin_certificate(certificate, key, days) &&
+           X509_gmtime_adj(X509_getm_notBefore(certificate), -kBackdatedSeconds) != nullptr &&
+           add_name_entry(name, "O", cluster) &&
+           add_name_entry(name, "CN", node_common_name(node)) &&
            X509_set_issuer_name(certificate, X509_get_subject_name(authority)) == 1 &&
            add_extension(certificate, authority, NID_basic_constraints, "critical,CA:FALSE") &&
            add_extension(certificate, authority, NID_key_usage, "critical,digitalSignature") &&
@@ -99,39 +98,24 @@ Result<CertificatePair> make_cluster_authority(const std::string& cluster, int d
     return pem_pair(certificate.get(), key.get());
 }
 
-Result<NodeRequest> make_node_request(const std::string& cluster, std::uint64_t node) {
-    OpensslKey key = new_node_key();
-    OpensslRequest request(X509_REQ_new());
-    OpensslMemory text(BIO_new(BIO_s_mem()));
-    if (!key || !request || !text) return certificate_failed();
-    X509_NAME* name = X509_REQ_get_subject_name(request.get());
-    if (!add_name_entry(name, "O", cluster) ||
-        !add_name_entry(name, "CN", node_common_name(node)) ||
-        X509_REQ_set_pubkey(request.get(), key.get()) != 1 ||
-        X509_REQ_sign(request.get(), key.get(), nullptr) <= 0 ||
-        PEM_write_bio_X509_REQ(text.get(), request.get()) != 1)
-        return certificate_failed();
-    return NodeRequest{memory_content(text.get()), TRY(key_pem(key.get()))};
+Result<std::string> make_node_key() {
+    const OpensslKey key = new_node_key();
+    if (!key) return certificate_failed();
+    return key_pem(key.get());
 }
 
-Result<std::string> sign_node_request(const CertificatePair& authority,
-                                      const std::string& request_pem, std::uint64_t node,
-                                      int days) {
+Result<std::string> certify_node_key(const CertificatePair& authority, std::uint64_t node,
+                                     const PublicKey& key, int days) {
     OpensslCertificate issuer = TRY(read_certificate(authority.certificate_pem));
     OpensslKey issuer_key = TRY(read_key(authority.key_pem));
     if (X509_check_private_key(issuer.get(), issuer_key.get()) != 1)
         return Error(SqlState::kConfigFileError,
                      "the cluster CA's private key does not match its certificate");
-    OpensslRequest request(
-        PEM_read_bio_X509_REQ(memory_of(request_pem).get(), nullptr, nullptr, nullptr));
-    if (!request)
-        return Error(SqlState::kInvalidParameterValue,
-                     "could not parse certificate request: not a valid PEM certificate request");
-    std::string cluster = entry_of(X509_get_subject_name(issuer.get()), NID_organizationName);
-    TRY(check_request(request.get(), cluster, node));
+    const OpensslKey subject(
+        EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, key.data(), key.size()));
     OpensslCertificate certificate(X509_new());
-    if (!certificate ||
-        !fill_node(certificate.get(), request.get(), issuer.get(), cluster, node, days) ||
+    if (!subject || !certificate ||
+        !fill_node(certificate.get(), subject.get(), issuer.get(), node, days) ||
         X509_sign(certificate.get(), issuer_key.get(), nullptr) <= 0)
         return certificate_failed();
     return certificate_pem(certificate.get());
@@ -139,12 +123,11 @@ Result<std::string> sign_node_request(const CertificatePair& authority,
 
 Result<CertificatePair> make_node_certificate(const CertificatePair& authority, std::uint64_t node,
                                               int days) {
-    std::string cluster = TRY(cluster_of_authority(authority.certificate_pem));
-    NodeRequest request = TRY(make_node_request(cluster, node));
-    std::string pem = TRY(sign_node_request(authority, request.request_pem, node, days));
+    TRY(cluster_of_authority(authority.certificate_pem));
+    std::string key = TRY(make_node_key());
+    std::string pem = TRY(certify_node_key(authority, node, TRY(public_key_of(key)), days));
     OpensslCertificate certificate = TRY(read_certificate(pem));
-    return CertificatePair{std::move(pem), std::move(request.key_pem),
-                           fingerprint_of(certificate.get())};
+    return CertificatePair{std::move(pem), std::move(key), fingerprint_of(certificate.get())};
 }
 
 Result<NodeCertificate> read_node_certificate(const std::string& certificate_pem,
@@ -171,6 +154,8 @@ Result<NodeCertificate> read_node_certificate(const std::string& certificate_pem
         return Error(SqlState::kInvalidParameterValue,
                      "invalid node certificate: expected a common name of the form \"node-N\" and "
                      "an Ed25519 key");
+    result.valid_from = unix_seconds_of(X509_get0_notBefore(certificate.get()));
+    result.valid_until = unix_seconds_of(X509_get0_notAfter(certificate.get()));
     return result;
 }
 

@@ -20,21 +20,15 @@ std::string node_common_name(std::uint64_t node);
 /// days. A certificate signed by this CA makes a node a member of the cluster.
 Result<CertificatePair> make_cluster_authority(const std::string& cluster, int days);
 
-struct NodeRequest {
-    std::string request_pem;
-    std::string key_pem;
-};
+/// Generates an Ed25519 private key for a node, in PEM format.
+Result<std::string> make_node_key();
 
-/// Generates an Ed25519 key for a node and a certificate signing request for the cluster CA. The key does not need to
-/// leave the node.
-Result<NodeRequest> make_node_request(const std::string& cluster, std::uint64_t node);
+/// Returns a certificate in PEM format that binds `key` to the node number for `days` days. Fails with F0000 if the
+/// CA's private key does not match its certificate.
+Result<std::string> certify_node_key(const CertificatePair& authority, std::uint64_t node,
+                                     const PublicKey& key, int days);
 
-/// Signs a node's certificate signing request with the cluster CA and returns the certificate in PEM format. Fails with
-/// 22023 unless the request is signed by its own key and names `node` and the CA's cluster.
-Result<std::string> sign_node_request(const CertificatePair& authority,
-                                      const std::string& request_pem, std::uint64_t node, int days);
-
-/// Generates a node's key and certificate by calling make_node_request() and sign_node_request().
+/// Generates a node's key and certificate by calling make_node_key() and certify_node_key().
 Result<CertificatePair> make_node_certificate(const CertificatePair& authority, std::uint64_t node,
                                               int days);
 
@@ -43,6 +37,8 @@ struct NodeCertificate {
     std::string cluster;
     std::uint64_t node = 0;
     PublicKey key;
+    /// The validity period, in seconds since 1970.
+    std::int64_t valid_from = 0, valid_until = 0;
 };
 
 /// Verifies that a node's certificate was signed by the CA `authority_pem`, and returns the identity in it. Does not

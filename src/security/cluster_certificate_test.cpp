@@ -5,17 +5,18 @@
 namespace aerolith {
 
 TEST_SUITE("cluster certificates") {
-    TEST_CASE("an authority names its cluster and signs requests") {
+    TEST_CASE("an authority names its cluster and certifies keys") {
         CertificatePair authority = make_cluster_authority("demo", 10).value();
         CHECK(cluster_of_authority(authority.certificate_pem).value() == "demo");
-        NodeRequest request = make_node_request("demo", 3).value();
-        auto signed_certificate = sign_node_request(authority, request.request_pem, 3, 10);
-        REQUIRE(signed_certificate.ok());
-        CHECK(signed_certificate->starts_with("-----BEGIN CERTIFICATE-----"));
-        CHECK(!sign_node_request(authority, request.request_pem, 4, 10).ok());
+        const PublicKey key = public_key_of(make_node_key().value()).value();
+        const std::string pem = certify_node_key(authority, 3, key, 10).value();
+        const NodeCertificate read = read_node_certificate(pem, authority.certificate_pem).value();
+        CHECK(read.cluster == "demo");
+        CHECK(read.node == 3);
+        CHECK(read.key == key);
+        CHECK((read.valid_until - read.valid_from + 43200) / 86400 == 30 + 10);
         CHECK(
-            !sign_node_request(authority, make_node_request("other", 3)->request_pem, 3, 10).ok());
-        CHECK(!sign_node_request(authority, "nonsense", 3, 10).ok());
+            !read_node_certificate(pem, make_cluster_authority("demo", 10)->certificate_pem).ok());
     }
 
     TEST_CASE("the key must be the authority's") {

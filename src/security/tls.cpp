@@ -43,12 +43,12 @@ std::string name_entry(X509_NAME* name, int id) {
             static_cast<std::size_t>(ASN1_STRING_length(value))};
 }
 
-Status verify_peers(SSL_CTX* context, const std::string& authority_file, int mode) {
+Status verify_peers(SSL_CTX* context, const std::string& authority_file) {
     if (SSL_CTX_load_verify_file(context, authority_file.c_str()) != 1) {
         return tls_error(
             fmt::format("could not load root certificate file \"{}\"", authority_file));
     }
-    SSL_CTX_set_verify(context, mode, nullptr);
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
     return {};
 }
 
@@ -82,7 +82,8 @@ Result<std::shared_ptr<TlsContext>> TlsContext::create(const std::string& certif
         return tls_error(fmt::format("could not load private key file \"{}\"", key_file));
     }
     if (SSL_CTX_check_private_key(context) != 1) {
-        return tls_error(fmt::format("private key \"{}\" does not match certificate \"{}\"", key_file, certificate_file));
+        return tls_error(fmt::format("private key \"{}\" does not match certificate \"{}\"",
+                                     key_file, certificate_file));
     }
     return loaded;
 }
@@ -92,8 +93,7 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
                                                      const std::string& authority_file) {
     std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file));
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_2_VERSION);
-    if (!authority_file.empty())
-        TRY(verify_peers(loaded->context_, authority_file, SSL_VERIFY_PEER));
+    if (!authority_file.empty()) TRY(verify_peers(loaded->context_, authority_file));
     loaded->channel_binding_ = end_point_hash(SSL_CTX_get0_certificate(loaded->context_));
     return loaded;
 }
@@ -108,9 +108,26 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load_mutual(const std::string& a
     // Node connections are few and busy, and read until has_buffered_input() is false.
     SSL_CTX_clear_mode(loaded->context_, SSL_MODE_RELEASE_BUFFERS);
     SSL_CTX_set_read_ahead(loaded->context_, 1);
-    TRY(verify_peers(loaded->context_, authority_file,
-                     SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT));
+    TRY(verify_peers(loaded->context_, authority_file));
     return loaded;
+}
+
+Result<std::shared_ptr<TlsContext>> TlsContext::unverified(TlsSide side) {
+    const CertificatePair pair = TRY(make_self_signed_certificate({"new node", {}}));
+    const OpensslCertificate certificate(
+        PEM_read_bio_X509(memory_of(pair.certificate_pem).get(), nullptr, nullptr, nullptr));
+    const OpensslKey key(
+        PEM_read_bio_PrivateKey(memory_of(pair.key_pem).get(), nullptr, nullptr, nullptr));
+    SSL_CTX* context = SSL_CTX_new(TLS_method());
+    ASSERT(context != nullptr);
+    std::shared_ptr<TlsContext> made(new TlsContext(context));
+    SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+    SSL_CTX_set_num_tickets(context, 0);
+    SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    if (side == TlsSide::kServer && (SSL_CTX_use_certificate(context, certificate.get()) != 1 ||
+                                     SSL_CTX_use_PrivateKey(context, key.get()) != 1))
+        return tls_error("could not load a temporary certificate");
+    return made;
 }
 
 TlsSession::TlsSession(std::shared_ptr<TlsContext> context, int socket, TlsSide side)
@@ -190,6 +207,15 @@ TlsSubject TlsSession::peer() const {
         if (pem.ok()) subject.certificate_pem = std::move(pem).value();
     }
     return subject;
+}
+
+std::string TlsSession::exported_binding() const {
+    constexpr std::string_view kLabel = "EXPORTER-Channel-Binding";
+    std::string binding(kTlsBindingBytes, '\0');
+    ASSERT(SSL_export_keying_material(ssl_, reinterpret_cast<unsigned char*>(binding.data()),
+                                      binding.size(), kLabel.data(), kLabel.size(), nullptr, 0,
+                                      0) == 1);
+    return binding;
 }
 
 std::string TlsSession::version() const {

@@ -23,6 +23,11 @@ struct IoResult {
     std::size_t bytes = 0;
 };
 
+enum class TlsSide : std::uint8_t { kServer, kClient };
+
+/// The size of TlsSession::exported_binding().
+inline constexpr std::size_t kTlsBindingBytes = 32;
+
 /// A TLS configuration with a certificate and its private key. Immutable after loading, and shared by all connections.
 class TlsContext {
   public:
@@ -31,12 +36,16 @@ class TlsContext {
     static Result<std::shared_ptr<TlsContext>> load(const std::string& certificate_file,
                                                     const std::string& key_file,
                                                     const std::string& authority_file = {});
-    /// Creates a context for either side of a mutual TLS 1.3 connection. Both peers must present a certificate signed
-    /// by the CA in `authority_file`. A `key_pem` is used in place of the content of `key_file`, which may be encrypted.
+    /// Creates a context for either side of a mutual TLS 1.3 connection. Certificates must be signed by the CA in
+    /// `authority_file`. A client may present none, so the server must check TlsSession::peer(). A `key_pem` is used in
+    /// place of the content of `key_file`, which may be encrypted.
     static Result<std::shared_ptr<TlsContext>> load_mutual(const std::string& authority_file,
                                                            const std::string& certificate_file,
                                                            const std::string& key_file,
                                                            const std::string& key_pem = {});
+    /// Creates a context for one side of a TLS 1.3 connection that verifies no certificate. The application must
+    /// authenticate the peer with TlsSession::exported_binding(). A server presents a throwaway certificate.
+    static Result<std::shared_ptr<TlsContext>> unverified(TlsSide side);
     ~TlsContext();
     TlsContext(const TlsContext&) = delete;
     TlsContext& operator=(const TlsContext&) = delete;
@@ -56,14 +65,12 @@ class TlsContext {
     std::string channel_binding_;
 };
 
-enum class TlsSide : std::uint8_t { kServer, kClient };
-
 /// The identity in a peer's verified certificate.
 struct TlsSubject {
     std::string common_name;
     std::string organization;
     std::optional<PublicKey> public_key;  ///< Set only if the key is Ed25519.
-    std::string certificate_pem;  ///< Set only if `public_key` is set.
+    std::string certificate_pem;          ///< Set only if `public_key` is set.
 };
 
 /// One side of a TLS connection over a non-blocking socket. The handshake is performed during the first reads. Does not
@@ -88,6 +95,9 @@ class TlsSession {
     bool is_peer_verified() const;
     /// Returns the peer's identity, which is empty if the peer has no verified certificate. REQUIRES: handshake_done().
     TlsSubject peer() const;
+    /// Returns the tls-exporter channel binding (RFC 9266): 32 bytes that only the two ends of this connection know.
+    /// REQUIRES: handshake_done(), and TLS 1.3.
+    std::string exported_binding() const;
     /// Returns OpenSSL's reason for the last kClosed result, or an empty string if the peer simply disconnected.
     const std::string& failure() const { return failure_; }
     /// Returns the negotiated protocol version, such as "TLSv1.3".

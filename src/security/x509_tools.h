@@ -23,7 +23,6 @@ struct OpensslRelease {
 };
 using OpensslKey = std::unique_ptr<EVP_PKEY, OpensslRelease<EVP_PKEY_free>>;
 using OpensslCertificate = std::unique_ptr<X509, OpensslRelease<X509_free>>;
-using OpensslRequest = std::unique_ptr<X509_REQ, OpensslRelease<X509_REQ_free>>;
 using OpensslMemory = std::unique_ptr<BIO, OpensslRelease<BIO_free_all>>;
 
 /// Returns a stream that reads `text`, which must outlive it.

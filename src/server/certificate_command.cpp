@@ -30,6 +30,7 @@ struct NodeCertificateOptions {
     std::string directory = ".";
     std::uint64_t node = 0;
     int days = 3650;
+    bool renews = false;
 };
 
 /// Keeps the existing files until the new ones are completely written.
@@ -68,6 +69,21 @@ Status make_authority(const AuthorityOptions& options) {
         "Next, create a certificate for each node:\n"
         "  aerolith cert node --ca {} --node 1 --out DATA/cluster\n",
         certificate, key, pair.fingerprint, options.directory);
+    return {};
+}
+
+/// Takes the public key from the old certificate, so that the private key can stay on the node.
+Status renew_node(const NodeCertificateOptions& options) {
+    Disk& disk = system_disk();
+    const CertificatePair authority = TRY(read_authority(disk, options.authority_directory));
+    const std::string file = options.directory + "/node.crt";
+    const NodeCertificate old =
+        TRY(read_node_certificate(TRY(disk.read_file(file)), authority.certificate_pem));
+    if (old.node != options.node)
+        return error(SqlState::kInvalidParameterValue, "\"{}\" is the certificate of node {}", file,
+                     old.node);
+    TRY(disk.replace_file(file, TRY(certify_node_key(authority, old.node, old.key, options.days))));
+    fmt::print("certificate  {}\n", file);
     return {};
 }
 
@@ -126,7 +142,12 @@ void add_node_command(CLI::App& parent, int& exit_code) {
                      "DATA/cluster")
         ->capture_default_str();
     add_days_option(*command, options->days);
-    command->callback([options, &exit_code] { exit_code = report_outcome(make_node(*options)); });
+    command->add_flag("--renew", options->renews,
+                      "Replace node.crt in the output directory, and keep its key; a running node "
+                      "loads the new certificate");
+    command->callback([options, &exit_code] {
+        exit_code = report_outcome((options->renews ? renew_node : make_node)(*options));
+    });
 }
 
 }  // namespace

@@ -17,6 +17,9 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kInitFooter =
+    "Byzantine mode needs this command. Other clusters are simpler to create with `aerolith start\n"
+    "--join`.\n"
+    "\n"
     "The data directory must be new or belong to a stopped standalone server, whose data is kept.\n"
     "\n"
     "Example:\n"
@@ -94,6 +97,22 @@ constexpr const char* kApproveFooter =
     "Example:\n"
     "  aerolith cluster approve 5f0c6f1d2b7e49a3c8d1e07b94a6f352";
 
+constexpr const char* kTokenFooter =
+    "Without --list or --revoke, prints a new token. A node that starts with it receives its "
+    "number\n"
+    "and its certificate from the cluster.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster token > token\n"
+    "  aerolith start --join db1.example.org --token-file token    # on the new machine";
+
+struct TokenOptions {
+    NodeClientOptions client;
+    std::string valid_for = "1 hour", revoked, authority_directory;
+    int uses = 1;
+    bool lists = false;
+};
+
 struct SetupOptions {
     NodeSetup setup;
     std::string listen;
@@ -166,6 +185,33 @@ Status run_join(SetupOptions& options) {
     return {};
 }
 
+Status run_token(const TokenOptions& options) {
+    NodeClient client = TRY(NodeClient::connect(options.client));
+    if (options.lists) {
+        constexpr std::string_view kLine = "{:<16}  {:<25}  {:<9}  {}\n";
+        const NodeClient::Rows rows = TRY(client.query(
+            "SELECT id, coalesce(expires_at::timestamptz(0)::text, 'never'), "
+            "coalesce(uses_left::text, 'unlimited'), nodes FROM aerolith.join_tokens"));
+        fmt::print(kLine, "id", "expires", "uses left", "nodes");
+        for (const auto& row : rows) fmt::print(kLine, row[0], row[1], row[2], row[3]);
+        return {};
+    }
+    if (!options.revoked.empty()) {
+        TRY(client.query("SELECT aerolith.revoke_join_token($1)", {options.revoked}));
+        fmt::print("The token is revoked.\n");
+        return {};
+    }
+    if (!options.authority_directory.empty())
+        TRY(client.query(
+            "SELECT aerolith.adopt_authority($1)",
+            {TRY(read_authority(system_disk(), options.authority_directory)).key_pem}));
+    const NodeClient::Rows rows =
+        TRY(client.query("SELECT aerolith.create_join_token($1, $2)",
+                         {options.valid_for, std::to_string(options.uses)}));
+    fmt::print("{}\n", rows.at(0).at(0));
+    return {};
+}
+
 Status run_recover(RecoveryOptions options) {
     options.survivor = absolute_directory(options.survivor);
     options.target = absolute_directory(options.target);
@@ -194,8 +240,8 @@ Status run_recover(RecoveryOptions options) {
         "\n{0} is now a standalone database.\n"
         "Make sure that no node of the old cluster is started again. Then run\n"
         "  aerolith start --data-dir {0}\n"
-        "or make it the first node of a new cluster, under a new name:\n"
-        "  aerolith cluster init --data-dir {0} --cluster NAME --listen HOST:PORT\n",
+        "or make it the first node of a new cluster, with two empty nodes and a new secret:\n"
+        "  aerolith start --data-dir {0} --join HOST1,HOST2,HOST3 --expect 3 --token-file SECRET\n",
         options.target);
     return {};
 }
@@ -227,7 +273,8 @@ CLI::Option* add_number_option(CLI::App& command, const char* names, std::uint64
 
 void add_init_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<SetupOptions>();
-    CLI::App* command = parent.add_subcommand("init", "Set up the first node of a new cluster");
+    CLI::App* command = parent.add_subcommand(
+        "init", "Set up the first node of a cluster whose CA you keep yourself");
     command->footer(kInitFooter);
     add_setup_options(*command, *options);
     command->add_option("--cluster", options->setup.cluster, "Name of the cluster")->required();
@@ -239,8 +286,8 @@ void add_init_command(CLI::App& parent, int& exit_code) {
 
 void add_join_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<SetupOptions>();
-    CLI::App* command =
-        parent.add_subcommand("join", "Set up a new node to join an existing cluster");
+    CLI::App* command = parent.add_subcommand(
+        "join", "Set up a further node of a cluster whose CA you keep yourself");
     command->footer(kJoinFooter);
     add_setup_options(*command, *options);
     command
@@ -254,6 +301,30 @@ void add_join_command(CLI::App& parent, int& exit_code) {
                      "Number and address of an existing node as N=HOST:PORT; may be repeated")
         ->required();
     run_command(*command, exit_code, [options] { return run_join(*options); });
+}
+
+void add_token_command(CLI::App& parent, int& exit_code) {
+    auto options = std::make_shared<TokenOptions>();
+    CLI::App* command =
+        parent.add_subcommand("token", "Create, list or revoke the tokens with which nodes join");
+    command->footer(kTokenFooter);
+    CLI::Option* valid_for =
+        command->add_option("--valid-for", options->valid_for, "Validity as an SQL interval")
+            ->capture_default_str();
+    CLI::Option* uses =
+        command->add_option("--uses", options->uses, "Number of nodes that can join with the token")
+            ->capture_default_str();
+    CLI::Option* authority = command->add_option(
+        "--ca", options->authority_directory,
+        "For a cluster from `cluster init`: first store ca.key from this directory on all nodes, "
+        "which permanently rules out `cluster join` and byzantine mode");
+    CLI::Option* list = command->add_flag("--list", options->lists, "List the tokens")
+                            ->excludes(valid_for, uses, authority);
+    command->add_option("--revoke", options->revoked, "Revoke the token with this id from --list")
+        ->check([](const std::string& id) { return id.empty() ? "must not be empty" : ""; })
+        ->excludes(valid_for, uses, authority, list);
+    add_client_options(*command, options->client);
+    run_command(*command, exit_code, [options] { return run_token(*options); });
 }
 
 void add_operator_options(CLI::App& command, NodeClientOptions& options) {
@@ -367,9 +438,10 @@ void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words
 void add_cluster_command(CLI::App& app, int& exit_code) {
     CLI::App* command = app.add_subcommand("cluster", "Set up, inspect and manage a cluster");
     command->require_subcommand(1);
+    add_status_command(*command, exit_code);
+    add_token_command(*command, exit_code);
     add_init_command(*command, exit_code);
     add_join_command(*command, exit_code);
-    add_status_command(*command, exit_code);
     add_approve_command(*command, exit_code);
     add_repair_command(*command, exit_code);
     add_recover_command(*command, exit_code);

@@ -324,6 +324,8 @@ Status run_server(ServerOptions options) {
     std::atomic<Instance*> open_instance = nullptr;
     // Start HTTP first, because recovery and waiting for other nodes can take a long time.
     std::unique_ptr<MonitoringServer> http = TRY(start_http(options, open_instance));
+    if (!TRY(enrol_node(options.data_directory, options.join, [] { return !stop_requested(); })))
+        return {};
     const LocalServer local = describe_server(options, http != nullptr);
     Result<std::unique_ptr<Instance>> opened = open_node(options, local, given_password);
     if (restart_requested()) return restart_process();

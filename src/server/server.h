@@ -7,6 +7,7 @@
 
 #include "api/api_options.h"
 #include "common/result.h"
+#include "server/cluster/node_enrolment.h"
 
 namespace aerolith {
 
@@ -57,6 +58,7 @@ struct ServerOptions {
     std::string password_file;
     bool no_password = false;  // generate no password if none is given
     api::ApiOptions api;
+    JoinOptions join;
 };
 
 /// A substring of the log line that announces that the server is ready. `aerolith demo` waits for it.

@@ -239,6 +239,7 @@ void add_start_command(CLI::App& app, int& exit_code) {
                         "Encrypt the data directory with the master key from file:PATH, "
                         "command:COMMAND or a pkcs11: URI; later starts remember this source");
     add_network_options(*command, *options);
+    add_join_options(*command, options->join);
     add_api_options(*command, options->api);
     add_resource_options(*command, *options);
     begin_group(*command, "Options");

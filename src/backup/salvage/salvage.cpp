@@ -49,11 +49,13 @@ Status apply_commit_groups(const std::map<std::uint64_t, RecoveredLog>& logs, Mv
 Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     using namespace state_names;
     ApplyBatch batch(store, false);
-    for (const std::string_view names :
-         {kAppliedPrefix, kShardPrefix, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
-          kLabelsPrefix, kVersion, kReplication, kGroupPrefix, kDigestsPrefix, kUnloggedLoad,
-          kSnapshotInstalled, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
-          kRepairPrefix, kMemberKeyPrefix, kLockTracesPrefix, kApprovals})
+    for (const std::string_view names : {kAppliedPrefix,    kShardPrefix,      kMemberPrefix,
+                                         kEvidencePrefix,   kAdminStatePrefix, kLabelsPrefix,
+                                         kVersion,          kReplication,      kGroupPrefix,
+                                         kDigestsPrefix,    kUnloggedLoad,     kSnapshotInstalled,
+                                         kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
+                                         kRepairPrefix,     kMemberKeyPrefix,  kLockTracesPrefix,
+                                         kApprovals,        kEnrolment})
         batch.erase_states(names);
     batch.put_state(applied(kSystemGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());

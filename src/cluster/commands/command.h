@@ -51,6 +51,7 @@ enum class CommandKind : std::uint16_t {
     kSetGroupPlacement = 30,
     kSetGroupRepairs = 31,
     kApprove = 45,
+    kSetEnrolment = 52,
 };
 
 inline bool is_entry_of(CommandKind kind, std::string_view entry) {

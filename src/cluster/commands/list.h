@@ -11,6 +11,7 @@
 #include "cluster/commands/originated.h"
 #include "cluster/commands/sequence_advance.h"
 #include "cluster/commands/set_admin_state.h"
+#include "cluster/commands/set_enrolment.h"
 #include "cluster/commands/set_evidence.h"
 #include "cluster/commands/set_group_placement.h"
 #include "cluster/commands/set_group_repairs.h"
@@ -32,7 +33,8 @@ using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
                 SetMember, OriginatedCommand, DropLocks, SetEvidence, CommitParts, SetAdminState,
                 TakeDigests, SetDigests, SetLabels, SetVersion, SetReplication, CommitStaged,
-                GroupCommit, ChangeOwnership, SetGroupPlacement, SetGroupRepairs, Approve>;
+                GroupCommit, ChangeOwnership, SetGroupPlacement, SetGroupRepairs, Approve,
+                SetEnrolment>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

@@ -47,6 +47,13 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
     ReplicationModeChange order{mode, configuration_.replication.changes + 1, true};
     if (TRY(read_mode_change(store_)) == order) return {};  // a repeated request
     order.in_force = false;
+    if (std::string record; mode == ReplicationMode::kByzantine &&
+                            TRY(store_.get_state(state_names::kEnrolment, record)))
+        return not_supported("byzantine mode in a cluster that uses join tokens")
+            .detail("Every node has the key of the certificate authority, and could forge proofs.")
+            .hint(
+                "Create a cluster with `aerolith cluster init --replication byzantine`, and "
+                "restore a backup into it.");
     TRY(check_all_connected());
     TRY(governance_.log_change(encode_entry(SetReplication{order})));
     const std::string request = encode_fields(MemberRequest::kPersistModeChange, order);

@@ -34,7 +34,8 @@ Status read_setting(std::istringstream& line, const std::string& name,
         configuration.node = TRY(parse_node_number(value));
     } else if (name == "founder") {
         if (value != "yes" && value != "no")
-            return error(SqlState::kConfigFileError, "setting \"founder\" must be yes or no, not \"{}\"", value);
+            return error(SqlState::kConfigFileError,
+                         "setting \"founder\" must be yes or no, not \"{}\"", value);
         configuration.founder = value == "yes";
     } else if (name == "replication") {
         configuration.replication = {TRY(parse_mode(value))};
@@ -53,6 +54,10 @@ Status read_setting(std::istringstream& line, const std::string& name,
                          value);
     } else if (name == "listen") {
         configuration.listen = TRY(parse_node_address(value));
+    } else if (name == "bind") {
+        configuration.bind = TRY(parse_node_address(value));
+    } else if (name == "join") {
+        configuration.join.push_back(TRY(parse_node_address(value)));
     } else if (name == "peer") {
         RaftNode node = TRY(parse_node_number(value));
         line >> value;
@@ -61,7 +66,8 @@ Status read_setting(std::istringstream& line, const std::string& name,
     } else {
         return error(SqlState::kConfigFileError, "unknown setting \"{}\"", name);
     }
-    if (line >> value) return error(SqlState::kConfigFileError, "unexpected \"{}\" after the value", value);
+    if (line >> value)
+        return error(SqlState::kConfigFileError, "unexpected \"{}\" after the value", value);
     return {};
 }
 
@@ -72,7 +78,8 @@ Status check_complete(const NodeConfiguration& configuration) {
         if (missing)
             return error(SqlState::kConfigFileError, "the setting \"{}\" is missing", name);
     if (configuration.peers.contains(configuration.node))
-        return error(SqlState::kConfigFileError, "node {} is listed as its own peer", configuration.node);
+        return error(SqlState::kConfigFileError, "node {} is listed as its own peer",
+                     configuration.node);
     return {};
 }
 
@@ -88,6 +95,9 @@ std::string encode_node_configuration(const NodeConfiguration& configuration) {
         fmt::format("cluster {}\nnode {}\n{}replication {}\nlisten {}\n", configuration.cluster,
                     configuration.node, configuration.founder ? "founder yes\n" : "",
                     to_string(configuration.replication), to_string(configuration.listen));
+    if (configuration.bind) text += fmt::format("bind {}\n", to_string(*configuration.bind));
+    for (const NodeAddress& address : configuration.join)
+        text += fmt::format("join {}\n", to_string(address));
     if (configuration.version) text += fmt::format("version {}\n", *configuration.version);
     for (const auto& [name, value] : configuration.labels)
         text += fmt::format("label {}={}\n", name, value);

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cluster/membership/node_labels.h"
 #include "cluster/rpc/node_address.h"
@@ -16,6 +17,7 @@ struct NodeConfiguration {
     RaftNode node = 0;
     /// True for the first node, whose existing data becomes the initial state of the cluster.
     bool founder = false;
+    /// The address that the other nodes dial. The node also listens there, unless `bind` is set.
     NodeAddress listen;
     /// The other nodes; excludes this one.
     AddressBook peers;
@@ -25,6 +27,10 @@ struct NodeConfiguration {
     NodeLabels labels;
     /// The cluster version at which the first node creates the cluster; `nullopt` means the newest that it supports.
     std::optional<std::uint32_t> version;
+    /// The address to listen on; the host "*" means all interfaces.
+    std::optional<NodeAddress> bind;
+    /// The addresses of `aerolith start --join`, at which the node looks for peers that have moved.
+    std::vector<NodeAddress> join;
     bool operator==(const NodeConfiguration&) const = default;
 };
 
@@ -36,6 +42,8 @@ struct NodeConfiguration {
 ///     label region=eu
 ///     version 21
 ///     listen 127.0.0.1:7433
+///     bind *:7433
+///     join db.example.org:7433
 ///     peer 2 127.0.0.1:7434
 ///     peer 3 127.0.0.1:7435
 /// After a mode change, `replication` also has the number of changes and the original mode: "byzantine 2 crash".
@@ -54,6 +62,8 @@ class NodeIdentity {
     std::string authority_file() const { return directory_ + "/ca.crt"; }
     std::string certificate_file() const { return directory_ + "/node.crt"; }
     std::string key_file() const { return directory_ + "/node.key"; }
+    /// The founder's first EnrolmentRecord, until it is in the replicated state.
+    std::string founding_file() const { return directory_ + "/founding"; }
     std::string configuration_file() const { return directory_ + "/node.conf"; }
 
     /// Returns true if the node belongs to a cluster, and false if it is standalone.

@@ -26,7 +26,11 @@ void TlsPeerNetwork::watch_connections() {
     // A peer pings over its own connection once in each cycle.
     const std::int64_t cycle = kIntervalsPerPing * std::max<std::int64_t>(std::ssize(links), 1);
     // poll() can end a session, which then leaves admitted_.
-    for (const auto& [peer, session] : std::map(admitted_)) session->poll(2 * cycle);
+    for (const auto& [peer, session] : std::map(admitted_)) {
+        const auto way = links.find(peer);
+        session->watch_link(way != links.end() && !way->second->connected());
+        session->poll(2 * cycle);
+    }
 }
 
 void TlsPeerNetwork::probe(RaftNode peer) {

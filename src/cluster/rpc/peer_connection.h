@@ -51,6 +51,15 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
     /// Closes the connection. The owner gets no further callbacks.
     void close();
 
+    /// Sends all further events to another owner. May be called from a callback. REQUIRES: the connection is open.
+    void set_owner(Owner& owner) { owner_ = &owner; }
+    /// Returns TlsSession::exported_binding(). REQUIRES: the handshake has completed.
+    std::string binding() const {
+        const std::lock_guard lock(mutex_);
+        return tls_.exported_binding();
+    }
+    Socket& socket() { return socket_; }
+
     FrameReader& frames() { return frames_; }
     std::size_t unsent_bytes() const;
     /// Returns the monotonic time of the peer's last activity: sending bytes, or unblocking a full send buffer.

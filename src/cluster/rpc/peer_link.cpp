@@ -13,13 +13,14 @@ namespace aerolith {
 PeerLink::PeerLink(PeerShared& shared, RaftNode peer, NodeAddress address)
     : shared_(shared),
       peer_(peer),
-      address_(std::move(address)),
       counters_(shared.counters_of(peer)),
+      address_(std::move(address)),
       resolver_(shared.io.io()),
       delay_(shared.options.redial_min) {}
 
 void PeerLink::start() {
-    if (!stopped_) dial();
+    started_ = true;
+    dial_again();
 }
 
 void PeerLink::stop() {
@@ -27,18 +28,69 @@ void PeerLink::stop() {
     lose("this node is disconnecting");
 }
 
+void PeerLink::move_to(NodeAddress address) {
+    if (address == address_) return;
+    const bool has_reached_it = is_adopted_ || dials_suggested_;
+    if (is_secured_ && !has_reached_it) lose("the peer has another address now");
+    address_ = std::move(address);
+    dials_suggested_ = false;
+    dial_again();
+}
+
+void PeerLink::suggest(NodeAddress address) {
+    if (address == address_ || address == suggested_ || is_secured_) return;
+    suggested_ = std::move(address);
+    dials_suggested_ = true;
+    dial_again();
+}
+
+void PeerLink::dial_again() {
+    if (!started_ || stopped_ || is_secured_) return;
+    abort_dialling();
+    dial();
+}
+
+bool PeerLink::adopt(const std::shared_ptr<PeerConnection>& connection,
+                     const std::optional<PublicKey>& key) {
+    if (stopped_ || is_secured_) return false;
+    abort_dialling();
+    probe_ = {};
+    probe_.request();
+    connection_ = connection;
+    key_ = key;
+    is_secured_ = is_adopted_ = true;
+    connection_->set_owner(*this);
+    connection_->frames().set_limit(kMaxEnvelopeBytes);
+    connection_->write(encode_frame(make_hello(shared_.options)));
+    return true;
+}
+
+void PeerLink::call_back() {
+    boost::system::error_code failure;
+    const Tcp::endpoint peer = connection_->socket().remote_endpoint(failure);
+    if (failure || is_adopted_) return;
+    if (calling_back_) calling_back_->close(failure);
+    calling_back_ = std::make_shared<Tcp::socket>(shared_.io.io());
+    calling_back_->async_connect(peer, [self = shared_from_this(), socket = calling_back_](
+                                           const boost::system::error_code& failed) {
+        if (failed || self->stopped_ || !socket->is_open()) return;
+        self->shared_.calling_back(self->peer_, std::move(*socket));
+    });
+}
+
 void PeerLink::dial() {
+    const NodeAddress& address = dialled_address();
     std::uint64_t attempt = ++attempt_;
     probe_ = {};
     probe_.request();  // so that poll() limits the time of the attempt
-    std::string port = std::to_string(address_.port);
+    std::string port = std::to_string(address.port);
     boost::system::error_code not_numeric;
-    auto endpoints = resolver_.resolve(address_.host, port,
+    auto endpoints = resolver_.resolve(address.host, port,
                                        Tcp::resolver::numeric_host | Tcp::resolver::numeric_service,
                                        not_numeric);
     if (!not_numeric) return resolved(endpoints, attempt);
     resolver_.async_resolve(
-        address_.host, port, Tcp::resolver::numeric_service,
+        address.host, port, Tcp::resolver::numeric_service,
         [self = shared_from_this(), attempt](const boost::system::error_code& failure,
                                              const Tcp::resolver::results_type& found) {
             if (failure) return self->dialled(failure, attempt);
@@ -60,8 +112,9 @@ void PeerLink::resolved(const Tcp::resolver::results_type& endpoints, std::uint6
 void PeerLink::dialled(const boost::system::error_code& failure, std::uint64_t attempt) {
     if (attempt != attempt_) return;
     if (failure) return lose(failure.message());
-    connection_ = std::make_shared<PeerConnection>(shared_.io, shared_.scratch_span(), shared_.tls,
-                                                   TlsSide::kClient, std::move(*dialling_), *this);
+    connection_ =
+        std::make_shared<PeerConnection>(shared_.io, shared_.scratch_span(), shared_.tls_context(),
+                                         TlsSide::kClient, std::move(*dialling_), *this);
     dialling_.reset();
     connection_->start();
 }
@@ -105,26 +158,35 @@ void PeerLink::send_control(std::string frame) {
     post_flush();
 }
 
-void PeerLink::lose(const std::string& why) {
-    bool was_connected = connected();
+void PeerLink::abort_dialling() {
     attempt_++;
     if (timer_) shared_.io.cancel_timer(timer_);
     timer_ = 0;
     resolver_.cancel();
     boost::system::error_code ignored;
-    if (dialling_) dialling_->close(ignored);
-    dialling_.reset();
-    fail_calls();
+    for (auto* socket : {&dialling_, &calling_back_}) {
+        if (*socket) (*socket)->close(ignored);
+        socket->reset();
+    }
     if (connection_) connection_->close();
     connection_.reset();
-    is_secured_ = false;
+    is_secured_ = is_adopted_ = false;
+}
+
+void PeerLink::lose(const std::string& why) {
+    constexpr std::size_t kMaxReported = 8;
+    bool was_connected = connected();
+    fail_calls();
+    abort_dialling();
     if (stopped_) return;
-    if (was_connected || reported_ != why)
-        shared_.report(Severity::kWarning, fmt::format("{} node {} at {}: {}",
+    const std::string problem = fmt::format("{}: {}", to_string(dialled_address()), why);
+    if (reported_.size() > kMaxReported) reported_.clear();
+    if (reported_.insert(problem).second)
+        shared_.report(Severity::kWarning, fmt::format("{} node {} at {}",
                                                        was_connected ? "lost the connection to"
                                                                      : "could not connect to",
-                                                       peer_, to_string(address_), why));
-    reported_ = why;
+                                                       peer_, problem));
+    if (!was_connected && suggested_) dials_suggested_ = !dials_suggested_;
     timer_ = shared_.io.schedule_after(delay_, [self = shared_from_this()] {
         self->timer_ = 0;
         self->dial();
@@ -190,6 +252,9 @@ Status PeerLink::received(proto::Envelope& envelope) {
         case proto::Envelope::kPing:
             send_control(shared_.pong_frame(envelope.ping()));
             return {};
+        case proto::Envelope::kCallBack:
+            call_back();
+            return {};
         case proto::Envelope::kPong:
             ponged(envelope.pong());
             return {};
@@ -228,7 +293,9 @@ Status PeerLink::greeted(const proto::Hello& hello) {
     for (PeerHandler* handler : shared_.handlers)
         if (handler) handler->link_opened(peer_);
     shared_.report(Severity::kLog,
-                   fmt::format("connected to node {} at {}", peer_, to_string(address_)));
+                   is_adopted_ ? fmt::format("connected to node {}, which has called back", peer_)
+                               : fmt::format("connected to node {} at {}", peer_,
+                                             to_string(dialled_address())));
     return {};
 }
 

@@ -13,13 +13,12 @@ namespace aerolith {
 
 /// The outgoing connection to one peer. Connects and reconnects with backoff, sends messages and requests, and receives
 /// the responses. The peer's own messages and requests arrive on a separate connection (PeerSession).
+/// If this node cannot dial the peer, as behind NAT, the peer opens the connection instead; see CallBack.
 ///
 /// Messages may be sent from any thread. The connection itself is managed on the I/O thread.
 class PeerLink final : public PeerConnection::Owner, public std::enable_shared_from_this<PeerLink> {
   public:
     PeerLink(PeerShared& shared, RaftNode peer, NodeAddress address);
-
-    const NodeAddress& address() const { return address_; }
 
     /// start() and stop() run on the I/O thread. After stop(), calls fail immediately and the link does not reconnect.
     void start();
@@ -27,6 +26,14 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     /// Closes the connection if another key than the peer's has been pinned since the handshake. Runs on the I/O
     /// thread.
     void recheck_key();
+    /// Replaces the peer's address. Closes a connection to the old one. Runs on the I/O thread, like suggest() and
+    /// adopt().
+    void move_to(NodeAddress address);
+    /// Sets a second address, at which the peer may be. Attempts to connect alternate between the two.
+    void suggest(NodeAddress address);
+    /// Takes over a connection that the peer has opened with `key`. Returns false if the link needs none.
+    bool adopt(const std::shared_ptr<PeerConnection>& connection,
+               const std::optional<PublicKey>& key);
 
     // --- Failure detection, on the I/O thread
     /// Sends a ping if one is due, and closes a connection that has stopped answering. Returns whether this node must
@@ -64,6 +71,13 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     using Tcp = boost::asio::ip::tcp;
 
     void dial();
+    /// Ends the attempt to connect, or the wait before the next one.
+    void abort_dialling();
+    /// Starts another attempt at once, unless the peer has answered the current one.
+    void dial_again();
+    /// Opens a connection for the peer's own link.
+    void call_back();
+    const NodeAddress& dialled_address() const { return dials_suggested_ ? *suggested_ : address_; }
     void resolved(const Tcp::resolver::results_type& endpoints, std::uint64_t attempt);
     void dialled(const boost::system::error_code& failure, std::uint64_t attempt);
     /// Sends a frame of the network's own protocol, however full the queue is, if the peer is connected.
@@ -98,22 +112,25 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
 
     PeerShared& shared_;
     const RaftNode peer_;
-    const NodeAddress address_;
     const std::shared_ptr<PeerCounters> counters_;
 
     // Accessed only on the I/O thread.
+    NodeAddress address_;
+    std::optional<NodeAddress> suggested_;
+    bool dials_suggested_ = false;
+    bool is_adopted_ = false;  // the peer has opened connection_
     Tcp::resolver resolver_;
-    std::shared_ptr<Tcp::socket> dialling_;
+    std::shared_ptr<Tcp::socket> dialling_, calling_back_;
     std::shared_ptr<PeerConnection> connection_;
     std::uint64_t attempt_ = 0;  // results of earlier attempts are ignored
     std::chrono::nanoseconds delay_;
     TimerId timer_ = 0;
-    bool stopped_ = false;
+    bool started_ = false, stopped_ = false;
     bool is_secured_ = false;  // connection_ has completed the TLS handshake, which has set key_
     std::optional<PublicKey> key_;
     ConnectionProbe probe_;
-    bool is_reported_ = false;  // as a suspect, since bytes last arrived
-    std::string reported_;      // the last failure that was logged
+    bool is_reported_ = false;        // as a suspect, since bytes last arrived
+    std::set<std::string> reported_;  // the failures that were logged since the last connection
 
     std::atomic<bool> is_overdue_{false};  // see PeerNetworkOptions::suspicion
     std::atomic<std::uint64_t> next_call_{1};

@@ -22,6 +22,7 @@ enum class PeerService : std::uint8_t {
     kRows = 8,        ///< each node's applied index and oldest snapshot
     kReadQuorum = 9,  ///< byzantine mode: the certified index of a node's log
     kGroups = 10,     ///< locks, reads and commits in commit groups
+    kEnrolment = 15,  ///< join tokens, and the addresses and keys of the members
 };
 
 /// The reason why a node rejects a peer. Sent between nodes: never change or reuse a value.

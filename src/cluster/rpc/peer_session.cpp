@@ -16,12 +16,16 @@ std::string remote_address(const PeerConnection::Socket& socket) {
 
 }  // namespace
 
-PeerSession::PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket)
+PeerSession::PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket,
+                         RaftNode called)
     : shared_(shared),
       observer_(observer),
+      called_(called),
       address_(remote_address(socket)),
-      connection_(std::make_shared<PeerConnection>(shared.io, shared.scratch_span(), shared.tls,
-                                                   TlsSide::kServer, std::move(socket), *this)) {}
+      connection_(std::make_shared<PeerConnection>(
+          shared.io, shared.scratch_span(), shared.tls_context(),
+          called ? TlsSide::kClient : TlsSide::kServer, std::move(socket), *this)),
+      ends_silently_(called != 0) {}
 
 void PeerSession::start() {
     timer_ = shared_.io.schedule_after(shared_.options.silence, [self = shared_from_this()] {
@@ -38,7 +42,15 @@ void PeerSession::poll(std::int64_t max_silent) {
         end("timed out waiting for the peer");
 }
 
+void PeerSession::watch_link(bool is_down) {
+    // Longer than the delay between two attempts to dial, which normally succeed.
+    constexpr std::int64_t kPollsPerRequest = 10;
+    polls_without_link_ = is_down ? polls_without_link_ + 1 : 0;
+    if (is_down && polls_without_link_ % kPollsPerRequest == 0) queue(call_back_frame());
+}
+
 void PeerSession::recheck_key() {
+    if (node_ == 0) return;
     if (const Status pinned = shared_.check_key(node_, key_); !pinned.ok())
         end(pinned.error().message());
 }
@@ -58,7 +70,7 @@ void PeerSession::end(const std::string& why) {
     for (auto& [id, running] : requests_) running->cancel.cancel(CancelReason::kUserRequest);
     if (admitted_) {
         disconnect_handlers();
-    } else if (!is_known_to_be_refused_) {
+    } else if (!ends_silently_) {
         shared_.report(Severity::kWarning,
                        fmt::format("refused a connection from {}: {}", address_, why));
     }
@@ -84,19 +96,36 @@ void PeerSession::disconnect_handlers() {
 }
 
 Status PeerSession::secured(const TlsSubject& peer) {
+    connection_->frames().set_limit(1024);  // until Hello has been received
+    if (peer.common_name.empty() && called_ == 0) {
+        counters_ = std::make_shared<PeerCounters>();
+        return {};
+    }
     node_ = TRY(shared_.identify(peer));
     key_ = peer.public_key;
-    if (node_ == shared_.options.self)
-        return error(SqlState::kProtocolViolation,
-                     "the peer presented a certificate with this node's own number, {}", node_);
     counters_ = shared_.counters_of(node_);
-    connection_->frames().set_limit(1024);  // until Hello has been received
+    if (called_ == 0) return {};
+    if (node_ != called_)
+        return error(SqlState::kProtocolViolation, "the peer presented the certificate of node {}",
+                     node_);
+    connection_->write(call_back_frame());
     return {};
 }
 
 Status PeerSession::received(proto::Envelope& envelope) {
     PeerCounters::add(counters_->frames_received, 1);
     if (!admitted_) {
+        if (has_single_request_)
+            return Error(SqlState::kProtocolViolation, "the peer sent more than one request");
+        if (envelope.has_request() &&
+            envelope.request().service() == static_cast<std::uint32_t>(PeerService::kEnrolment))
+            return take_single_request(*envelope.mutable_request());
+        if (node_ == 0)
+            return Error(SqlState::kProtocolViolation, "the peer presented no certificate");
+        if (envelope.has_call_back() && called_ == 0) {
+            hand_over();
+            return {};
+        }
         if (!envelope.has_hello())
             return Error(SqlState::kProtocolViolation, "the peer's first message is not Hello");
         return greeted(envelope.hello());
@@ -121,7 +150,27 @@ Status PeerSession::received(proto::Envelope& envelope) {
     }
 }
 
+Status PeerSession::take_single_request(proto::Request& request) {
+    if (const auto refusal = shared_.refusal_of(node_)) return refuse(*refusal);
+    has_single_request_ = ends_silently_ = true;
+    if (node_ == 0) request.mutable_body()->insert(0, connection_->binding());
+    return take_request(request);
+}
+
+void PeerSession::hand_over() {
+    const auto self = shared_from_this();
+    ends_silently_ = true;
+    if (shared_.refusal_of(node_) || !observer_.called_back(node_, connection_, key_))
+        return end("the connection is not needed");
+    connection_.reset();
+    shared_.io.cancel_timer(std::exchange(timer_, 0));
+    observer_.ended(*this);
+}
+
 Status PeerSession::greeted(const proto::Hello& hello) {
+    if (node_ == shared_.options.self)
+        return error(SqlState::kProtocolViolation,
+                     "the peer presented a certificate with this node's own number, {}", node_);
     if (Status supported = check_peer_version(hello, shared_.options); !supported.ok()) {
         // The peer fails the same check on this reply, so both nodes log the mismatch.
         connection_->write(encode_frame(make_hello(shared_.options)));
@@ -147,7 +196,7 @@ Status PeerSession::greeted(const proto::Hello& hello) {
 /// A rejected peer keeps reconnecting, so the rejection is logged only once.
 Error PeerSession::refuse(PeerRefusal why) {
     connection_->write(encode_frame(make_refusal(shared_.options, why)));
-    is_known_to_be_refused_ = !shared_.refusals_reported.insert(node_).second;
+    ends_silently_ = !shared_.refusals_reported.insert(node_).second;
     return error(SqlState::kInsufficientPrivilege, "node {} {}", node_, reason_of(why));
 }
 

@@ -12,6 +12,9 @@ namespace aerolith {
 
 /// An incoming connection from a peer. Dispatches its messages and requests, and sends the responses. Used only on the
 /// I/O thread.
+///
+/// In place of Hello, the caller may send a single request for PeerService::kEnrolment. If it has no certificate, the
+/// handler gets the node number 0, and the request is preceded by the connection's TlsSession::exported_binding().
 class PeerSession final : public PeerConnection::Owner,
                           public std::enable_shared_from_this<PeerSession> {
   public:
@@ -24,9 +27,14 @@ class PeerSession final : public PeerConnection::Owner,
         virtual void ended(PeerSession& session) = 0;
         /// Called when the peer reports that `node` has not answered a ping.
         virtual void suspected(RaftNode node) = 0;
+        /// Offers a connection that `node` has opened for this node's link to it. Returns whether the link took it.
+        virtual bool called_back(RaftNode node, const std::shared_ptr<PeerConnection>& connection,
+                                 const std::optional<PublicKey>& key) = 0;
     };
 
-    PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket);
+    /// `called` is not 0 if this node has opened the connection at the request of that peer.
+    PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket,
+                RaftNode called = 0);
 
     void start();
     /// Closes the session as if the peer had disconnected.
@@ -38,6 +46,8 @@ class PeerSession final : public PeerConnection::Owner,
     /// if the peer has stopped answering. Call it once per PeerNetworkOptions::ping. REQUIRES: the peer is admitted.
     void poll(std::int64_t max_silent);
     void request_ping() { probe_.request(); }
+    /// Asks the peer to call back if this node's link to it has been down for some calls. Call it with poll().
+    void watch_link(bool is_down);
 
     /// Returns the peer's node id, or 0 before its certificate has been checked.
     RaftNode node() const { return node_; }
@@ -64,6 +74,9 @@ class PeerSession final : public PeerConnection::Owner,
 
     Status greeted(const proto::Hello& hello);
     Error refuse(PeerRefusal why);
+    Status take_single_request(proto::Request& request);
+    /// Passes the connection to this node's link to the peer, and ends the session.
+    void hand_over();
     Status take_message(proto::Message& message);
     Status take_request(proto::Request& request);
     Status take_cancel(const proto::Cancel& cancel);
@@ -76,6 +89,7 @@ class PeerSession final : public PeerConnection::Owner,
 
     PeerShared& shared_;
     Observer& observer_;
+    const RaftNode called_;
     std::string address_;
     std::shared_ptr<PeerConnection> connection_;
     RaftNode node_ = 0;
@@ -84,7 +98,9 @@ class PeerSession final : public PeerConnection::Owner,
     std::optional<NodeAddress> listens_;
     bool admitted_ = false;
     ConnectionProbe probe_;
-    bool is_known_to_be_refused_ = false;
+    bool ends_silently_ = false;  // without a warning, although the peer is not admitted
+    bool has_single_request_ = false;
+    std::int64_t polls_without_link_ = 0;
     std::int64_t contact_reported_at_ = 0;
     TimerId timer_ = 0;
     std::unordered_map<std::uint64_t, std::shared_ptr<Running>> requests_;

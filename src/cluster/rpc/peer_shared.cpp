@@ -44,6 +44,12 @@ proto::Envelope make_hello(const PeerNetworkOptions& options) {
     return envelope;
 }
 
+std::string call_back_frame() {
+    proto::Envelope envelope;
+    envelope.mutable_call_back();
+    return encode_frame(envelope);
+}
+
 proto::Envelope make_refusal(const PeerNetworkOptions& options, PeerRefusal why) {
     proto::Envelope envelope = make_hello(options);
     envelope.mutable_hello()->set_refusal(static_cast<std::uint32_t>(why));
@@ -86,6 +92,7 @@ Result<RaftNode> PeerShared::identify(const TlsSubject& subject) const {
 }
 
 Status PeerShared::check_key(RaftNode node, const std::optional<PublicKey>& key) const {
+    if (options.check_enrolled) TRY(options.check_enrolled(node, key));
     std::lock_guard lock(refusals_mutex);
     const auto pinned = pinned_keys.find(node);
     if (pinned == pinned_keys.end() || pinned->second == key) return {};

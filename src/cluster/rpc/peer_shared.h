@@ -2,6 +2,7 @@
 
 #include <array>
 #include <atomic>
+#include <boost/asio/ip/tcp.hpp>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -23,8 +24,12 @@ namespace aerolith {
 struct PeerNetworkOptions {
     std::string cluster;
     RaftNode self = 0;
+    /// The address that the node announces. It also listens there, unless `bind` is set.
     NodeAddress listen;
-    /// PEM files of the cluster's certificate authority, and of this node's certificate and private key.
+    /// The address to listen on. The host "*" means all interfaces.
+    std::optional<NodeAddress> bind;
+    /// PEM files of the cluster's certificate authority, and of this node's certificate and private key. A node that
+    /// has none yet serves only single requests, from callers that it does not verify.
     std::string authority_file;
     std::string certificate_file;
     std::string key_file;
@@ -56,6 +61,8 @@ struct PeerNetworkOptions {
         std::make_shared<std::atomic<std::uint32_t>>(0);
     /// Called on the I/O thread with a peer's verified certificate, before any of its messages is handled.
     std::function<void(RaftNode, const TlsSubject&)> identified;
+    /// Fails if a certified key must be rejected although no other key is pinned for its node. Runs on any thread.
+    std::function<Status(RaftNode, const std::optional<PublicKey>&)> check_enrolled;
 };
 
 /// State shared by all connections of one TlsPeerNetwork.
@@ -80,6 +87,12 @@ struct PeerShared {
         return service < handlers.size() ? handlers[service] : nullptr;
     }
 
+    /// Returns the context for a new connection.
+    std::shared_ptr<TlsContext> tls_context() const {
+        std::lock_guard lock(refusals_mutex);
+        return tls;
+    }
+
     std::optional<PeerRefusal> refusal_of(RaftNode node) const {
         std::lock_guard lock(refusals_mutex);
         const auto found = refusals.find(node);
@@ -89,7 +102,7 @@ struct PeerShared {
     /// Returns the node id in a peer's certificate, and calls `options.identified`. Fails like node_of_certificate()
     /// and check_key(). Call after the TLS handshake.
     Result<RaftNode> identify(const TlsSubject& subject) const;
-    /// Fails with 28000 if another key than `key` is pinned for the node.
+    /// Fails with 28000 if another key than `key` is pinned for the node, or if `options.check_enrolled` fails.
     Status check_key(RaftNode node, const std::optional<PublicKey>& key) const;
 
     std::shared_ptr<PeerCounters> counters_of(RaftNode node) {
@@ -106,7 +119,9 @@ struct PeerShared {
     PeerRefusals refusals;                      // under refusals_mutex
     std::set<RaftNode> refusals_reported;       // accessed only on the I/O thread
     std::map<RaftNode, PublicKey> pinned_keys;  // under refusals_mutex
-    std::shared_ptr<TlsContext> tls;
+    std::shared_ptr<TlsContext> tls;            // under refusals_mutex
+    /// Takes a connection that this node has opened at the peer's request. Called on the I/O thread.
+    std::function<void(RaftNode, boost::asio::ip::tcp::socket)> calling_back;
     std::array<PeerHandler*, 16> handlers{};
     std::unique_ptr<char[]> scratch;
     std::size_t running_requests = 0;  // accessed only on the I/O thread
@@ -116,6 +131,8 @@ struct PeerShared {
 };
 
 proto::Envelope make_hello(const PeerNetworkOptions& options);
+/// Returns an encoded CallBack.
+std::string call_back_frame();
 /// Returns a Hello that informs the receiver that it is rejected, and why.
 proto::Envelope make_refusal(const PeerNetworkOptions& options, PeerRefusal why);
 /// Returns the node id in a certificate. Fails with 08P01 if it belongs to another cluster or names no node.

@@ -2,6 +2,9 @@
 
 #include <poll.h>
 
+#include <boost/asio/ip/v6_only.hpp>
+
+#include "cluster/rpc/single_call.h"
 #include "common/assert.h"
 #include "common/statement_meter.h"
 #include "runtime/fiber.h"
@@ -11,7 +14,11 @@ namespace aerolith {
 constexpr int kPeerBacklog = 256;
 
 TlsPeerNetwork::TlsPeerNetwork(PeerNetworkOptions options)
-    : shared_(std::move(options)), acceptor_(shared_.io.io()) {}
+    : shared_(std::move(options)), acceptor_(shared_.io.io()) {
+    shared_.calling_back = [this](RaftNode peer, PeerConnection::Socket socket) {
+        accepted(std::move(socket), peer);
+    };
+}
 
 TlsPeerNetwork::~TlsPeerNetwork() {
     stop();
@@ -28,7 +35,8 @@ void TlsPeerNetwork::set_peers(const AddressBook& peers) {
     for (const auto& [node, address] : peers) {
         if (node == shared_.options.self) continue;
         auto known = links_.find(node);
-        if (known != links_.end() && known->second->address() == address) {
+        if (known != links_.end()) {
+            shared_.io.post([link = known->second, moved = address] { link->move_to(moved); });
             next.insert(links_.extract(known));
             continue;
         }
@@ -45,6 +53,10 @@ void TlsPeerNetwork::pin(const std::map<RaftNode, PublicKey>& keys) {
         std::lock_guard lock(shared_.refusals_mutex);
         shared_.pinned_keys = keys;
     }
+    recheck_keys();
+}
+
+void TlsPeerNetwork::recheck_keys() {
     std::shared_lock lock(links_mutex_);
     if (!started_) return;
     shared_.io.post([this] {
@@ -54,10 +66,41 @@ void TlsPeerNetwork::pin(const std::map<RaftNode, PublicKey>& keys) {
     });
 }
 
-Status TlsPeerNetwork::start() {
+void TlsPeerNetwork::suggest(RaftNode peer, const NodeAddress& address) {
+    std::unique_lock lock(links_mutex_);
+    if (const auto known = links_.find(peer); known != links_.end())
+        shared_.io.post([link = known->second, address] { link->suggest(address); });
+    else if (peer != shared_.options.self)
+        introduced_[peer] = address;
+}
+
+Status TlsPeerNetwork::load_certificate() {
     const PeerNetworkOptions& options = shared_.options;
-    shared_.tls = TRY(TlsContext::load_mutual(options.authority_file, options.certificate_file,
-                                              options.key_file, options.key_pem));
+    std::shared_ptr<TlsContext> loaded =
+        TRY(options.authority_file.empty()
+                ? TlsContext::unverified(TlsSide::kServer)
+                : TlsContext::load_mutual(options.authority_file, options.certificate_file,
+                                          options.key_file, options.key_pem));
+    std::lock_guard lock(shared_.refusals_mutex);
+    shared_.tls = std::move(loaded);
+    return {};
+}
+
+Result<std::pair<RaftNode, std::string>> TlsPeerNetwork::call_address(const NodeAddress& address,
+                                                                      const std::string& request) {
+    RaftNode node = 0;
+    const auto ask = [&](const TlsSession& tls) -> Result<std::string> {
+        node = TRY(shared_.identify(tls.peer()));
+        if (const auto refusal = shared_.refusal_of(node))
+            return error(SqlState::kInsufficientPrivilege, "node {} {}", node, reason_of(*refusal));
+        return request;
+    };
+    std::string response = TRY(call_once(shared_.tls_context(), address, ask));
+    return std::pair(node, std::move(response));
+}
+
+Status TlsPeerNetwork::start() {
+    TRY(load_certificate());
     TRY(listen());
     std::unique_lock lock(links_mutex_);
     started_ = true;
@@ -70,19 +113,26 @@ Status TlsPeerNetwork::start() {
 
 Status TlsPeerNetwork::listen() {
     using Tcp = boost::asio::ip::tcp;
-    const NodeAddress& address = shared_.options.listen;
+    const NodeAddress address = shared_.options.bind.value_or(shared_.options.listen);
     boost::system::error_code failure;
-    auto endpoints = Tcp::resolver(shared_.io.io())
-                         .resolve(address.host, std::to_string(address.port),
-                                  Tcp::resolver::passive | Tcp::resolver::numeric_service, failure);
-    if (!failure) {
-        Tcp::endpoint endpoint = *endpoints.begin();
-        acceptor_.open(endpoint.protocol(), failure);
-        acceptor_.set_option(boost::asio::socket_base::reuse_address(true), failure);
-        if (!failure) acceptor_.bind(endpoint, failure);
-        if (!failure) acceptor_.listen(kPeerBacklog, failure);
-        if (!failure) acceptor_.non_blocking(true, failure);
+    Tcp::endpoint endpoint(Tcp::v6(), address.port);
+    if (address.host != "*") {
+        const auto found =
+            Tcp::resolver(shared_.io.io())
+                .resolve(address.host, std::to_string(address.port),
+                         Tcp::resolver::passive | Tcp::resolver::numeric_service, failure);
+        if (!failure) endpoint = *found.begin();
+        if (!failure) acceptor_.open(endpoint.protocol(), failure);
+    } else if (acceptor_.open(Tcp::v6(), failure); !failure) {
+        acceptor_.set_option(boost::asio::ip::v6_only(false), failure);
+    } else {
+        endpoint = {Tcp::v4(), address.port};
+        acceptor_.open(Tcp::v4(), failure);
     }
+    if (!failure) acceptor_.set_option(boost::asio::socket_base::reuse_address(true), failure);
+    if (!failure) acceptor_.bind(endpoint, failure);
+    if (!failure) acceptor_.listen(kPeerBacklog, failure);
+    if (!failure) acceptor_.non_blocking(true, failure);
     if (failure)
         return error(SqlState::kSystemError, "could not listen for other nodes on {}: {}",
                      to_string(address), failure.message());
@@ -111,12 +161,12 @@ void TlsPeerNetwork::accept() {
         });
 }
 
-void TlsPeerNetwork::accepted(PeerConnection::Socket socket) {
+void TlsPeerNetwork::accepted(PeerConnection::Socket socket, RaftNode called) {
     if (sessions_.size() - admitted_.size() >= kMaxPendingHandshakes) return;
     // A handshake is expensive, and useless if the peer has already given up.
     if (pollfd closed{socket.native_handle(), POLLRDHUP, 0}; ::poll(&closed, 1, 0) > 0) return;
     PeerSession::Observer& observer = *this;
-    auto session = std::make_shared<PeerSession>(shared_, observer, std::move(socket));
+    auto session = std::make_shared<PeerSession>(shared_, observer, std::move(socket), called);
     sessions_.insert(session);
     session->start();
 }
@@ -134,6 +184,12 @@ void TlsPeerNetwork::ended(PeerSession& session) {
     auto found = admitted_.find(session.node());
     if (found != admitted_.end() && found->second == &session) admitted_.erase(found);
     std::erase_if(sessions_, [&](const auto& each) { return each.get() == &session; });
+}
+
+bool TlsPeerNetwork::called_back(RaftNode node, const std::shared_ptr<PeerConnection>& connection,
+                                 const std::optional<PublicKey>& key) {
+    const auto way = link(node);
+    return way && way->adopt(connection, key);
 }
 
 void TlsPeerNetwork::stop() {

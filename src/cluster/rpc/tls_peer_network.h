@@ -35,6 +35,16 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     /// Replaces the pinned keys. A peer whose certificate has another key than the one pinned for its node id is
     /// rejected, and its open connections are closed. May be called while running.
     void pin(const std::map<RaftNode, PublicKey>& keys);
+    /// Closes the connections whose keys are no longer accepted; see PeerNetworkOptions::check_enrolled.
+    void recheck_keys();
+    /// Makes the node also try `address` for a peer that is not connected. An unknown peer appears in introduced().
+    void suggest(RaftNode peer, const NodeAddress& address);
+    /// Reads the certificate files, and uses them for new connections. After a failure, the old ones stay in use.
+    Status load_certificate();
+    /// Sends a single request to whichever node listens at a numeric address; see call_once(). Returns that node and
+    /// its response. Blocks the thread. Fails if this node would reject that peer.
+    Result<std::pair<RaftNode, std::string>> call_address(const NodeAddress& address,
+                                                          const std::string& request);
     /// Starts listening and connects to the peers.
     Status start();
     /// Fails pending calls with 08006, then cancels incoming requests and waits for them. No handler runs afterwards.
@@ -72,9 +82,12 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
 
     Status listen();
     void accept();
-    void accepted(PeerConnection::Socket socket);
+    /// `called` is as for PeerSession.
+    void accepted(PeerConnection::Socket socket, RaftNode called = 0);
     void admitted(PeerSession& session) override;
     void ended(PeerSession& session) override;
+    bool called_back(RaftNode node, const std::shared_ptr<PeerConnection>& connection,
+                     const std::optional<PublicKey>& key) override;
     void shut_down(Event& done);
     std::shared_ptr<PeerLink> link(RaftNode peer) const;
     Links all_links() const;

@@ -178,9 +178,23 @@ TEST_SUITE("peer network") {
         CHECK(one.call(2, "a").error().state() == SqlState::kConnectionFailure);
     }
 
+    TEST_CASE("a node that cannot be dialled calls back, and is still subject to refusals") {
+        PeerClusterForTest cluster(2);
+        PeerForTest one(cluster.options(1), {{2, {"127.0.0.1", testing::free_port()}}});
+        PeerForTest two(cluster, 2);
+        REQUIRE(eventually([&] { return one.network.connected(2); }));
+        const std::string large(100'000, 'x');
+        CHECK(one.call(2, "long" + large).value() == large + "!");
+        CHECK(two.call(1, "b").value() == "2>b");
+        two.network.refuse({{1, PeerRefusal::kQuarantined}});
+        CHECK(eventually([&] { return !one.network.connected(2); }));
+        two.network.refuse({});
+        CHECK(eventually([&] { return one.call(2, "a").ok(); }));
+    }
+
     TEST_CASE("the peers may be exchanged") {
         PeerClusterForTest cluster(2);
-        PeerForTest two(cluster, 2);
+        PeerForTest two(cluster.options(2), {});
         PeerForTest one(cluster.options(1), {});
         CHECK(!one.network.connected(2));
         one.network.set_peers(cluster.book());

@@ -24,6 +24,7 @@ namespace aerolith::state_names {
 //   version                             -> cluster version(u32), see cluster_version.h; absent: the oldest
 //   replication                         -> see ReplicationModeChange; absent: never changed
 //   approvals                           -> see GovernedState
+//   enrolment                           -> see EnrolmentRecord; absent unless the nodes hold the CA's key
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log, highest dropped_at(u64) of any
@@ -64,6 +65,7 @@ inline constexpr std::string_view kLabelsPrefix = "labels ";
 inline constexpr std::string_view kVersion = "version";
 inline constexpr std::string_view kReplication = "replication";
 inline constexpr std::string_view kApprovals = "approvals";
+inline constexpr std::string_view kEnrolment = "enrolment";
 inline constexpr std::string_view kDigestsPrefix = "digests ";
 inline constexpr std::string_view kIndexesDropped = "indexes dropped";
 inline constexpr std::string_view kUnloggedLoad = "unlogged load";

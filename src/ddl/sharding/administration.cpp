@@ -41,7 +41,8 @@ Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContex
     if (!cluster)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "this node is not a member of a cluster")
-            .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+            .hint(
+                "To create a cluster from this node's data, restart it with --join and --expect.");
     return cluster;
 }
 

@@ -17,7 +17,7 @@ Status TableAlteration::require_cluster() {
     if (context_.storage().cluster()) return {};
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "cannot split or merge shards in single-node mode")
-        .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+        .hint("To create a cluster from this node's data, restart it with --join and --expect.");
 }
 
 Status TableAlteration::split(const std::vector<std::string>& boundaries) {

@@ -18,7 +18,8 @@ Result<ClusterNode*> cluster_for(CatalogView& session) {
     if (!cluster)
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "this node is not a member of a cluster")
-            .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+            .hint(
+                "To create a cluster from this node's data, restart it with --join and --expect.");
     return cluster;
 }
 
@@ -96,6 +97,32 @@ Result<Value> replace_node_key(CatalogView& session, const std::vector<Value>& a
         TRY(read_node_certificate(std::string(arguments[0].as<std::string_view>()), authority));
     TRY(cluster->administration().replace_key(certificate.node, certificate.key,
                                               &session.cancel_token()));
+    return void_value();
+}
+
+Result<Value> create_join_token(CatalogView& session, const std::vector<Value>& arguments) {
+    constexpr double kMicrosOfDay = 86400e6, kMaxMicros = 100 * 365 * kMicrosOfDay;
+    ClusterNode* cluster = TRY(cluster_for(session));
+    double micros = kMicrosOfDay / 24;
+    if (!arguments.empty()) {
+        const auto given = arguments[0].as<Interval>();
+        micros = static_cast<double>(given.microseconds) +
+                 (given.months * 30.0 + given.days) * kMicrosOfDay;
+    }
+    const std::int32_t uses = arguments.size() > 1 ? arguments[1].as<std::int32_t>() : 1;
+    if (micros <= 0 || micros > kMaxMicros || uses < 1)
+        return Error(SqlState::kInvalidParameterValue,
+                     "a join token must be valid for a positive time of at most 100 years, and for "
+                     "at least one use");
+    return Value::text(TRY(cluster->enrolment().create_token(
+        system_clock().wall_micros() + static_cast<std::int64_t>(micros),
+        static_cast<std::uint32_t>(uses), session.cancel_token())));
+}
+
+template <Status (EnrolmentService::*change)(std::string_view, CancelToken&)>
+Result<Value> change_enrolment(CatalogView& session, const std::vector<Value>& arguments) {
+    EnrolmentService& enrolment = TRY(cluster_for(session))->enrolment();
+    TRY((enrolment.*change)(arguments[0].as<std::string_view>(), session.cancel_token()));
     return void_value();
 }
 
@@ -246,6 +273,22 @@ constexpr FunctionSpec kClusterCalls[] = {
     volatile_call<replace_node_key>(
         15118, "aerolith.replace_node_key(text) -> void",
         "Records the key in the given PEM certificate as the key of the node that it names."),
+    volatile_call<create_join_token>(
+        15460, "aerolith.create_join_token() -> text",
+        "Returns a token with which one node can join within an hour."),
+    volatile_call<create_join_token>(
+        15461, "aerolith.create_join_token(interval) -> text",
+        "Returns a token with which one node can join within the given time."),
+    volatile_call<create_join_token>(
+        15462, "aerolith.create_join_token(interval, integer) -> text",
+        "Returns a token with which the given number of nodes can join within the given time."),
+    volatile_call<change_enrolment<&EnrolmentService::revoke_token>>(
+        15463, "aerolith.revoke_join_token(text) -> void",
+        "Revokes the join token with the given id."),
+    volatile_call<change_enrolment<&EnrolmentService::adopt_authority>>(
+        15464, "aerolith.adopt_authority(text) -> void",
+        "Stores the given private key of the cluster's CA on all nodes, which enables join "
+        "tokens."),
     volatile_call<approve_proposal>(
         15132, "aerolith.approve(text) -> integer",
         "Records this node's approval of a proposal; returns the number of missing approvals."),

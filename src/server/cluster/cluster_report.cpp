@@ -228,8 +228,9 @@ Status print_cluster_status(const NodeClientOptions& options) {
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     if (nodes.size() == 1 && nodes.front().role == "standalone") {
         fmt::print(
-            "This is a standalone server. To make it the first node of a cluster, stop it and run\n"
-            "  aerolith cluster init --data-dir DATA --cluster NAME --listen HOST:PORT\n");
+            "This is a standalone server. To make it the first node of a cluster, restart it, and\n"
+            "start two empty nodes, all with\n"
+            "  aerolith start --join HOST1,HOST2,HOST3 --expect 3 --token-file SECRET\n");
         return {};
     }
     if (std::ranges::none_of(nodes, &NodeRow::is_leader) &&

@@ -129,6 +129,23 @@ Status produce_proposals(SystemViewContext& context, RowBuilder& row) {
     return {};
 }
 
+/// Lists the join tokens, with the nodes that they have enrolled.
+Status produce_join_tokens(SystemViewContext& context, RowBuilder& row) {
+    ClusterNode* cluster = context.session.storage().cluster();
+    if (!cluster) return {};
+    for (const JoinToken& token : TRY(cluster->enrolment().tokens())) {
+        std::vector<RaftNode> nodes;
+        for (const EnrolledNode& each : token.nodes) nodes.push_back(each.node);
+        if (token.max_uses != 0) row.set("uses_left", token.max_uses - nodes.size());
+        TRY(row.set("id", token.id())
+                .set_time("created_at", token.created_at)
+                .set_time("expires_at", token.expires_at)
+                .set("nodes", fmt::to_string(fmt::join(nodes, ",")))
+                .emit());
+    }
+    return {};
+}
+
 /// Shows the last log index that this node knows to be certified, and the nodes that signed it.
 Status produce_certificates(SystemViewContext& context, RowBuilder& row) {
     ClusterNode* cluster = context.session.storage().cluster();

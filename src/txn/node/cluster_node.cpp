@@ -28,6 +28,7 @@ PeerNetworkOptions network_options(const ClusterNodeOptions& options,
     network.cluster = configuration.cluster;
     network.self = configuration.node;
     network.listen = configuration.listen;
+    network.bind = configuration.bind;
     network.authority_file = identity.authority_file();
     network.certificate_file = identity.certificate_file();
     network.key_file = identity.key_file();
@@ -237,6 +238,9 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         // The new key may match evidence against the node
         network_->refuse(membership().refusals());
     };
+    peers.check_enrolled = [this](RaftNode node, const std::optional<PublicKey>& key) {
+        return enrolment_->check_enrolled(node, key);
+    };
     peers.on_replication_mismatch = [this](const Replication& others) {
         membership().record_contact(others);
     };
@@ -253,6 +257,9 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     store.engine().discard_all_stagings();
     manager_ = std::make_unique<ClusterManager>(configuration_, *groups_, store, *network_,
                                                 runtime.clock, membership_host(runtime.disk));
+    enrolment_ = std::make_unique<EnrolmentService>(
+        EnrolmentHost{configuration_, NodeIdentity(options_.data_directory), replica(),
+                      membership(), store, *network_, *signatures_, runtime, options_.report});
     frames_ = std::make_unique<RaftFrames>(*groups_, membership());
     fetches_->set_membership(membership());
     ClusterTransactionsOptions transactions;
@@ -288,6 +295,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
                                                           runtime, std::move(transactions));
     network_->serve(PeerService::kRaft, *frames_);
     network_->serve(PeerService::kMembers, membership());
+    network_->serve(PeerService::kEnrolment, *enrolment_);
     network_->serve(PeerService::kDigests, *digests_);
     network_->serve(PeerService::kLeader, transactions_->handler());
     network_->serve(PeerService::kRows, rows_->board());
@@ -303,6 +311,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     groups_->start(options_.report);
     digests_->start(replica());
     TRY(network_->start());
+    enrolment_->start();
     transactions_->start();
     manager_->start(runtime.scheduler, [this] {
         if (elections_) elections_->summarize_other_groups();
@@ -359,6 +368,7 @@ void ClusterNode::stop() {
     if (groups_) groups_->stop();  // wakes callers that wait for a proposal
     if (network_) network_->stop();
     if (manager_) manager_->stop();
+    if (enrolment_) enrolment_->stop();
     fetches_.reset();
 }
 

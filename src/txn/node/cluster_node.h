@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "cluster/digests/digest_service.h"
+#include "cluster/enrolment/enrolment_service.h"
 #include "cluster/membership/cluster_manager.h"
 #include "cluster/rpc/peer_traffic.h"
 #include "txn/node/cluster_transactions.h"
@@ -75,6 +76,7 @@ class ClusterNode {
     ClusterAdministration administration(bool is_operator = false) {
         return manager_->administration(is_operator);
     }
+    EnrolmentService& enrolment() { return *enrolment_; }
     const NodeConfiguration& configuration() const { return configuration_; }
     /// Returns the path of the certificate of the cluster's authority.
     std::string authority_file() const {
@@ -130,6 +132,7 @@ class ClusterNode {
     std::unique_ptr<ReplicaGroups> groups_;
     std::unique_ptr<RaftFrames> frames_;
     std::unique_ptr<ClusterManager> manager_;
+    std::unique_ptr<EnrolmentService> enrolment_;
     std::unique_ptr<ClusterTransactions> transactions_;
 };
 

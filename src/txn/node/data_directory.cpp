@@ -20,7 +20,9 @@ Result<std::uint32_t> read_format(Disk& disk, const std::string& path) {
         std::from_chars(text.data(), text.data() + text.size(), version);
     }
     if (version == 0)
-        return error(SqlState::kConfigFileError, "could not read the data directory format: file \"{}{}\" is corrupt", path, kFormatFile);
+        return error(SqlState::kConfigFileError,
+                     "could not read the data directory format: file \"{}{}\" is corrupt", path,
+                     kFormatFile);
     return version;
 }
 
@@ -45,13 +47,14 @@ Status DataDirectory::raise_format(Disk& disk, const std::string& path, std::uin
     return write_format(disk, path, version);
 }
 
-Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) {
+Result<bool> DataDirectory::has_data(Disk& disk, const std::string& path) {
+    return disk.exists(path + std::string(kFormatFile));
+}
+
+Result<std::unique_ptr<DirectoryLock>> DataDirectory::lock(Disk& disk, const std::string& path) {
     TRY(check_format(disk, path));
-    DataDirectory directory;
-    directory.path_ = path;
     TRY(disk.create_directories(path));
-    const bool ours = TRY(disk.exists(path + std::string(kFormatFile)));
-    if (!ours) {
+    if (!TRY(has_data(disk, path))) {
         for (const std::string& name : TRY(disk.list(path))) {
             if (name == "lock" || name == "lost+found" || name == "AEROLITH.new") continue;
             if (name == "cluster") continue;  // the node's identity may be created before its data
@@ -63,14 +66,22 @@ Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) 
                 .hint("Choose an empty directory, or one that AerolithDB created.");
         }
     }
-    directory.lock_ = TRY(disk.try_lock(path + "/lock"));
-    if (!directory.lock_) {
+    std::unique_ptr<DirectoryLock> held = TRY(disk.try_lock(path + "/lock"));
+    if (!held) {
         return error(SqlState::kObjectInUse, "data directory \"{}\" is in use by another server",
                      path)
             .hint("Stop the other server, or choose another directory with --data-dir.");
     }
     // Another binary may have used the directory between the first check and the lock.
     TRY(check_format(disk, path));
+    return held;
+}
+
+Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) {
+    DataDirectory directory;
+    directory.path_ = path;
+    directory.lock_ = TRY(lock(disk, path));
+    const bool ours = TRY(has_data(disk, path));
     if (!ours) TRY(write_format(disk, path, kOldestClusterVersion));
     directory.was_created_ = !ours;
     return directory;

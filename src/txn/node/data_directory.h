@@ -30,6 +30,11 @@ class DataDirectory {
     /// unrelated files or has an unsupported format. Returns 55006 if another process holds the lock.
     static Result<DataDirectory> claim(Disk& disk, const std::string& path);
 
+    /// Like claim(), but does not mark a new directory as a data directory.
+    static Result<std::unique_ptr<DirectoryLock>> lock(Disk& disk, const std::string& path);
+    /// Returns whether a server has ever claimed the directory.
+    static Result<bool> has_data(Disk& disk, const std::string& path);
+
     bool was_created() const { return was_created_; }
     std::string store_path() const { return path_ + "/store"; }
     std::string gc_horizon_path() const { return path_ + "/gc-horizon"; }
