@@ -24,12 +24,16 @@ Status call_function(const ScalarFunction& function, EvalContext& context,
                      std::span<const Vector> arguments, std::size_t count, Vector& out) {
     if (!function.spec->kernel)
         return context.call_routine(*function.routine, arguments, count, out);
+    if (function.spec->volatility == Volatility::kVolatile)
+        TRY(context.before_volatile_call(function.signature.name));
     return catch_bound_failure(
         [&] { return function.spec->kernel(context, arguments, count, out); });
 }
 
 Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalContext& context,
                                             std::span<const Value> arguments) {
+    if (function.spec->open && function.spec->volatility == Volatility::kVolatile)
+        TRY(context.before_volatile_call(function.signature.name));
     if (function.spec->open) return function.spec->open(context, arguments);
     if (function.routine) return context.open_routine(*function.routine, arguments);
     std::vector<Vector> constants;

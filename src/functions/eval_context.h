@@ -80,6 +80,9 @@ class EvalContext {
     /// Calls the built-in function with this OID once. Fails with 0A000 if this program does not have it.
     Result<Value> call_built_in(Oid function, const std::vector<Value>& arguments);
 
+    /// Called before native code runs for the volatile function `name`. An error fails the call.
+    virtual Status before_volatile_call(std::string_view /*name*/) { return {}; }
+
     /// Calls a user-defined function for each of `count` rows and stores the results in `out`.
     virtual Status call_routine(const Routine& routine, std::span<const Vector> arguments,
                                 std::size_t count, Vector& out);

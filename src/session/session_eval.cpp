@@ -53,6 +53,11 @@ Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceI
     return std::optional(block.last);
 }
 
+Result<std::int64_t> recorded_value(Oid sequence, Backend& session, const auto& read) {
+    StatementRecorder* recorder = session.process().recorder;
+    return recorder ? recorder->sequence_value(sequence, read) : read();
+}
+
 }  // namespace
 
 SessionEval::SessionEval(Backend& session) : session_(session), names_(make_object_names(session)) {
@@ -176,6 +181,11 @@ Result<std::int64_t> SessionEval::nextval(Oid oid) {
 Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     RelationPtr relation = TRY(locked_sequence(oid));
     if (!relation->temporary) TRY(require_writable("nextval()", session_));
+    return recorded_value(oid, session_, [&] { return advance(relation); });
+}
+
+Result<std::int64_t> SessionEval::advance(const RelationPtr& relation) {
+    const Oid oid = relation->oid;
     SequenceId id{oid, relation->sequence->generation};
     SequenceOptions options = options_of(*relation->sequence);
     if (TriggerBatch* batch = session_.internal_queries().trigger_batch;
@@ -201,20 +211,24 @@ Result<std::int64_t> SessionEval::next_identity(Oid oid) {
 Result<std::int64_t> SessionEval::currval(Oid oid) {
     RelationPtr relation = TRY(sequence(oid));
     TRY(require(*relation, privilege::kUsage | privilege::kSelect));
-    if (std::optional<std::int64_t> current = session_.sequence_cache().current(oid))
-        return *current;
-    return error(SqlState::kObjectNotInPrerequisiteState,
-                 "currval of sequence \"{}\" is not yet defined in this session", relation->name);
+    return recorded_value(oid, session_, [&]() -> Result<std::int64_t> {
+        if (const auto current = session_.sequence_cache().current(oid)) return *current;
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "currval of sequence \"{}\" is not yet defined in this session",
+                     relation->name);
+    });
 }
 
 Result<std::int64_t> SessionEval::lastval() {
-    const RelationPtr relation = session_.catalog().relation(last_sequence_);
-    if (const auto last = session_.sequence_cache().last(); last && relation) {
-        TRY(require(*relation, privilege::kUsage | privilege::kSelect));
-        return *last;
-    }
-    return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "lastval is not yet defined in this session");
+    return recorded_value(kInvalidOid, session_, [&]() -> Result<std::int64_t> {
+        const RelationPtr relation = session_.catalog().relation(last_sequence_);
+        if (const auto last = session_.sequence_cache().last(); last && relation) {
+            TRY(require(*relation, privilege::kUsage | privilege::kSelect));
+            return *last;
+        }
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "lastval is not yet defined in this session");
+    });
 }
 
 Result<std::int64_t> SessionEval::setval(Oid oid, std::int64_t value, bool is_called) {
@@ -307,6 +321,10 @@ Result<std::string> SessionEval::reset_setting(std::string_view name, bool is_lo
     return shown;
 }
 
+Status SessionEval::before_volatile_call(std::string_view name) {
+    StatementRecorder* recorder = session_.process().recorder;
+    return recorder ? recorder->before_volatile_call(name) : Status();
+}
 Status SessionEval::call_routine(const Routine& routine, std::span<const Vector> arguments,
                                  std::size_t count, Vector& out) {
     return session_.routines().call(routine, arguments, count, out);
@@ -368,7 +386,7 @@ Uuid SessionEval::random_uuid() {
     RAND_bytes(uuid.bytes.data(), static_cast<int>(uuid.bytes.size()));
     uuid.bytes[6] = static_cast<std::uint8_t>((uuid.bytes[6] & 0x0F) | 0x40);
     uuid.bytes[8] = static_cast<std::uint8_t>((uuid.bytes[8] & 0x3F) | 0x80);
-    return uuid;
+    return session_.process().recorder ? session_.process().recorder->random_uuid(uuid) : uuid;
 }
 
 void SessionEval::notice(Diagnostic diagnostic) {

@@ -64,6 +64,7 @@ class SessionEval final : public EvalContext {
     double remote_row_fraction(std::uint32_t index) override;
     Result<Backend*> session() override { return &session_; }
     Result<std::string> reset_setting(std::string_view name, bool is_local) override;
+    Status before_volatile_call(std::string_view name) override;
     Status call_routine(const Routine& routine, std::span<const Vector> arguments,
                         std::size_t count, Vector& out) override;
     Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,
@@ -87,6 +88,7 @@ class SessionEval final : public EvalContext {
     /// Locks a sequence for nextval() or setval() and returns its latest descriptor. The lock conflicts with ALTER
     /// SEQUENCE.
     Result<RelationPtr> locked_sequence(Oid oid);
+    Result<std::int64_t> advance(const RelationPtr& relation);
     Backend& session_;
     RandomGenerator generator_{std::random_device{}()};
     std::unique_ptr<ObjectNames> names_;

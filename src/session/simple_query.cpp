@@ -83,6 +83,9 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());
     // Clients test now() = statement_timestamp() to find out whether a transaction block is open.
     if (starts_transaction) backend_.eval().set_statement_time(settings_.format().now);
+    if (process_.recorder)
+        process_.recorder->begin_statement(
+            part.parsed_text.data() == sql.data() ? sql.substr(raw.begin, raw.length) : sql, {});
     if (!is_query_kind(raw.kind)) {
         const ScopedValue whole(backend_.frame().query_string, sql);
         std::string tag = TRY(backend_.utilities().run(

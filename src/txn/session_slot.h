@@ -12,6 +12,7 @@ namespace aerolith {
 
 class StorageMeter;
 class TransactionManager;
+class WriteObserver;
 
 /// A session's registration with the transaction manager. Each connection keeps one for its whole life, so that
 /// beginning a transaction needs no registration, and destroys it after its last transaction. A session that runs
@@ -38,6 +39,11 @@ class SessionSlot {
     Oid login_role = kInvalidOid;
     /// Enforces the storage quotas on the slot's transactions; may be nullptr. Not owned.
     StorageMeter* storage_meter = nullptr;
+    /// May be nullptr. Not owned.
+    WriteObserver* observer = nullptr;
+    /// Set if the slot only repeats transactions whose locks another node holds. They take no locks, track all reads,
+    /// and must not commit.
+    bool is_repeating = false;
 
   private:
     friend class Transaction;

@@ -278,7 +278,7 @@ Result<std::vector<KeySpan>> Transaction::divide(const KeySpan& span, std::size_
 }
 
 void Transaction::begin_guarded_reads() {
-    if (!read_spans_) return;
+    if (!read_spans_ || session_.is_repeating) return;
     ASSERT(!reads_before_);
     reads_before_ = std::exchange(read_spans_, std::make_unique<ReadSpans>());
 }
@@ -311,6 +311,7 @@ Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out,
 
 Result<LatestVersion> Transaction::own_or_committed(std::string_view key, RowBuffer& out,
                                                     const PrefetchedVersions::Version* known) {
+    if (session_.is_repeating) note_key_read(key);
     LatestVersion version;
     if (write_set_) {
         if (const auto own = TRY(write_set_->find(key, UINT32_MAX, out))) {

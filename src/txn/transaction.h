@@ -374,6 +374,7 @@ class Transaction {
     std::optional<TransactionId> transaction_id_if_assigned() const;
 
   private:
+    friend class EndorsedTransaction;
     friend class TransactionManager;
     Transaction(TransactionManager& manager, SessionSlot& session, TransactionOptions options);
 

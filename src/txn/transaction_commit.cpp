@@ -103,6 +103,10 @@ Status for_each_committed(const WriteSet& writes, WriteSet::Part part, const Com
 
 Status Transaction::commit(const CommitOptions& options) {
     ASSERT(active_);
+    if (session_.is_repeating) {
+        rollback();
+        return not_supported("committing a transaction of another node");
+    }
     if (has_contradicted_reads_) {
         rollback();
         return no_serial_order();
@@ -265,6 +269,7 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     request.cancel = &session_.cancel_;
     request.log_index = &log_index_;
     request.role = session_.login_role;
+    request.observer = session_.observer;
     request.prepares = prepares_;
     request.ends_prepared = ends_prepared_;
     // Validation assumes that all reads used one snapshot.

@@ -45,7 +45,7 @@ Status Transaction::before_row_locks() {
 
 Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode,
                                           WaitPolicy policy) {
-    if (manager_.rows_.is_local(key)) return LockOutcome::kAcquired;
+    if (manager_.rows_.is_local(key) || session_.is_repeating) return LockOutcome::kAcquired;
     TRY(before_row_locks());
     const auto noted = [&](LockOutcome outcome) -> Result<LockOutcome> {
         if (!basis_ || outcome == LockOutcome::kNotAvailable) return outcome;
@@ -101,7 +101,7 @@ void Transaction::lock_if_unchanged(const Snapshot& snapshot,
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
     if (rows.empty() || !before_row_locks().ok()) return 0;
-    if (manager_.rows_.is_local(rows.front().key)) return rows.size();
+    if (manager_.rows_.is_local(rows.front().key) || session_.is_repeating) return rows.size();
     if (!manager_.rows_.is_in_group(rows.front().key)) {
         std::vector<LockManager::Wanted> locks;
         locks.reserve(rows.size());
@@ -168,7 +168,8 @@ Result<bool> Transaction::claim_absent(std::span<const std::string_view> keys) {
 
 bool Transaction::lock_absent(std::span<const std::string_view> keys,
                               std::span<const std::string> referenced) {
-    if ((keys.empty() && referenced.empty()) || !before_row_locks().ok()) return false;
+    if ((keys.empty() && referenced.empty()) || session_.is_repeating || !before_row_locks().ok())
+        return false;
     const SavepointId before = savepoint();
     bool keeps_locks = false;  // of the leading keys, up to one that is unavailable
     const auto lock = [&]() -> Result<bool> {
@@ -199,6 +200,7 @@ bool Transaction::lock_absent(std::span<const std::string_view> keys,
 Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mode,
                                                WaitPolicy policy) {
     ASSERT(active_);
+    if (session_.is_repeating) return LockOutcome::kAcquired;
     const Timestamp began = basis_ ? visible() : Timestamp();
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, {LockClass::kRelation, 0, relation},
@@ -217,6 +219,7 @@ Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mo
 Result<std::optional<Timestamp>> Transaction::lock_relations(
     std::span<const RelationToLock> relations) {
     ASSERT(active_);
+    if (session_.is_repeating) return std::optional<Timestamp>();
     std::vector<LockManager::Wanted> locks;
     locks.reserve(relations.size());
     for (const auto& [relation, mode] : relations)
@@ -235,6 +238,7 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
                                              WaitPolicy policy) {
     ASSERT(active_);
     ASSERT(lock_class == LockClass::kObject || lock_class == LockClass::kAdvisory);
+    if (session_.is_repeating) return LockOutcome::kAcquired;
     const LockName name({lock_class, high, low}, static_cast<std::uint8_t>(mode));
     LockManager& locks = manager_.locks_;
     const LockOutcome outcome =
@@ -247,7 +251,7 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
 }
 
 bool Transaction::has_locked(std::string_view key, RowLockMode mode) const {
-    if (manager_.rows_.is_local(key)) return true;
+    if (manager_.rows_.is_local(key) || session_.is_repeating) return true;
     if (manager_.rows_.is_in_group(key)) return group_locks_ && group_locks_->holds(key, mode);
     const LockTag row = LockManager::row_tag(key);
     for (const RowLockMode held : {RowLockMode::kUpdate, RowLockMode::kNoKeyUpdate,

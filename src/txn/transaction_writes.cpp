@@ -6,6 +6,7 @@
 #include "txn/gateway/locked_row_cache.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
+#include "txn/write_observer.h"
 #include "txn/writes/key_size.h"
 #include "txn/writes/storage_meter.h"
 #include "txn/writes/write_set.h"
@@ -65,6 +66,7 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
         return {};
     }
     TRY(check_key_size(key, kMaxStoredKeyBytes));
+    if (session_.observer) TRY(session_.observer->before_write(key));
     if (row.size() > WriteBuffer::kMaxRowBytes) {
         return error(SqlState::kProgramLimitExceeded, "row is too big: size {}, maximum size {}",
                      row.size(), WriteBuffer::kMaxRowBytes);
@@ -102,6 +104,7 @@ Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
 
 Status Transaction::erase(std::string_view key, std::string_view moved_to) {
     TRY(ensure_writable());
+    if (session_.observer) TRY(session_.observer->before_write(key));
     if (StorageMeter* meter = active_meter(session_))
         TRY(meter->record(
             *this, key, 0,

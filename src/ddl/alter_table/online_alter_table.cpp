@@ -4,6 +4,7 @@
 #include <set>
 
 #include "catalog/descriptor_codec.h"
+#include "catalog/endorsed_tables.h"
 #include "catalog/ledger_options.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/row_copy.h"
@@ -133,8 +134,12 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
                       StatementContext& context) {
     // The ledger must record the change in the transaction that makes it.
     if (ledger_table_id(table)) return false;
+    // The steps of the copy have no statements that other nodes could endorse.
+    if (is_endorsed(table)) return false;
     for (const ast::AlterTableCommand& command : statement.commands)
-        if (std::ranges::count(command.options, "ledger", &ast::Option::name) > 0) return false;
+        if (std::ranges::count(command.options, "ledger", &ast::Option::name) > 0 ||
+            std::ranges::count(command.options, kEndorsedOption, &ast::Option::name) > 0)
+            return false;
     return context.is_sole_statement() && !context.planned_rewrites() &&
            is_lone_table(table, context.catalog()) &&
            std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,

@@ -179,7 +179,8 @@ Result<bool> CatalogRules::is_allowed(const DescriptorAddress& address,
     if (address.kind == ObjectClass::kSchema) return may_change_schema(address, change);
     if (!find_owner_defined_kind(address.kind)) return false;
     if (may_change_in_schema(address, change)) return true;
-    return old && change.row && authority_.may_write(address) &&
+    // TRUNCATE replaces the rows without endorsements.
+    return old && change.row && authority_.may_write(address) && !find(address)->is_endorsed &&
            have_equal_encoding(without_truncated_fields(*old),
                                without_truncated_fields(*change.row));
 }

@@ -1,6 +1,7 @@
 #include "ddl/organizations/commit_rules.h"
 
 #include "catalog/predefined_roles.h"
+#include "ddl/organizations/endorsement_rules.h"
 #include "ddl/organizations/ledger_rules.h"
 #include "ddl/organizations/system_row_rules.h"
 #include "storage/mvcc/ledger_keys.h"
@@ -89,9 +90,21 @@ class CommitRules {
 
 class CatalogCommitAuthority final : public CommitAuthority {
   public:
-    explicit CatalogCommitAuthority(MvccStore& store) : store_(store), catalog_(store) {}
+    explicit CatalogCommitAuthority(MvccStore& store)
+        : store_(store), catalog_(store), endorsements_(store) {}
 
     Result<std::string> find_violation(const SignedCommit& commit) override {
+        std::string violation = TRY(check_roles(commit));
+        return violation.empty() ? endorsements_.find_violation(commit) : std::move(violation);
+    }
+
+    void invalidate(const std::vector<std::string>* keys) override {
+        catalog_.invalidate(keys);
+        endorsements_.invalidate(keys);
+    }
+
+  private:
+    Result<std::string> check_roles(const SignedCommit& commit) {
         const NodeOrganizations organizations = TRY(read_node_organizations(store_));
         if (organizations.empty()) return CommitRules(store_, nullptr).run(commit);
         if (TRY(catalog_.refresh())) authorities_.clear();
@@ -103,11 +116,9 @@ class CatalogCommitAuthority final : public CommitAuthority {
         return CommitRules(store_, authority.is_unrestricted() ? nullptr : &gateway).run(commit);
     }
 
-    void invalidate(const std::vector<std::string>* keys) override { catalog_.invalidate(keys); }
-
-  private:
     MvccStore& store_;
     ReplicaCatalog catalog_;
+    EndorsementRules endorsements_;
     std::map<std::string, NodeAuthority> authorities_;  // by organization
 };
 

@@ -9,6 +9,7 @@
 #include "jobs/job_table.h"
 #include "storage/memory_store.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "txn/byzantine/endorsement.h"
 
 namespace aerolith {
 namespace {
@@ -306,6 +307,115 @@ TEST_CASE_FIXTURE(Consortium, "node authority: the sealed history of a ledger on
     CHECK(allows(2, drop));
     apply({{key(LedgerRow::kRetention), "2037-12-31"}});
     CHECK(!allows(2, drop));
+}
+
+/// Four members. Bob's table is endorsed, and alice may insert into it.
+struct EndorsingConsortium : Consortium {
+    RelationDescriptor prices = table(kPrices, kBob);
+    Rows commit{write_to(kPrices), {stamp_key(7), ""}};
+
+    EndorsingConsortium() {
+        ApplyBatch members(store, false);
+        for (RaftNode node = 1; node <= 4; ++node) {
+            const PublicKey key = key_of(node).public_key();
+            members.put_state(state_names::member(node), "address");
+            members.put_state(state_names::member_key(node), std::string(key.begin(), key.end()));
+        }
+        REQUIRE(members.commit().ok());
+        prices.options = {"endorsed=true"};
+        prices.acl = Acl{{kAlice, kBob, privilege::kInsert | privilege::kTruncate}};
+        apply({row(prices)});
+    }
+    static SigningKey key_of(RaftNode node) {
+        return SigningKey::from_seed({static_cast<std::uint8_t>(node)});
+    }
+    /// Adds the endorsement of `commit`, for gateway 1, in the name of `node`.
+    void endorse(RaftNode node, RaftNode signer) {
+        EndorsedCommit endorsed{1};
+        for (const auto& [key, value] : commit) endorsed.add(key, value);
+        Endorsement made{node, kPostgresDatabase, now, now.wall_micros() + 1000, {7, 8}};
+        made.signature = key_of(signer).sign(made.signed_bytes(endorsed));
+        endorsements.push_back(made);
+        commit[endorsements_key(1)] = encode_fields(endorsements);
+    }
+    std::vector<Endorsement> endorsements;
+};
+
+TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: only another member's signature counts") {
+    CHECK(allows(1, {write_to(kOrders)}));
+    CHECK(!allows(2, commit));
+    CHECK(!allows(1, commit));
+    endorse(1, 1);
+    endorse(3, 1);
+    CHECK(!allows(1, commit));
+    endorse(3, 3);
+    CHECK(allows(1, commit));
+}
+
+TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: seven members need two different signers") {
+    ApplyBatch members(store, false);
+    for (RaftNode node = 5; node <= 7; ++node)
+        members.put_state(state_names::member(node), "address");
+    REQUIRE(members.commit().ok());
+    endorse(3, 3);
+    endorse(3, 3);
+    CHECK(!allows(1, commit));
+    endorse(4, 4);
+    CHECK(allows(1, commit));
+}
+
+TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: a signature fits one commit and one state") {
+    endorse(3, 3);
+    apply({{stamp_key(9), ""}, row(table(kOrders, kAlice))});
+    REQUIRE(allows(1, commit));
+    const auto [decision, share] = write_to(kPrices);
+    SUBCASE("other writes") {
+        commit[decision] = encode_fields(CommittedShare{1, "forged", {{kPrices + 1}}});
+    }
+    SUBCASE("a replay") {
+        commit.erase(decision);
+        commit[decision_key(2, 8)] = share;
+    }
+    SUBCASE("a further share") {
+        commit[decision_key(3, 1)] = share;
+    }
+    SUBCASE("a write outside the shares") {
+        commit[with_big_endian({}, kPrices + 1)] = "row";
+    }
+    SUBCASE("a missing stamp") {
+        commit.erase(stamp_key(7));
+    }
+    SUBCASE("a changed row") {
+        apply({{stamp_key(8), ""}});
+    }
+    SUBCASE("a changed definition") {
+        apply({row(prices)});
+    }
+    SUBCASE("a late commit") {
+        now = Timestamp::start_of_millisecond(now.wall_micros() + 5000);
+    }
+    CHECK(!allows(1, commit));
+}
+
+TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: only the owner's node redefines the table") {
+    FunctionDescriptor definer;
+    static_cast<ObjectHead&>(definer) = table(kPrices + 5, kBob);
+    definer.security_definer = true;
+    apply({row(ObjectClass::kFunction, definer)});
+    definer.body = "forged";
+    CHECK(!allows(1, {row(ObjectClass::kFunction, definer)}));
+    CHECK(!allows(2, {{stamp_key(7), std::nullopt}}));
+    CHECK(!allows(2, {}, kPrices + 1));
+    CHECK(!allows(2, {row(prices)}, kPrices + 1));
+    RelationDescriptor truncated = prices;
+    truncated.storage = kNew;
+    CHECK(!allows(1, {row(truncated)}, kPrices + 1));
+    CHECK(allows(2, {row(truncated)}, kPrices + 1));
+    prices.options.clear();
+    CHECK(!allows(1, {row(prices)}));
+    CHECK(allows(2, {row(prices)}));
+    apply({row(prices)});
+    CHECK(allows(1, {write_to(kPrices)}));
 }
 
 }  // namespace

@@ -67,6 +67,7 @@ void NodeAuthority::derive_from(const DescriptorAddress& address, const ObjectSu
 // Each edge needs the consent of the owner whose rights it lends, so a node gains nothing by forging its own objects.
 void NodeAuthority::derive_from_relation(const DescriptorAddress& address,
                                          const ObjectSummary& relation) {
+    if (relation.is_endorsed) endorsing_.insert(address.database);
     const auto table = [&](Oid oid) { return address.sibling(ObjectClass::kRelation, oid); };
     if (has_write_privilege(address, relation, roles_) ||
         std::ranges::any_of(relation.parents, [&](Oid oid) { return may_write(table(oid)); }) ||

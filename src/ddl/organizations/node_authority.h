@@ -24,11 +24,13 @@ class NodeAuthority {
     const std::vector<DescriptorAddress>& definers() const { return definers_; }
 
     // The following require that the nodes are restricted.
-    /// Returns whether `role` is among roles(), or is pg_database_owner and the database's owner is.
-    bool acts_as(Oid role, Oid database) const { return is_among(role, database, roles_); }
-    /// Returns whether one of roles() has one of the privileges.
+    /// Returns whether `role` is among roles_in(), or is pg_database_owner and the database's owner is.
+    bool acts_as(Oid role, Oid database) const {
+        return is_among(role, database, roles_in(database));
+    }
+    /// Returns whether one of roles_in() has one of the privileges.
     bool has_any(Privileges privileges, const Acl& acl, Oid database) const {
-        return grants_any(privileges, acl, database, roles_);
+        return grants_any(privileges, acl, database, roles_in(database));
     }
     /// Returns whether the nodes can change any row of the relation.
     bool may_write(const DescriptorAddress& relation) const { return writable_.contains(relation); }
@@ -40,6 +42,11 @@ class NodeAuthority {
           session_roles_(RoleClosure::of_organization(organization_, catalog.roles())),
           roles_(session_roles_) {}
 
+    /// Returns roles(), or session_roles() for a database with an endorsed table. A node could otherwise redefine that
+    /// table, or the functions that guard it, as the owner of a SECURITY DEFINER function.
+    const RoleClosure& roles_in(Oid database) const {
+        return endorsing_.contains(database) ? session_roles_ : roles_;
+    }
     bool is_among(Oid role, Oid database, const RoleClosure& roles) const;
     bool grants_any(Privileges privileges, const Acl& acl, Oid database,
                     const RoleClosure& roles) const;
@@ -58,6 +65,7 @@ class NodeAuthority {
     const RoleClosure session_roles_;
     RoleClosure roles_;
     std::vector<DescriptorAddress> definers_;
+    std::set<Oid> endorsing_;  // the databases with an endorsed table
     std::set<DescriptorAddress> writable_;
     std::set<DescriptorAddress> changing_;  // the writable relations and their ancestors
 };

@@ -1,6 +1,7 @@
 #include "ddl/organizations/replica_catalog.h"
 
 #include "catalog/authority.h"
+#include "catalog/endorsed_tables.h"
 #include "catalog/native_code.h"
 #include "storage/mvcc/local_index_ids.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -84,6 +85,7 @@ void add_summary_details(const RelationDescriptor& relation, ObjectSummary& summ
             summary.acl.insert(summary.acl.end(), column.acl->begin(), column.acl->end());
     add_summary_ids(relation, summary.ids);
     summary.parents = relation.parents;
+    summary.is_endorsed = is_endorsed(relation);
     if (relation.sequence && relation.sequence->owner_table != kInvalidOid)
         summary.attached_to = {relation.sequence->owner_table};
     const auto changes_rows = [](char action) { return action != 'a' && action != 'r'; };

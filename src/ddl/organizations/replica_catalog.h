@@ -41,7 +41,7 @@ struct ObjectSummary {
     std::vector<Oid> attached_to;
     /// For a cast or a range type's constructor: the types whose owners control it, in place of `owner`.
     std::vector<Oid> owning_types;
-    bool is_security_definer = false;
+    bool is_security_definer = false, is_endorsed = false;
 
     /// Returns nullopt if `row` is not a descriptor for `address`.
     static std::optional<ObjectSummary> of(const DescriptorAddress& address, std::string_view row);

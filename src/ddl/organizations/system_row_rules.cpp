@@ -3,6 +3,7 @@
 #include "ddl/catalog/large_object_store.h"
 #include "jobs/job_table.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "txn/byzantine/endorsement.h"
 #include "txn/cleanup/retention.h"
 #include "txn/cleanup/slot_holds.h"
 #include "txn/placement/committed_rules.h"
@@ -13,7 +14,7 @@ namespace aerolith {
 /// Returns whether every node maintains the index, or a lower layer or LedgerRules has its rules.
 static bool is_open_system_index(std::uint32_t index, std::string_view key) {
     return index == kJournalIndex || index == kLedgerIndex || index == kRetentionIndex ||
-           index == kCommittedRuleIndex || index == kWatchKeyIndex ||
+           index == kCommittedRuleIndex || index == kWatchKeyIndex || index == kEndorsementIndex ||
            key.starts_with(kSlotIndexPrefix) || key.starts_with(kVoteIndexPrefix) ||
            key.starts_with(kDecisionIndexPrefix);
 }

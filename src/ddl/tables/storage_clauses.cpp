@@ -55,6 +55,7 @@ constexpr Parameter kTableParameters[] = {
     {"ledger", Parameter::Kind::kLedger},
     {"ledger_id", Parameter::Kind::kAssigned},
     {"ledger_retain_until", Parameter::Kind::kDate},
+    {"endorsed", Parameter::Kind::kBoolean, 0, 1, 0, true},
     {"incremental", Parameter::Kind::kBoolean, 0, 1, 0, true},
     {"timezone", Parameter::Kind::kTimeZone},
     {"ttl", Parameter::Kind::kExpiry},

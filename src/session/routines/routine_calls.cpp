@@ -267,6 +267,8 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
         std::vector<Vector> constants;
         for (const Value& argument : arguments) constants.push_back(Vector::constant(argument));
         Vector out(result, 1);
+        if (routine.spec.volatility == Volatility::kVolatile)
+            TRY(session_.eval().before_volatile_call(routine.descriptor.name));
         TRY(routine.spec.kernel(session_.eval(), constants, 1, out));
         return out.value(0);
     }

@@ -50,7 +50,7 @@ ExecContext StatementRunner::exec_context(const Snapshot& snapshot) {
                         snapshot,
                         session_.eval(),
                         session_.temp(),
-                        {*process.node.row_ids}};
+                        {process.recorder ? *process.recorder : session_.row_ids()}};
     context.session.catalog = session_.catalog_state().current();
     context.session.views = &views_;
     context.settings.work_mem_bytes = session_.settings().work_mem_bytes();

@@ -5,6 +5,7 @@
 
 #include "common/statement_meter.h"
 #include "portal/client.h"
+#include "portal/statement_recorder.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {
@@ -34,6 +35,7 @@ struct BackendProcess {
     const std::shared_ptr<Activity> activity = std::make_shared<Activity>();
     Span* span = nullptr;      ///< trace span of the running request, or nullptr
     Client* client = nullptr;  ///< receives notices and ParameterStatus; may be nullptr
+    StatementRecorder* recorder = nullptr;  ///< set only in byzantine mode
 
     /// The start time of the last transaction that had effects on another server, which a retry would repeat.
     std::int64_t external_effects_at = -1;

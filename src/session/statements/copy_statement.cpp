@@ -195,9 +195,14 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     }
     ProgressOfCopy client(statement, table->oid, peer, file, session);
     TRY(client.begin_copy_in(options.format->is_binary, columns.size()));
-    auto reader =
-        options.format->make_reader([&client] { return client.read_copy_data(); }, options,
-                                    table->name, std::move(columns), session.format());
+    const auto read = [&]() -> Result<std::optional<std::string_view>> {
+        const std::optional<std::string_view> data = TRY(client.read_copy_data());
+        if (data && session.process().recorder)
+            TRY(session.process().recorder->add_copy_data(*data));
+        return data;
+    };
+    auto reader = options.format->make_reader(read, options, table->name, std::move(columns),
+                                              session.format());
     TRY(session.transaction().begin_statement());
     if (options.ignores_errors) reader->skip_invalid_rows(session.eval());
     CountedRows counted(*reader, job);

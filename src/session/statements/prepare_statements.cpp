@@ -102,6 +102,8 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
     Portal portal;
     portal.parameters = TRY(arguments_of(statement, *prepared, session));
     if (!prepared->is_query) return utilities.run(*prepared->raw, text, client);
+    if (StatementRecorder* recorder = session.process().recorder)
+        recorder->begin_statement(prepared->text, portal.parameters);
     portal.statement = prepared;
     MeasuringClient answer(client);
     TRY(queries.run_query(portal, true, answer));

@@ -5,8 +5,10 @@
 #include "cluster/state/commit_checker.h"
 #include "cluster/state/member_keys.h"
 #include "storage/spill/spill_space.h"
+#include "txn/byzantine/endorsement.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/protocol/leader_errors.h"
+#include "txn/write_observer.h"
 
 namespace aerolith {
 
@@ -34,6 +36,7 @@ const char* offence_behind(CommitVerdict verdict) {
 
 Error error_of_decision(const CommitDecision& decision) {
     const CommitVerdict verdict = decision.verdict;
+    if (decision.detail == kOutdatedEndorsement) return rejected_commit().detail(decision.detail);
     if (verdict == CommitVerdict::kNotAuthorized)
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied: the replicas rejected the commit of node {}",
@@ -71,6 +74,7 @@ Result<std::uint32_t> ByzantineCommits::take_slot() {
 Status ByzantineCommits::commit(LockOwner& session, CommitRequest request) {
     TRY(entry_checks_.await(*request.cancel));
     TRY(await_own_key(*request.cancel));
+    if (request.observer) TRY(request.observer->before_signing(request.entry));
     const std::uint32_t slot = TRY(take_slot());
     Status result = commit_in_slot(GatewayLocks::session_of(session), request, slot);
     if (result.ok()) commits_.fetch_add(1, std::memory_order_relaxed);

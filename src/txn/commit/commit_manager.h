@@ -17,6 +17,7 @@ class LockOwner;
 class ReadSpans;
 struct CommitConditions;
 struct PreparedHold;
+class WriteObserver;
 class WrittenKeys;
 struct EncodedWrite;
 
@@ -52,6 +53,8 @@ struct CommitRequest {
     CommitConditions* conditions = nullptr;
     /// The OID of the role that the entry names in byzantine mode; see CommitAuthor.
     std::uint32_t role = 0;
+    /// Completes `entry` in byzantine mode; may be nullptr.
+    WriteObserver* observer = nullptr;
     /// CommitPipeline keeps this reference until the entry is applied or lost, even if the wait is cancelled.
     std::shared_ptr<void> kept_until_decided{};
 };

@@ -1,5 +1,6 @@
 // The requests of PeerService::kGroups in byzantine mode.
 #include "txn/byzantine/decisions.h"
+#include "txn/byzantine/endorsed_transaction.h"
 #include "txn/byzantine/handover_check.h"
 #include "txn/byzantine/share_check.h"
 #include "txn/group_service/group_service.h"
@@ -53,6 +54,8 @@ std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(GroupMe
                                                        cancel);
         case CheckShare::kKind:
             return serve_checked_request<CheckShare>(check_share, groups_, group, body, cancel);
+        case ReadShare::kKind:
+            return serve_checked_request<ReadShare>(read_share, groups_, group, body, cancel);
         case ReadAtMember::kKind:
             return serve_checked_request<ReadAtMember>(&MemberReads::serve, groups_.member_reads(),
                                                        group, body, cancel);

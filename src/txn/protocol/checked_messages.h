@@ -47,6 +47,20 @@ struct CheckShare {
     };
 };
 
+/// Reads an unresolved `Prepare` for an endorser.
+struct ReadShare {
+    static constexpr GroupMessage kKind = GroupMessage::kReadShare;
+    RaftIndex index = 0;  ///< of the `Prepare`
+    std::set<std::uint32_t> indexes;
+    void fields(auto& archive) { archive(index, indexes); }
+
+    struct Answer {
+        CommittedShare share;  ///< the decision that commits it
+        std::string writes{};  ///< to `indexes`, including the staged ones
+        void fields(auto& archive) { archive(share, writes); }
+    };
+};
+
 /// Reads rows once the member has applied all commits up to `through`, which is visible at the sender.
 struct ReadAtMember {
     static constexpr GroupMessage kKind = GroupMessage::kReadAtMember;

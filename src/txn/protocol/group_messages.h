@@ -32,6 +32,7 @@ enum class GroupMessage : std::uint8_t {
     kConfirmAdoption = 37,
     kConfirmResolved = 38,
     kReadHorizon = 39,
+    kReadShare = 60,
 
     kStageHandover = 28,  ///< from a leader to another
     kStage = 14,
