@@ -2,6 +2,8 @@
 
 #include <curl/curl.h>
 
+#include <cstdlib>
+
 namespace aerolith {
 
 namespace {
@@ -65,7 +67,11 @@ void set_connection_options(CURL* curl, const HttpRequest& request) {
     curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, request.max_silent_seconds > 0 ? 1L : 0L);
     curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, request.max_silent_seconds);
     if (!request.uses_proxy) curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    if (!request.ca_file.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO, request.ca_file.c_str());
+    // Unlike OpenSSL and the program curl, libcurl ignores this variable.
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
+    const char* roots =
+        request.ca_file.empty() ? std::getenv("SSL_CERT_FILE") : request.ca_file.c_str();
+    if (roots && *roots) curl_easy_setopt(curl, CURLOPT_CAINFO, roots);
     if (!request.bearer_token.empty()) {
         curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
         curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, request.bearer_token.c_str());
