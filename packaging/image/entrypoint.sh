@@ -15,7 +15,7 @@ esac
 options=("$@")
 has_option() { [[ " ${options[*]} " == *" $1"[\ =]* ]]; }
 ! has_option --help || exec aerolith start --help
-! has_option --data-dir || fail "--data-dir cannot be used in the image; set PGDATA instead"
+! has_option --data-dir && ! has_option -D || fail "--data-dir cannot be used in the image; set PGDATA instead"
 
 # read_variable <name>: sets the variable from the file that <name>_FILE names, if there is one.
 read_variable() {

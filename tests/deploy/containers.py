@@ -57,6 +57,8 @@ class Image:
 
     @classmethod
     def unpack(cls, archive):
+        # crun rejects a machine with both versions of cgroups, even if it is to use none.
+        run("mount", "-t", "tmpfs", "none", "/sys/fs/cgroup")
         layout = folder()
         run("tar", "-xf", archive, "-C", layout)
         tag = run("umoci", "list", "--layout", layout)

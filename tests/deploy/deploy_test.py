@@ -8,10 +8,12 @@ if __name__ == "__main__" and os.getpid() != 1:
     os.execvp("unshare", ["unshare", "--net", "--mount", "--pid", "--kill-child", "--mount-proc", sys.executable, "-Bu", *sys.argv])
 
 import gzip
+import http.server
 import json
 import shutil
 import socket
-import subprocess
+import ssl
+import threading
 import time
 import unittest
 from pathlib import Path
@@ -146,10 +148,12 @@ class Archive(Test):
 
         # An HTTPS server, whose certificate is trusted where Red Hat's systems list the roots.
         tls = new_certificate(f"IP:{GATEWAY}")
-        https = subprocess.Popen(["openssl", "s_server", "-quiet", "-www", "-port", "8443", "-cert", "crt", "-key", "key"], cwd=tls)
-        self.addCleanup(https.wait)
-        self.addCleanup(https.kill)
-        wait_until(lambda: socket.socket().connect_ex((GATEWAY, 8443)) == 0, "the HTTPS server")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(tls / "crt", tls / "key")
+        https = http.server.HTTPServer((GATEWAY, 8443), type("Refusing", (http.server.BaseHTTPRequestHandler,), {
+            "do_GET": lambda self: self.send_error(403), "log_message": lambda *_: None}))
+        https.socket = context.wrap_socket(https.socket, server_side=True)
+        threading.Thread(target=https.serve_forever, daemon=True).start()
         mounts = {"/opt/some where": moved, "/etc/pki/tls/certs": folder(**{"ca-bundle.crt": (tls / "crt").read_text()})}
         options = dict(entrypoint=["aerolith"], root=root, mounts=mounts)
         server = Container("start", "--data-dir", f"{DATA}/db", "--socket-dir", DATA, "--port", "5432", **options, env={
@@ -161,7 +165,7 @@ class Archive(Test):
 
         for text, expected in RUNTIME_FILES.items():
             self.assertEqual(query(text), expected)
-        self.assertIn("listing", query("SHOW BACKUPS IN 's3://bucket/db'"))
+        self.assertIn("status 403", query("SHOW BACKUPS IN 's3://bucket/db'"))
 
         (root / "usr/share/zoneinfo/America/New_York").unlink()
         run("zic", "-b", "slim", "-d", slim := folder(), "/usr/share/zoneinfo/tzdata.zi")
