@@ -6,7 +6,10 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS ON)  # statement expressions (TRY) and __int128
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
-option(AEROLITH_WERROR "Treat warnings as errors" ON)
+# CI runs on Debian 12. Newer library headers add warnings, which must not stop a build elsewhere.
+cmake_host_system_information(RESULT distribution QUERY DISTRIB_VERSION_CODENAME)
+string(COMPARE EQUAL "${distribution}" bookworm is_tested_distribution)
+option(AEROLITH_WERROR "Treat warnings as errors" ${is_tested_distribution})
 option(AEROLITH_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(AEROLITH_COVERAGE "Count executed lines, for gcov" OFF)
 set(AEROLITH_BUILD_NAME custom CACHE STRING "The build type that `aerolith version` reports")

@@ -36,6 +36,7 @@ nav:
   - Getting started:
       - start/getting-started.md
       - start/install.md
+      - start/containers.md
       - start/*.md
   - Migrating from PostgreSQL:
       - start/migrating.md
@@ -60,6 +61,7 @@ nav:
       - guides/changefeeds.md
   - Operations:
       - operations/cluster.md
+      - operations/kubernetes.md
       - operations/governance.md
       - operations/health.md
       - operations/failover.md

@@ -366,6 +366,7 @@ class Chart(Test):
         wait_until(lambda: sql(self.SERVICE, "SHOW BACKUPS IN 'file:///backups'", check=False)[:1].isdigit(), "a backup", 1)
 
         self.check_guards()
+        self.replace_volume()
         load.check(map(self.host, range(3)))
         self.assertEqual(run("sh", "-c", password), os.environ["PGPASSWORD"])
         self.assertEqual(sum(pod.restarts for pod in self.kubelet.pods.values()), 1)
@@ -374,6 +375,13 @@ class Chart(Test):
         wait_until(lambda: not self.api.get("pods?labelSelector=app.kubernetes.io/name")["items"], "the end of the pods", 1)
         self.helm()
         load.verify([self.SERVICE])
+
+    def replace_volume(self):
+        number = sql(self.host(1), "SELECT node FROM aerolith.nodes WHERE is_self")
+        run("kubectl", "delete", "persistentvolumeclaim/data-db-aerolith-1", "pod/db-aerolith-1")
+        wait_until(lambda: sql(self.host(1), MEMBERS, check=False) == "3/4", "the new node", 1)
+        self.kubelet.pod("db-aerolith-0").container.exec("aerolith", "cluster", "decommission", "--node", number)
+        self.await_rollout(3)
 
     def check_guards(self):
         """While one node is down, neither an upgrade, an eviction nor a deletion stops a second one."""
