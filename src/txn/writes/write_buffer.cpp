@@ -190,10 +190,10 @@ bool WriteBuffer::scan_tree(const KeySpan& span, Direction direction, const Visi
         return is_within(kept, span) && (wants_more = visit(kept.key(), kept.chain->newest));
     };
     if (direction == Direction::kForward) {
-        std::find_if_not(tree.lower_bound(SoughtKey(span.start)), tree.end(), goes_on);
+        (void)std::find_if_not(tree.lower_bound(SoughtKey(span.start)), tree.end(), goes_on);
     } else {
         const auto end = span.end.empty() ? tree.end() : tree.lower_bound(SoughtKey(span.end));
-        std::find_if_not(std::make_reverse_iterator(end), tree.rend(), goes_on);
+        (void)std::find_if_not(std::make_reverse_iterator(end), tree.rend(), goes_on);
     }
     return wants_more;
 }
