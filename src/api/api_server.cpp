@@ -123,6 +123,10 @@ ApiServer::~ApiServer() {
     for (const auto& loop : parts_->loops) loop->stop();
 }
 
+bool ApiServer::is_busy() const {
+    return parts_->gateway->has_borrowed_sessions();
+}
+
 void ApiServer::stop_accepting() {
     if (parts_->gateway->is_stopping()) return;
     parts_->gateway->begin_shutdown();

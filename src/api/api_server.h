@@ -21,6 +21,8 @@ class ApiServer {
     /// Stops the server if the caller has not, and waits for its requests without a time limit.
     ~ApiServer();
 
+    /// Returns whether any request is using a database session.
+    bool is_busy() const;
     /// Rejects new requests and closes idle connections. Instance::terminate_sessions() ends the running statements.
     void stop_accepting();
     /// Waits for all connections, destroys the routes, and waits for their fibers. Returns false on timeout.

@@ -31,10 +31,14 @@ void StatementTable::make_room(Entries& entries, std::size_t capacity) {
     for (auto gone = used.begin(); gone != kept; ++gone) entries.erase(gone->second);
 }
 
-void StatementTable::add(Oid role, Oid database, const StatementShape& shape, std::string_view text,
+StatementTable::Stripe& StatementTable::stripe_of(const StatementRecord::Key& key) {
+    return stripes_[(KeyHash()(key) * 0x9e3779b97f4a7c15 >> 32) % kStripes];
+}
+
+bool StatementTable::add(Oid role, Oid database, const StatementShape& shape, std::string_view text,
                          Run run) {
     const StatementRecord::Key key{role, database, shape.fingerprint, run.is_nested};
-    Stripe& stripe = stripes_[(KeyHash()(key) * 0x9e3779b97f4a7c15 >> 32) % kStripes];
+    Stripe& stripe = stripe_of(key);
     const std::lock_guard lock(stripe.mutex);
     auto found = stripe.entries.find(key);
     if (found == stripe.entries.end()) {
@@ -56,6 +60,42 @@ void StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
     }
     record.rows += run.rows;
     (run.is_planning ? record.plans : record.executions).add(run.nanos);
+    if (run.is_planning || run.is_nested) return false;
+
+    StatementPeriod& recent = found->second.recent;
+    ++recent.calls;
+    recent.rows += run.rows;
+    recent.total_nanos += run.nanos;
+    if (recent.calls > 1 && run.nanos <= recent.max_nanos) return false;
+    recent.max_nanos = run.nanos;
+    recent.slowest_at = system_clock().wall_micros();
+    // Printing a plan can take as long as a fast statement, so only so many of those get one.
+    constexpr std::int64_t kSlowNanos = 10'000'000;
+    constexpr int kMaxFastPlans = 200;
+    return run.plan && wants_plans_ && (run.nanos >= kSlowNanos || ++fast_plans_ <= kMaxFastPlans);
+}
+
+void StatementTable::set_plan(const StatementRecord::Key& key, std::int64_t nanos,
+                              std::string_view plan) {
+    Stripe& stripe = stripe_of(key);
+    const NodeOwned table;
+    const std::lock_guard lock(stripe.mutex);
+    const auto found = stripe.entries.find(key);
+    if (found != stripe.entries.end() && found->second.recent.max_nanos == nanos)
+        found->second.recent.plan = plan;
+}
+
+std::vector<StatementTable::Recent> StatementTable::take_recent(bool wants_plans) {
+    wants_plans_ = wants_plans;
+    fast_plans_ = 0;
+    std::vector<Recent> taken;
+    for (Stripe& stripe : stripes_) {
+        const std::lock_guard lock(stripe.mutex);
+        for (auto& [key, entry] : stripe.entries)
+            if (entry.recent.calls > 0)
+                taken.push_back({key, entry.record.text, std::exchange(entry.recent, {})});
+    }
+    return taken;
 }
 
 void StatementTable::reset(const StatementRecord::Key& pattern) {

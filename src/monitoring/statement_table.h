@@ -13,6 +13,8 @@
 
 namespace aerolith {
 
+struct PhysicalPlan;
+
 /// The pg_stat_statements totals of one statement's successful executions on one node, in the form that nodes exchange.
 struct StatementRecord {
     struct Key {
@@ -55,6 +57,15 @@ struct StatementRecord {
     }
 };
 
+/// The successful executions of one statement within some period.
+struct StatementPeriod {
+    std::int64_t calls = 0, rows = 0, total_nanos = 0, max_nanos = 0;
+    std::int64_t slowest_at = 0;  ///< the end of the slowest execution, in microseconds since 1970
+    std::string plan;             ///< of the slowest execution whose plan is known; may be empty
+
+    void fields(auto& archive) { archive(calls, rows, total_nanos, max_nanos, slowest_at, plan); }
+};
+
 /// The pg_stat_statements entries of one node. When the table is full, it evicts the entries with the lowest recent
 /// usage. Thread-safe.
 class StatementTable {
@@ -65,10 +76,21 @@ class StatementTable {
         bool is_planning = false;  ///< the statement was planned, not executed
         std::string_view prefix =
             {};  ///< shown before the statement's text, such as "PREPARE name AS "
+        const PhysicalPlan* plan = nullptr;  ///< the plan that ran, if there was one
+    };
+    struct Recent {
+        StatementRecord::Key key;
+        std::string text;
+        StatementPeriod period;
     };
 
     void set_capacity(std::size_t statements) { stripe_capacity_ = statements / kStripes; }
-    void add(Oid role, Oid database, const StatementShape& shape, std::string_view text, Run run);
+    /// Returns whether the caller should pass the plan of this execution to set_plan().
+    bool add(Oid role, Oid database, const StatementShape& shape, std::string_view text, Run run);
+    /// Records the plan of an execution that took `nanos`, unless a slower one has ended meanwhile.
+    void set_plan(const StatementRecord::Key& key, std::int64_t nanos, std::string_view plan);
+    /// Returns the top-level statements that have run since the last call. `wants_plans` applies until the next call.
+    std::vector<Recent> take_recent(bool wants_plans);
     void reset(const StatementRecord::Key& pattern);
     std::vector<StatementRecord> read() const;
     /// Returns how often entries were evicted since all were last reset.
@@ -81,7 +103,8 @@ class StatementTable {
 
     struct Entry {
         StatementRecord record;
-        double usage = 0;  // number of calls, decayed at each eviction
+        double usage = 0;             // number of calls, decayed at each eviction
+        StatementPeriod recent = {};  // since take_recent()
     };
     struct KeyHash {
         std::size_t operator()(const StatementRecord::Key& key) const {
@@ -95,9 +118,12 @@ class StatementTable {
     };
 
     static void make_room(Entries& entries, std::size_t capacity);
+    Stripe& stripe_of(const StatementRecord::Key& key);
 
     std::atomic<std::size_t> stripe_capacity_{5000 / kStripes};
     std::atomic<std::int64_t> evictions_{0}, reset_time_{0};
+    std::atomic<bool> wants_plans_{false};
+    std::atomic<int> fast_plans_{0};  // requested since take_recent()
     std::array<Stripe, kStripes> stripes_;
 };
 

@@ -87,6 +87,7 @@ struct Portal {
     // Owns a cursor's syntax tree, which its plan may point into
     std::shared_ptr<const ast::Statement> declaration;
     PreparedPtr statement;
+    PhysicalPlanPtr plan;  // the generic or custom plan, once the query has begun to run
     std::vector<Value> parameters;
     std::vector<ValueFormat> formats;
     class Pipeline* pipeline = nullptr;  // set while the portal runs as a part of one

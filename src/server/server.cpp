@@ -18,11 +18,12 @@
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
 #include "server/build_info.h"
+#include "server/drain.h"
 #include "server/first_login.h"
 #include "server/http/monitoring_server.h"
 #include "server/log.h"
 #include "server/restart.h"
-#include "session/instance.h"
+#include "session/instance_parts.h"
 #include "sysviews/list.h"
 #include "txn/placement/write_load.h"
 #include "wire/auth/hba_listing.h"
@@ -40,7 +41,7 @@ constexpr std::chrono::seconds kRestartLimit{1};
 /// waiting.
 constexpr std::chrono::seconds kJoinWaitBeforeListening{5};
 
-/// These are blocked in every thread, so that only the main thread receives them, with sigwait().
+/// These are blocked in every thread, so that only the main thread receives them, with sigtimedwait().
 sigset_t watched_signals() {
     sigset_t signals;
     sigemptyset(&signals);
@@ -99,6 +100,9 @@ class InstanceBackend final : public WireBackend {
     Status admit(const SessionOptions& asked, Status authenticated) override {
         return instance_.admit_login(asked, std::move(authenticated));
     }
+    Status check_may_stay(std::int32_t process_id) override {
+        return Drain::check_may_stay(instance_.parts(), process_id);
+    }
 
   private:
     Instance& instance_;
@@ -115,6 +119,7 @@ WireOptions wire_options(const ServerOptions& options, uid_t owner) {
     wire.port = options.port;
     wire.socket_directory = choose_socket_directory(options);
     wire.hba_file = hba_file(options);
+    wire.cluster_hba_file = options.data_directory + kClusterHbaFile;
     wire.owner_user_id = owner;
     wire.certificate_file = options.certificate_file;
     wire.key_file = options.key_file;
@@ -158,6 +163,10 @@ InstanceOptions instance_options(const ServerOptions& options) {
         const std::size_t equals = setting.find('=');
         instance.settings[setting.substr(0, equals)] = setting.substr(equals + 1);
     }
+    if (options.quiet_defaults) {
+        instance.settings.emplace("aerolith.monitoring_write_interval", "0");
+        instance.settings.emplace("aerolith.drain_timeout", "0");
+    }
     instance.shown_options = {
         {"hba_file", hba_file(options)},
         {"unix_socket_directories", instance.socket_directory},
@@ -172,7 +181,11 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.log = write_log_message;
     instance.keep_waiting = [] { return !stop_requested(); };
     instance.reload = [] { kill(getpid(), SIGHUP); };
-    instance.access_rules = [file = hba_file(options)] { return list_access_rules(file); };
+    instance.access_rules = [file = hba_file(options),
+                             cluster_file = options.data_directory + kClusterHbaFile] {
+        return list_access_rules(file, cluster_file);
+    };
+    instance.parse_cluster_rules = parse_cluster_rules;
     if (options.no_history) instance.storage.history_retention = {};
     if (options.tiny_storage) {
         instance.storage.log_segment_bytes = 128 << 10;
@@ -242,21 +255,27 @@ void reload_certificate(WireServer& wire) {
                                         read.error().message());
 }
 
-void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& instance) {
+/// Returns the signal that ends the server.
+int wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& instance,
+                  Drain& drain) {
+    constexpr timespec kDrainPoll{0, 250'000'000};
     sigset_t signals = watched_signals();
     for (;;) {
-        int signal = 0;
-        if (sigwait(&signals, &signal) != 0) continue;
+        drain.poll();
+        const int signal = sigtimedwait(&signals, nullptr, &kDrainPoll);
+        if (signal < 0) continue;
         if (signal == SIGUSR1) {
-            if (restart_requested()) return;
+            if (restart_requested()) return signal;
             continue;
         }
         if (signal != SIGHUP) {
             write_log(Severity::kLog, fmt::format("stopping: received {}",
                                                   signal == SIGINT ? "SIGINT" : "SIGTERM"));
             // Let a second signal end the process immediately. The write-ahead log makes that safe.
+            sigdelset(&signals, SIGHUP);
+            sigdelset(&signals, SIGUSR1);
             pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
-            return;
+            return signal;
         }
         if (Status read = instance.reload_settings(); !read.ok())
             write_log(Severity::kError,
@@ -344,6 +363,7 @@ Status run_server(ServerOptions options) {
     std::unique_ptr<api::ApiServer> api_server;
     if (options.api.port != 0)
         api_server = TRY(api::ApiServer::start(options.api, *instance, wire->shared()));
+    Drain drain(instance->parts(), *wire);
     if (http) http->open_console(*instance, wire->shared(), options.api.session_settings);
     open_instance = instance.get();
     register_server_port(options.data_directory, options.port);
@@ -360,8 +380,10 @@ Status run_server(ServerOptions options) {
         print_login_instructions(*instance, local, !given_password.empty());
     }
 
-    wait_for_stop(options, *wire, *instance);
+    const int stop_signal = wait_for_stop(options, *wire, *instance, drain);
     if (restart_requested()) return restart_server(*wire, *instance);
+    if (stop_signal == SIGTERM) drain.wait_for_clients(api_server.get());
+    for (const auto& feature : instance->parts().features) feature->before_stop();
     if (const std::uint64_t next = instance->step_down(); next != 0)
         write_log(Severity::kLog, fmt::format("transferred leadership to node {}", next));
     wire->stop_accepting();

@@ -50,8 +50,10 @@ struct ServerOptions {
     int max_connections = 1000;
     bool tiny_storage = false;   // memtables and log segments of a few kB, for recovery tests
     bool tiny_segments = false;  // columnar segments of 100 rows, for tests
-    bool no_history = false;     // garbage-collect old row versions immediately, for tests
-    int io_threads = 0;          // 0: one per core
+    /// For tests: by default, commit no monitoring history, and do not wait for clients at shutdown.
+    bool quiet_defaults = false;
+    bool no_history = false;  // garbage-collect old row versions immediately, for tests
+    int io_threads = 0;       // 0: one per core
     /// The source of the master key for encryption at rest. If empty, the source recorded in the data directory is used.
     std::string master_key;
     /// The file with the superuser's first password. If empty, see read_given_password().

@@ -26,7 +26,8 @@ Examples:
   aerolith start -D /srv/db -p 6000 --cache-size 4GB
   aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key
 
-SIGTERM, Ctrl-C or `aerolith stop` shuts down cleanly. Even kill -9 loses no acknowledged commit.)";
+SIGTERM and `aerolith stop` let open transactions end before a clean shutdown. Ctrl-C rolls them
+back. Even kill -9 loses no acknowledged commit.)";
 
 /// Lists the options that are added from now on under this heading of the help.
 void begin_group(CLI::App& command, const char* heading) {
@@ -149,6 +150,9 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(1, 1000))
         ->group("");
     command.add_flag("--scatter-keys", scatters_keys)->envname("AEROLITH_SCATTER_KEYS")->group("");
+    command.add_flag("--quiet-defaults", options.quiet_defaults)
+        ->envname("AEROLITH_QUIET_DEFAULTS")
+        ->group("");
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
     command.add_flag_callback("--simulate-next-release", simulate_next_release)->group("");
     command.add_flag("--no-history", options.no_history)->group("");

@@ -349,12 +349,10 @@ Result<bool> SessionImpl::run_counted(Portal& portal, std::uint64_t max_rows, Cl
     backend_.statistics().begin_statement(prepared.raw->shape);
     MeasuringClient answer(client);
     const bool is_suspended = TRY(run_any_portal(portal, max_rows, answer));
-    const StatementTable::Run run = answer.run();
-    portal.nanos += run.nanos;
-    if (portal.done)
-        backend_.statistics().end_statement(
-            *prepared.raw, prepared.text,
-            {portal.nanos, run.rows + static_cast<std::int64_t>(portal.rows_sent)});
+    StatementTable::Run run = answer.run(portal.plan.get());
+    run.nanos = portal.nanos += run.nanos;
+    run.rows += static_cast<std::int64_t>(portal.rows_sent);
+    if (portal.done) backend_.statistics().end_statement(*prepared.raw, prepared.text, run);
     return is_suspended;
 }
 

@@ -401,7 +401,8 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
                            "role \"{}\" is not permitted to log in", options.user));
     if (Status taken = parts_->check_accepts_connections(*role);
         !taken.ok() &&
-        !AccessChecker(*catalog, kPostgresDatabase).acts_as(role->oid, kOperateClusterRole)) {
+        (parts_->is_stopping ||
+         !AccessChecker(*catalog, kPostgresDatabase).acts_as(role->oid, kOperateClusterRole))) {
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(taken.take_error());
     }
@@ -514,13 +515,17 @@ Status Instance::Parts::check_connection_limits(const RoleDescriptor& role,
     return {};
 }
 
-/// Superusers are always admitted, so that they can administer the node.
-Status Instance::Parts::check_accepts_connections(const RoleDescriptor& role) const {
+/// A draining node admits superusers, so that they can administer the node.
+Status Instance::Parts::check_accepts_connections(const RoleDescriptor& role,
+                                                  bool allows_grace) const {
+    const bool has_grace = allows_grace && is_in_grace_period;
+    if (is_stopping && !has_grace)
+        return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
     const ClusterNode* cluster = storage->cluster();
     if (!cluster || role.superuser) return {};
     const RaftNode self = cluster->configuration().node;
     const NodeAdminState standing = cluster->membership().standing(self);
-    if (standing == NodeAdminState()) return {};
+    if (standing == NodeAdminState() || (has_grace && !standing.quarantined)) return {};
     return error(SqlState::kCannotConnectNow, "node {} {}", self,
                  standing.quarantined ? "is in quarantine"
                                       : "is being drained and does not accept new connections")
@@ -561,7 +566,7 @@ Status Instance::reload_settings() {
 }
 
 Result<std::string> Instance::check_ready() {
-    if (parts_->terminating)
+    if (parts_->terminating || parts_->is_stopping)
         return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
     TRY(parts_->check_member());
     const ClusterNode* cluster = parts_->storage->cluster();
@@ -571,7 +576,7 @@ Result<std::string> Instance::check_ready() {
         cluster ? TRY(TRY(read_cluster_health(*cluster)).check_ready()) : "";
     if (parts_->storage->disk_space().is_full())
         return Error(SqlState::kDiskFull, "the disk of the data directory is full");
-    TRY(parts_->check_accepts_connections(RoleDescriptor()));
+    TRY(parts_->check_accepts_connections(RoleDescriptor(), false));
     return outages;
 }
 

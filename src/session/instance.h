@@ -24,6 +24,9 @@ struct AccessRule {
 };
 
 class SettingFiles;
+/// The files of a data directory that hold the node's copy of the configuration of the whole cluster.
+inline constexpr const char* kClusterSettingsFile = "/postgresql.cluster.conf";
+inline constexpr const char* kClusterHbaFile = "/pg_hba.cluster.conf";
 
 /// The configuration and callbacks that the server passes to Instance::open().
 struct InstanceOptions {
@@ -51,6 +54,10 @@ struct InstanceOptions {
     std::function<void(const LogMessage&)> log = [](const LogMessage&) {};
     /// Reads the client authentication file. Empty if the server has no such file.
     std::function<Result<std::vector<AccessRule>>()> access_rules;
+    /// Parses the text of kClusterHbaFile. With a `client`, returns only the first rule that matches it.
+    std::function<Result<std::vector<AccessRule>>(std::string_view text,
+                                                  const SessionOptions* client)>
+        parse_cluster_rules;
 };
 
 /// The database server of one node. Owns the storage, the catalog cache and the session registry. Thread-safe.

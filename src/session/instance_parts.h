@@ -105,7 +105,8 @@ struct Instance::Parts {
     std::int64_t start_time = 0;
     std::atomic<std::uint32_t> next_process_id{1000};
     std::atomic<bool> terminating{false};
-    std::atomic<bool> has_joined{false};  // see Instance::join()
+    std::atomic<bool> is_stopping{false}, is_in_grace_period{false};  // see server/drain.h
+    std::atomic<bool> has_joined{false};                              // see Instance::join()
     LowDiskSpaceMonitor disk;
     bool has_wrong_clock = false;
     TraceExporter traces;
@@ -157,8 +158,8 @@ struct Instance::Parts {
     Result<bool> await_roles(const SessionOptions& asked);
     /// Fails with 57P03 if this node has been removed from its cluster.
     Status check_member() const;
-    /// Fails with 57P03 if this node is draining or quarantined and `role` is not a superuser.
-    Status check_accepts_connections(const RoleDescriptor& role) const;
+    /// Fails with 57P03 if this node is stopping, or is draining or quarantined and `role` is not a superuser.
+    Status check_accepts_connections(const RoleDescriptor& role, bool allows_grace = true) const;
     /// Fails with 53300 if a connection limit is exceeded: that of the role, that of the database, the slots
     /// reserved for superusers, or the role's fair share. The new session, `use`, must already be registered.
     Status check_connection_limits(const RoleDescriptor& role, const DatabaseDescriptor& database,

@@ -29,6 +29,8 @@ class NodeHooks {
     }
     /// Called if an authenticated client gets no session.
     virtual void on_rejected_login(const SessionOptions&, const Error&) {}
+    /// Called at shutdown while the node still has its part in the cluster. May block for about a second.
+    virtual void before_stop() {}
     /// Ends background work. Called at shutdown, after the sessions have been terminated.
     virtual void stop() {}
 };

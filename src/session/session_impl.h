@@ -91,7 +91,7 @@ class SessionImpl final : public Session {
         std::optional<QueryCache::Lookup> lookup;
     };
     QueryStringStatement part_of(const RawStatement& raw, std::string_view sql);
-    Status run_statement(QueryStringStatement& part, Client& client);
+    Status run_statement(QueryStringStatement& part, Portal& portal, Client& client);
     Status run_counted(QueryStringStatement& part, Client& client);
     Status run_last(QueryStringStatement& part, Client& client);
 

@@ -72,7 +72,7 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
     return ran;
 }
 
-Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
+Status SessionImpl::run_statement(QueryStringStatement& part, Portal& portal, Client& client) {
     const RawStatement& raw = part.raw;
     const std::string_view sql = part.sql;
     TRY(check_may_run(*raw.statement));
@@ -95,7 +95,6 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
         return tag.empty() ? Status() : client.complete(tag);
     }
     TRY(backend_.catalog_state().load());
-    Portal portal;
     if (part.lookup)
         TRY(backend_.query_cache().fill_portal(*part.lookup, raw, sql, portal));
     else
@@ -109,8 +108,9 @@ Status SessionImpl::run_counted(QueryStringStatement& part, Client& client) {
                                part.parsed_text.substr(static_cast<std::size_t>(part.raw.begin),
                                                        static_cast<std::size_t>(part.raw.length)));
     MeasuringClient answer(client);
-    TRY(run_statement(part, answer));
-    backend_.statistics().end_statement(part.raw, part.parsed_text, answer.run());
+    Portal portal;
+    TRY(run_statement(part, portal, answer));
+    backend_.statistics().end_statement(part.raw, part.parsed_text, answer.run(portal.plan.get()));
     return {};
 }
 

@@ -25,6 +25,9 @@ class WireBackend {
     virtual void cancel(std::int32_t process_id, std::int32_t cancel_key) = 0;
     /// Receives each rejection and accepted password before the client does, and returns the outcome to report.
     virtual Status admit(const SessionOptions&, Status authenticated) { return authenticated; }
+    /// Returns the error with which a session that is between transactions ends while the server is draining, or
+    /// success if it may stay.
+    virtual Status check_may_stay(std::int32_t /*process_id*/) { return {}; }
 };
 
 }  // namespace aerolith

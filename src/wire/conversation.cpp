@@ -31,6 +31,7 @@ Status Conversation::call(const MessageKind& kind, MessageReader& body) {
 
 void Conversation::handle(const Frame& frame) {
     const MessageKind& kind = *find_message(frame.type);
+    is_between_transactions_ = false;
     if (skipping_ && !kind.ends_skipping) return;
     MessageReader body(frame.body, &session_.client_encoding());
     // Outside COPY, a CopyData message is ignored anyway.
@@ -105,6 +106,7 @@ void Conversation::ready_for_query() {
     client_.append_parameter_statuses();
     deliver_notifications();
     MessageWriter(output(), 'Z').byte(static_cast<char>(session_.transaction_status()));
+    is_between_transactions_ = session_.transaction_status() == TransactionStatus::kIdle;
     channel_.send_soon();
 }
 

@@ -32,6 +32,8 @@ class Conversation {
     /// pg_terminate_backend().
     void end_if_terminated();
     bool ended() const { return ended_; }
+    /// Returns whether no message has been handled since a ReadyForQuery outside a transaction block.
+    bool is_between_transactions() const { return is_between_transactions_; }
 
     // The remaining methods are for message handlers.
     Session& session() { return session_; }
@@ -63,6 +65,7 @@ class Conversation {
     std::string_view statement_text_;
     bool skipping_ = false;
     bool ended_ = false;
+    bool is_between_transactions_ = false;
     std::unique_ptr<ReplicationCommands> replication_;
 };
 

@@ -27,6 +27,8 @@ struct WireShared {
     std::string mock_secret;
     std::atomic<int> connections{0};
     std::atomic<int> sessions{0};  // connections that have logged in
+    std::atomic<int> replication_sessions{0};
+    std::atomic<bool> draining{false};  // see WireServer::set_draining()
     std::atomic<bool> stopping{false};
 
     std::shared_ptr<const HbaRules> rules() const {

@@ -21,13 +21,16 @@ namespace {
 /// rejected.
 constexpr int kExtraLoginConnections = 200;
 
-Result<std::shared_ptr<const HbaRules>> load_rules(const std::string& file) {
+Result<std::shared_ptr<const HbaRules>> load_rules(const WireOptions& options) {
+    const std::string &file = options.hba_file, &cluster_file = options.cluster_hba_file;
     if (!TRY(system_disk().exists(file))) {
         TRY(system_disk().replace_file(file, HbaRules::default_text()));
     }
     std::string text = TRY(system_disk().read_file(file));
-    return std::shared_ptr<const HbaRules>(
-        std::make_shared<HbaRules>(TRY(HbaRules::parse(text, file))));
+    const auto rules = std::make_shared<HbaRules>(TRY(HbaRules::parse(text, file)));
+    if (!cluster_file.empty() && TRY(system_disk().exists(cluster_file)))
+        rules->apply(TRY(HbaRules::parse_of_cluster(TRY(system_disk().read_file(cluster_file)))));
+    return std::shared_ptr<const HbaRules>(rules);
 }
 
 }  // namespace
@@ -41,7 +44,20 @@ struct WireServer::Parts {
 
     Status bind();
     void accept(IoThread& thread, Transport::Socket socket, PeerAddress address);
+    /// Calls `action` on the thread of each connection, without waiting.
+    void for_each_connection(void (Connection::*action)());
 };
+
+void WireServer::Parts::for_each_connection(void (Connection::*action)()) {
+    for (auto& thread : threads) {
+        thread->post([&thread = *thread, action] {
+            std::vector<std::shared_ptr<Connection>> all;
+            for (Connection* connection : thread.connections())
+                all.push_back(connection->shared_from_this());
+            for (auto& connection : all) (*connection.*action)();
+        });
+    }
+}
 
 Status WireServer::Parts::bind() {
     WireOptions& options = shared.options;
@@ -91,7 +107,7 @@ Result<std::unique_ptr<WireServer>> WireServer::start(WireOptions options, WireB
     server->parts_ = std::make_unique<Parts>(std::move(options), backend);
     Parts& parts = *server->parts_;
     WireOptions& settings = parts.shared.options;
-    parts.shared.set_rules(TRY(load_rules(settings.hba_file)));
+    parts.shared.set_rules(TRY(load_rules(settings)));
     parts.shared.mock_secret = secure_random_bytes(32);
     if (!settings.certificate_file.empty()) TRY(server->reload_certificate());
     int count = settings.io_threads > 0
@@ -119,8 +135,17 @@ Status WireServer::reload_certificate() {
 }
 
 Status WireServer::reload() {
-    parts_->shared.set_rules(TRY(load_rules(parts_->shared.options.hba_file)));
+    parts_->shared.set_rules(TRY(load_rules(parts_->shared.options)));
     return {};
+}
+
+void WireServer::set_draining(bool is_draining) {
+    parts_->shared.draining.store(is_draining);
+    if (is_draining) parts_->for_each_connection(&Connection::wake_if_idle);
+}
+
+int WireServer::client_session_count() const {
+    return parts_->shared.sessions.load() - parts_->shared.replication_sessions.load();
 }
 
 void WireServer::stop_accepting() {
@@ -128,14 +153,7 @@ void WireServer::stop_accepting() {
     parts_->threads.front()->post([this] {
         for (auto& listener : parts_->listeners) listener->close();
     });
-    for (auto& thread : parts_->threads) {
-        thread->post([&thread = *thread] {
-            std::vector<std::shared_ptr<Connection>> waiting;
-            for (Connection* connection : thread.connections())
-                waiting.push_back(connection->shared_from_this());
-            for (auto& connection : waiting) connection->abandon_unless_session();
-        });
-    }
+    parts_->for_each_connection(&Connection::abandon_unless_session);
 }
 
 bool WireServer::wait_until_idle(std::chrono::milliseconds limit) {

@@ -20,6 +20,8 @@ struct WireOptions {
     /// Empty disables the Unix socket.
     std::string socket_directory;
     std::string hba_file;
+    /// If this file exists and has rules, they replace those of `hba_file` for TCP.
+    std::string cluster_hba_file;
     /// The UID of the data directory's owner, whom peer authentication accepts as role postgres.
     std::uint32_t owner_user_id = 0;
     /// The TLS certificate and its private key. Set both or neither.
@@ -48,6 +50,11 @@ class WireServer {
     /// Reloads the TLS certificate for new connections. On failure the old one stays in use.
     /// REQUIRES: the server was started with a certificate.
     Status reload_certificate();
+    /// While set, each session that is between transactions ends, unless WireBackend::check_may_stay() succeeds.
+    /// Setting it again repeats the check of the idle sessions.
+    void set_draining(bool is_draining);
+    /// Returns the number of sessions other than replication connections.
+    int client_session_count() const;
     /// Stops accepting connections and closes those that have no session yet.
     void stop_accepting();
     /// Waits up to `limit` for all connections to close. Returns false on timeout.

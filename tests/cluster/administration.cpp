@@ -70,12 +70,13 @@ void drain(Cluster& cluster) {
     const int other = next(drained, 3), third = next(other, 3);
     std::string problem;
     auto session = Connection::open(plain_conninfo(cluster, drained), &problem);
-    expect(session && session->execute("INSERT INTO t VALUES (1)").ok(),
+    expect(session && session->execute("BEGIN; INSERT INTO t VALUES (1)").ok(),
            "a session of before: " + problem);
     (void)scalar(cluster, other, fmt::format("ALTER NODE {} DRAIN", drained));
     expect(scalar(cluster, other, led_by(drained)) == "0", "it leads on");
     refuses_plain_clients(cluster, drained, "is being drained and does not accept new connections");
-    expect(session->execute("INSERT INTO t VALUES (101), (201), (301)").ok(), "the session ended");
+    expect(session->execute("INSERT INTO t VALUES (101), (201), (301); COMMIT").ok(),
+           "the transaction ended");
     for (int node = 1; node <= 3; ++node) await_state(cluster, node, drained, "draining");
     refused(cluster, other, fmt::format("SELECT aerolith.transfer_leadership({})", drained),
             "55000", "cannot transfer leadership to node");

@@ -21,6 +21,8 @@ export TMPDIR
 chmod 1777 "$TMPDIR"  # PostgreSQL runs as another user.
 
 export AEROLITH_DEBUG_ASSERTS=${AEROLITH_DEBUG_ASSERTS:-1}
+# Many suites count commits and messages, or stop a node that has open transactions.
+export AEROLITH_QUIET_DEFAULTS=${AEROLITH_QUIET_DEFAULTS:-1}
 
 # Like the PostgreSQL servers that they are compared with, test servers have no password. tests/demo tests the default.
 export AEROLITH_NO_PASSWORD=1

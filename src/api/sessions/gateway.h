@@ -20,6 +20,7 @@ class Gateway {
     void begin_shutdown() { is_stopping_ = true; }
     /// Returns whether any work of spawn() is unfinished.
     bool has_work() const { return fibers_ > 0; }
+    bool has_borrowed_sessions() { return pool_.is_in_use(); }
     /// Closes all sessions, blocking the thread. REQUIRES: start() was called, and no session is borrowed.
     void close();
 

@@ -21,6 +21,11 @@ class SessionPool {
     void release(std::unique_ptr<SqlSession> session);
     /// Closes the idle sessions that are terminated or have been unused for `age`.
     void close_idle(std::chrono::nanoseconds age);
+    /// Returns whether any session is borrowed. Needs no fiber.
+    bool is_in_use() {
+        const std::lock_guard lock(mutex_);
+        return !reserved_.empty();
+    }
 
   private:
     struct Idle {

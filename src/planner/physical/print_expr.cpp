@@ -1,7 +1,9 @@
+#include "common/clip_text.h"
 #include "planner/deparse/json_syntax.h"
 #include "planner/deparse/node_simplicity.h"
 #include "planner/deparse/xml_syntax.h"
 #include "planner/physical/explain.h"
+#include "planner/physical/plan_summary.h"
 #include "types/type_info.h"
 #include "types/type_parts.h"
 
@@ -21,12 +23,26 @@ std::string print_constant(const Value& value) {
 
 class ExprPrinter {
   public:
-    explicit ExprPrinter(const std::vector<std::string>& names) : names_(names) {}
+    /// `nodes_left` is null unless the expression is part of a plan's summary.
+    ExprPrinter(const std::vector<std::string>& names, int* nodes_left)
+        : names_(names), nodes_left_(nodes_left) {}
 
     std::string print(const Expr& expr) const {
+        if (!nodes_left_) return print_node(expr);
+        if (expr.kind == ExprKind::kConstant) return "?";
+        if (--*nodes_left_ < 0) return "...";
+        // Slots and let values repeat the text of other expressions, which can double it at each level.
+        constexpr std::size_t kMaxBytes = 500;
+        const std::string text = print_node(expr);
+        return text.size() <= kMaxBytes ? text : std::string(clip_text(text, kMaxBytes)) + "...";
+    }
+
+  private:
+    std::string print_node(const Expr& expr) const {
         auto child = [&](std::size_t i) { return print(*expr.children[i]); };
-        if (!JsonSyntax::function_of(expr).empty()) return print_json(expr);
-        if (XmlSyntax::covers(expr))
+        // These two forms print some constants themselves.
+        if (!nodes_left_ && !JsonSyntax::function_of(expr).empty()) return print_json(expr);
+        if (!nodes_left_ && XmlSyntax::covers(expr))
             return XmlSyntax{[this](const Expr& part, bool) { return print(part); }, format_type}
                 .call(expr);
         switch (expr.kind) {
@@ -78,7 +94,7 @@ class ExprPrinter {
             case ExprKind::kCase:
                 return print_case(expr);
             case ExprKind::kLet: {
-                ExprPrinter of_body(names_);
+                ExprPrinter of_body(names_, nodes_left_);
                 for (std::size_t i = 0; i + 1 < expr.children.size(); ++i)
                     of_body.let_values_.push_back(child(i));
                 return of_body.print(*expr.children.back());
@@ -98,8 +114,6 @@ class ExprPrinter {
         }
         return "(" + join(expr, ", ") + ")";
     }
-
-  private:
     static std::string print_parameter(std::uint32_t index) {
         return fmt::format("${}",
                            index >= kFirstCorrelation ? index - kFirstCorrelation : index + 1);
@@ -155,13 +169,16 @@ class ExprPrinter {
     }
 
     const std::vector<std::string>& names_;
+    int* const nodes_left_;
     std::vector<std::string> let_values_;
 };
 
 }  // namespace
 
 std::string print_expr(const Expr& expr, const std::vector<std::string>& names) {
-    return ExprPrinter(names).print(expr);
+    constexpr int kMaxSummaryNodes = 60;
+    int nodes_left = kMaxSummaryNodes;
+    return ExprPrinter(names, summarizes_expressions ? &nodes_left : nullptr).print(expr);
 }
 
 }  // namespace aerolith

@@ -14,7 +14,9 @@ class MeasuringClient final : public ForwardingClient {
   public:
     using ForwardingClient::ForwardingClient;
 
-    StatementTable::Run run() const { return {system_clock().monotonic_nanos() - begin_, rows_}; }
+    StatementTable::Run run(const PhysicalPlan* plan) const {
+        return {.nanos = system_clock().monotonic_nanos() - begin_, .rows = rows_, .plan = plan};
+    }
 
     Status complete(std::string_view tag) override {
         const std::string_view count = tag.substr(tag.rfind(' ') + 1);

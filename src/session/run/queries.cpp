@@ -133,6 +133,7 @@ Status PortalRunner::run_query(Portal& portal, bool describes, Client& client) {
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!session_.in_transaction_block()) TRY(constraints_.settle_deferred(true));
     portal.done = true;
+    portal.plan = run.plan();
     std::uint64_t rows =
         prepared.kind == ast::StatementKind::kSelect ? sent : context->statement.rows_affected;
     return client.complete(query_tag(prepared.kind, rows));
@@ -148,6 +149,7 @@ Status PortalRunner::open_cursor(Portal& portal,
     ExecContext& context = *TRY(run->open(portal.parameters));
     const Snapshot snapshot = context.snapshot;
     session_.transaction().pin(snapshot);
+    portal.plan = run->plan();
     portal.run = make_cursor_run(portal, run, snapshot, session_);
     if (!portal.no_scroll) prepare_rewind(portal, run->plan(), snapshot, session_, runner_);
     if (!prepared.reads_transition_table || !transition_tables) return {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/clock.h"
+#include "session/instance.h"
 #include "session/settings/setting_values.h"
 #include "session/settings/settings.h"
 
@@ -119,6 +120,12 @@ std::vector<FileSetting> parse_setting_file(const std::string& file, std::string
     return settings;
 }
 
+std::string setting_file_line(std::string_view name, std::string_view value) {
+    std::string text = std::string(name) + " = '";
+    for (char c : value) text.append(c == '\'' || c == '\\' ? 2 : 1, c);
+    return text + "'\n";
+}
+
 Status check_may_be_in_files(std::string_view name) {
     const SettingSpec* spec = find_setting(name);
     if (!spec || is_server_wide(spec) ||
@@ -144,6 +151,7 @@ SettingFiles::SettingFiles(Disk& disk, const std::string& directory, Values give
                            std::function<void(const SettingFiles&)> loaded)
     : disk_(disk),
       main_file_(directory + "/postgresql.conf"),
+      cluster_file_(directory + kClusterSettingsFile),
       altered_file_(directory + "/postgresql.auto.conf"),
       given_(std::move(given)),
       loaded_(std::move(loaded)) {}
@@ -161,8 +169,8 @@ Result<std::vector<FileSetting>> SettingFiles::lines_of(const std::string& file)
 
 Result<std::vector<FileSetting>> SettingFiles::read() const {
     std::vector<FileSetting> settings = TRY(lines_of(main_file_));
-    for (FileSetting& altered : TRY(lines_of(altered_file_)))
-        settings.push_back(std::move(altered));
+    for (const std::string& file : {cluster_file_, altered_file_})
+        for (FileSetting& line : TRY(lines_of(file))) settings.push_back(std::move(line));
     for (auto setting = settings.begin(); setting != settings.end(); ++setting) {
         if (!setting->error.empty()) continue;
         const bool is_last = std::none_of(
@@ -181,7 +189,8 @@ Status SettingFiles::reload() {
     Values values;
     std::vector<FileSetting> lines = TRY(read());
     for (const FileSetting& setting : lines) {
-        if (!setting.error.empty()) return wrong_line(setting);
+        // A node that cannot start would never receive the cluster's correction.
+        if (!setting.error.empty() && setting.file != cluster_file_) return wrong_line(setting);
         const SettingSpec* spec = find_setting(setting.name);
         if (setting.applied) values[spec ? std::string(spec->name) : setting.name] = setting.value;
     }
@@ -201,9 +210,7 @@ Status SettingFiles::write_altered(const std::vector<FileSetting>& settings) {
     std::string text(kAlteredHead);
     for (const FileSetting& setting : settings) {
         if (!setting.error.empty()) return wrong_line(setting);
-        text += setting.name + " = '";
-        for (char c : setting.value) text.append(c == '\'' || c == '\\' ? 2 : 1, c);
-        text += "'\n";
+        text += setting_file_line(setting.name, setting.value);
     }
     return disk_.replace_file(altered_file_, text);
 }

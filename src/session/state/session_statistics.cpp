@@ -1,6 +1,7 @@
 #include "session/state/session_statistics.h"
 
 #include "common/tenant_registry.h"
+#include "planner/physical/plan_summary.h"
 
 namespace aerolith {
 
@@ -45,7 +46,10 @@ void SessionStatistics::end_statement(const RawStatement& raw, std::string_view 
         return;
     const std::string_view text =
         sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));
-    process_.node.statements.add(process_.role, process_.database, raw.shape, text, run);
+    StatementTable& table = process_.node.statements;
+    if (table.add(process_.role, process_.database, raw.shape, text, run))
+        table.set_plan({process_.role, process_.database, raw.shape.fingerprint}, run.nanos,
+                       summarize_plan(*run.plan));
 }
 
 void SessionStatistics::end_request(std::int64_t nanos) {

@@ -107,7 +107,7 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
     portal.statement = prepared;
     MeasuringClient answer(client);
     TRY(queries.run_query(portal, true, answer));
-    StatementTable::Run run = answer.run();
+    StatementTable::Run run = answer.run(portal.plan.get());
     run.is_nested = session.call_stack().is_running();
     const std::string_view declaration = prepared->declaration;
     if (declaration.ends_with(prepared->text))

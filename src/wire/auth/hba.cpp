@@ -45,6 +45,12 @@ const HbaRule* HbaRules::find(const HbaRequest& request) const {
     return nullptr;
 }
 
+void HbaRules::apply(const HbaRules& cluster) {
+    if (cluster.rules_.empty()) return;
+    std::erase_if(rules_, [](const HbaRule& rule) { return rule.kind != HbaRule::Kind::kLocal; });
+    rules_.insert(rules_.end(), cluster.rules_.begin(), cluster.rules_.end());
+}
+
 std::string_view HbaRules::default_text() {
     return "# Client authentication rules. The first line that matches a connection decides its "
            "method.\n"

@@ -77,10 +77,18 @@ class HbaRules {
     /// loopback addresses.
     static std::string_view default_text();
 
+    /// Parses the rules of the whole cluster. Like parse(), but there may be none, and `local` rules are invalid.
+    static Result<HbaRules> parse_of_cluster(std::string_view text);
+    /// Replaces the rules for TCP with those of `cluster`, if it has any.
+    void apply(const HbaRules& cluster);
+
+    const std::vector<HbaRule>& rules() const { return rules_; }
     /// Returns the first matching rule, or nullptr if there is none and the connection must be rejected.
     const HbaRule* find(const HbaRequest& request) const;
 
   private:
+    static Result<HbaRules> parse_lines(std::string_view text, std::string_view file_name);
+
     std::vector<HbaRule> rules_;
 };
 

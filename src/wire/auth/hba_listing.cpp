@@ -36,9 +36,7 @@ AccessRule described(const HbaRule& rule) {
     return shown;
 }
 
-}  // namespace
-
-Result<std::vector<AccessRule>> list_access_rules(const std::string& file) {
+Result<std::vector<AccessRule>> list_hba_lines(const std::string& file) {
     const std::string text = TRY(system_disk().read_file(file));
     std::vector<AccessRule> rules;
     std::string_view rest = text;
@@ -49,6 +47,40 @@ Result<std::vector<AccessRule>> list_access_rules(const std::string& file) {
                                   : AccessRule{.error = std::string(rule.error().message())});
         rules.back().line = line;
     }
+    return rules;
+}
+
+}  // namespace
+
+Result<std::vector<AccessRule>> list_access_rules(const std::string& file,
+                                                  const std::string& cluster_file) {
+    std::vector<AccessRule> rules = TRY(list_hba_lines(file));
+    if (!TRY(system_disk().exists(cluster_file))) return rules;
+    const std::vector<AccessRule> of_cluster = TRY(list_hba_lines(cluster_file));
+    if (!of_cluster.empty())
+        std::erase_if(rules, [](const AccessRule& rule) { return rule.type.starts_with("host"); });
+    rules.insert(rules.end(), of_cluster.begin(), of_cluster.end());
+    return rules;
+}
+
+Result<std::vector<AccessRule>> parse_cluster_rules(std::string_view text,
+                                                    const SessionOptions* client) {
+    const HbaRules parsed = TRY(HbaRules::parse_of_cluster(text));
+    std::vector<AccessRule> rules;
+    if (!client) {
+        std::ranges::transform(parsed.rules(), std::back_inserter(rules), described);
+        return rules;
+    }
+    const bool is_ipv6 = client->client_address.find(':') != std::string::npos;
+    std::string address(is_ipv6 ? 16 : 4, '\0');
+    if (inet_pton(is_ipv6 ? AF_INET6 : AF_INET, client->client_address.c_str(), address.data()) !=
+        1)
+        address.clear();
+    if (const HbaRule* rule = parsed.find({.is_encrypted = client->encryption.has_value(),
+                                           .address = address,
+                                           .database = client->database,
+                                           .user = client->user}))
+        rules.push_back(described(*rule));
     return rules;
 }
 

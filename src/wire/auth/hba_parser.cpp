@@ -180,7 +180,7 @@ Result<std::optional<HbaRule>> parse_hba_line(std::string_view line) {
     return std::optional<HbaRule>(TRY(parse_rule(fields)));
 }
 
-Result<HbaRules> HbaRules::parse(std::string_view text, std::string_view file_name) {
+Result<HbaRules> HbaRules::parse_lines(std::string_view text, std::string_view file_name) {
     HbaRules rules;
     for (int number = 1; !text.empty(); ++number) {
         auto rule = parse_hba_line(take_before(text, "\n"));
@@ -192,6 +192,21 @@ Result<HbaRules> HbaRules::parse(std::string_view text, std::string_view file_na
         (*rule)->line = number;
         rules.rules_.push_back(std::move(**rule));
     }
+    return rules;
+}
+
+Result<HbaRules> HbaRules::parse_of_cluster(std::string_view text) {
+    HbaRules rules = TRY(parse_lines(text, "pg_hba.cluster.conf"));
+    if (std::ranges::count(rules.rules_, HbaRule::Kind::kLocal, &HbaRule::kind) == 0) return rules;
+    return Error(SqlState::kConfigFileError,
+                 "the rules of a cluster cannot contain \"local\" lines")
+        .hint(
+            "Each node's own pg_hba.conf governs its Unix socket, so that its operator can always "
+            "connect.");
+}
+
+Result<HbaRules> HbaRules::parse(std::string_view text, std::string_view file_name) {
+    HbaRules rules = TRY(parse_lines(text, file_name));
     if (rules.rules_.empty()) {
         return error(SqlState::kConfigFileError, "configuration file \"{}\" contains no entries",
                      file_name);

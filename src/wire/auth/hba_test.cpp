@@ -100,7 +100,7 @@ TEST_CASE("a file is shown rule by rule, with what is wrong in it") {
     REQUIRE(system_disk()
                 .replace_file(file, "# who\nhostssl a,b ann 10.0.0.0/8 scram-sha-256\nhost all\n")
                 .ok());
-    const auto rules = list_access_rules(file);
+    const auto rules = list_access_rules(file, file + ".none");
     REQUIRE(system_disk().remove(file).ok());
     REQUIRE(rules.ok());
     REQUIRE(rules->size() == 2);

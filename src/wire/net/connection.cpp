@@ -130,14 +130,23 @@ bool Connection::open_session() {
     });
     session_->set_notification_listener([weak = weak_from_this(), &thread = thread_] {
         thread.post([weak] {
-            if (auto self = weak.lock()) self->on_notification();
+            if (auto self = weak.lock()) self->wake_if_idle();
         });
     });
     conversation_ =
         std::make_unique<Conversation>(*session_, *this, std::move(started.replication));
+    if (conversation_->replication()) shared_.replication_sessions.fetch_add(1);
     conversation_->begin();
     if (shared_.stopping.load()) session_->cancel_token().cancel(CancelReason::kShutdown);
     return true;
+}
+
+// Messages that have arrived meanwhile are not run, so the client can safely send them to another node.
+void Connection::end_if_drained() {
+    if (!shared_.draining.load() || !conversation_->is_between_transactions()) return;
+    Status stays = shared_.backend.check_may_stay(session_->process_id());
+    return_to_io_thread();
+    if (!stays.ok()) conversation_->end_with(stays.take_error().severity(Severity::kFatal));
 }
 
 void Connection::handle_messages() {
@@ -148,6 +157,8 @@ void Connection::handle_messages() {
             idle_timeout_error(session_->transaction_status()).severity(Severity::kFatal));
     }
     for (int handled = 1; !conversation_->ended(); ++handled) {
+        end_if_drained();
+        if (conversation_->ended()) return;
         auto frame = buffered_frame();
         if (!frame.ok()) {
             conversation_->end_with(frame.error());
@@ -166,6 +177,7 @@ void Connection::handle_messages() {
 void Connection::finish() {
     hand_over();
     write_some();
+    if (conversation_ && conversation_->replication()) shared_.replication_sessions.fetch_sub(1);
     conversation_.reset();
     if (auto session = std::move(session_)) {
         shared_.sessions.fetch_sub(1);
@@ -196,8 +208,7 @@ void Connection::on_token() {
     }
 }
 
-/// A running fiber delivers notifications itself, before it sends ReadyForQuery.
-void Connection::on_notification() {
+void Connection::wake_if_idle() {
     if (conversation_ && !finished_ && !fiber_running_) start_fiber();
 }
 

@@ -32,6 +32,9 @@ class Connection final : public Channel,
     /// Closes the connection if it has no session yet. Used at shutdown, where sessions are ended through their cancel
     /// tokens instead, and for login timeouts.
     void abandon_unless_session();
+    /// Makes an idle session deliver its notifications, or end if the server is draining. A running fiber does both
+    /// itself.
+    void wake_if_idle();
     /// Closes the socket immediately, without sending pending output.
     void close_hard();
     /// Closes the oldest connection of `thread` that has not logged in yet. Returns false if there is none.
@@ -84,6 +87,7 @@ class Connection final : public Channel,
     void run_fiber();
     bool open_session();
     void handle_messages();
+    void end_if_drained();
     void finish();
     Result<std::optional<Frame>> wait_for_input(CancelToken* token);
     bool merge_incoming();
@@ -91,7 +95,6 @@ class Connection final : public Channel,
     StatementUse* session_use() const { return session_ ? &session_->meter().use() : nullptr; }
 
     void on_token();
-    void on_notification();
     void arm_idle_timer();
     void disarm_timer();
 
