@@ -138,6 +138,16 @@ pooler() {
     done
 }
 
+balancer() {
+    local package
+    for package in haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1 pgbouncer libevent-2.1-7 libc-ares2; do
+        unpack $package || return
+    done
+    chmod a+x "$work" # PgBouncer does not run as root.
+    PATH=$PATH:$work/usr/sbin LD_LIBRARY_PATH=$(echo "$work"/usr/lib/*-linux-gnu) \
+        /usr/bin/python3 -B tests/operations/balancer_test.py "$build/aerolith"
+}
+
 pgadmin() {
     [[ -f ${PGADMIN:-}/pgAdmin4.py ]] || { echo "PGADMIN has to name the folder of pgAdmin 4's sources"; return 1; }
     local port as_user=() database
@@ -193,7 +203,7 @@ await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/
 psql -c "ALTER ROLE postgres PASSWORD '$PGPASSWORD'" -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
-[[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler pgadmin collector ldap s3 replication api package
+[[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler balancer pgadmin collector ldap s3 replication api package
 for name in "$@"; do
     if "$name" >"$work/output" 2>&1; then
         passed=$((passed + 1))

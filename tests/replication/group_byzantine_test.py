@@ -257,6 +257,8 @@ def test_a_node_has_only_the_authority_of_its_roles(cluster):
     alice.sql("DROP TABLE item")
     operator.sql("ALTER ROLE postgres RESET aerolith.organization")
 
+    operator.fails("0A000", "SELECT aerolith.set_cluster_setting('work_mem', '1MB')")
+    operator.fails("0A000", "SELECT aerolith.set_cluster_hba('host all all all trust')")
     operator.sql("GRANT pg_operate_cluster TO alice")
     alice.sql("ALTER NODE 2 DRAIN")
     faulty.database("postgres", "alice").sql("ALTER NODE 2 RESUME")
