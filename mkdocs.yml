@@ -60,16 +60,20 @@ nav:
       - guides/active-active.md
       - guides/changefeeds.md
   - Operations:
+      - operations/production-checklist.md
+      - operations/sizing.md
       - operations/cluster.md
       - operations/kubernetes.md
       - operations/governance.md
       - operations/health.md
       - operations/failover.md
+      - operations/load-balancing.md
       - operations/shards.md
       - operations/upgrades.md
       - operations/backup.md
       - operations/point-in-time-recovery.md
       - operations/monitoring.md
+      - operations/history.md
       - operations/slow-queries.md
       - operations/runbook.md
       - operations/repair.md
