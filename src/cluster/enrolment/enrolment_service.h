@@ -4,6 +4,7 @@
 #include "cluster/enrolment/join_token.h"
 #include "cluster/enrolment/peer_directory.h"
 #include "cluster/replica/pending_proposal.h"
+#include "security/certificate.h"
 
 namespace aerolith {
 
