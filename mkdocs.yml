@@ -63,6 +63,7 @@ nav:
       - operations/production-checklist.md
       - operations/sizing.md
       - operations/cluster.md
+      - operations/joining.md
       - operations/kubernetes.md
       - operations/governance.md
       - operations/health.md

@@ -68,7 +68,7 @@ void PeerConnection::read_some() {
             case IoStatus::kWantWrite:
                 return await(Socket::wait_write);
             case IoStatus::kClosed:
-                return fail(why.empty() ? "the peer closed the connection" : why);
+                return fail(why.empty() ? kClosedByPeer : why);
         }
     }
     if (owner_) io_.post([self] { self->read_some(); });
@@ -150,7 +150,7 @@ void PeerConnection::write_some() {
     const std::string why = status == IoStatus::kClosed ? tls_.failure() : "";
     lock.unlock();
     if (written > 0) owner_->written(written);
-    if (status == IoStatus::kClosed) return fail(why.empty() ? "the peer closed the connection" : why);
+    if (status == IoStatus::kClosed) return fail(why.empty() ? kClosedByPeer : why);
     // A TLS write that needs input is resumed by read_some().
     if (status == IoStatus::kWantWrite) await(Socket::wait_write);
 }

@@ -18,6 +18,9 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
   public:
     using Socket = boost::asio::ip::tcp::socket;
 
+    /// The reason that Owner::closed() gets if no error has occurred.
+    static constexpr const char* kClosedByPeer = "the peer closed the connection";
+
     /// Receives the connection's events on the I/O thread. A callback may close the connection.
     class Owner {
       public:

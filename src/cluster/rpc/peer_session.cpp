@@ -77,6 +77,12 @@ void PeerSession::end(const std::string& why) {
     observer_.ended(*this);
 }
 
+/// A node that leaves after the handshake has dialled the former address of another, and logs that itself.
+void PeerSession::closed(const std::string& why) {
+    if (node_ != 0 && why == PeerConnection::kClosedByPeer) ends_silently_ = true;
+    end(why);
+}
+
 void PeerSession::written(std::size_t bytes) {
     if (counters_) PeerCounters::add(counters_->bytes_sent, bytes);
 }

@@ -70,7 +70,7 @@ class PeerSession final : public PeerConnection::Owner,
     Status received(proto::Envelope& envelope) override;
     void heard(std::size_t bytes) override;
     void written(std::size_t bytes) override;
-    void closed(const std::string& why) override { end(why); }
+    void closed(const std::string& why) override;
 
     Status greeted(const proto::Hello& hello);
     Error refuse(PeerRefusal why);
