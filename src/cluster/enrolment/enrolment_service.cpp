@@ -259,7 +259,7 @@ Result<std::string> EnrolmentService::enrol(std::string_view request, CancelToke
     };
     TRY(update(use_token, cancel));
     const CertificatePair authority = TRY(authority_with(current->authority_key_pem));
-    Admission admission{
+    NodeAdmission admission{
         authority.certificate_pem,
         TRY(certify_node_key(authority, node, asked.key.bytes, kNodeCertificateDays)),
         host_.configuration.replication};

@@ -79,7 +79,7 @@ struct WaitingNode {
 };
 
 /// The reply of a cluster.
-struct Admission {
+struct NodeAdmission {
     struct Member {
         RaftNode node = 0;
         std::string address;
@@ -100,7 +100,7 @@ struct Admission {
 /// Exactly one member is set.
 struct JoinReply {
     std::optional<WaitingNode> waiting{};
-    std::optional<Admission> admission{};
+    std::optional<NodeAdmission> admission{};
 
     /// Returns the encoded reply, authenticated with `token` for the connection with this binding.
     std::string seal(const JoinToken& token, std::string_view binding) const;

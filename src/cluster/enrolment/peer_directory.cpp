@@ -15,7 +15,7 @@ constexpr std::chrono::seconds kLookupLimit{1};
 /// The response to EnrolmentRequest::kDirectory.
 struct DirectoryListing {
     std::vector<EnrolledNode> members;
-    std::vector<Admission::Member> connected;  ///< with the addresses that they have announced
+    std::vector<NodeAdmission::Member> connected;  ///< with the addresses that they have announced
 
     void fields(auto& archive) { archive(members, connected); }
 };

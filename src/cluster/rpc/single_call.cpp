@@ -46,7 +46,7 @@ Result<std::vector<NodeAddress>> resolve_node_address(const NodeAddress& name) {
     return addresses;
 }
 
-Result<std::string> call_once(
+Result<std::string> send_single_request(
     std::shared_ptr<TlsContext> context, const NodeAddress& address,
     const std::function<Result<std::string>(const TlsSession&)>& request) {
     boost::asio::io_context io;

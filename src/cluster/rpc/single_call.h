@@ -15,7 +15,8 @@ Result<std::vector<NodeAddress>> resolve_node_address(const NodeAddress& name);
 
 /// Connects to a numeric address, sends one request for PeerService::kEnrolment, and returns the response. `request` is
 /// called after the TLS handshake. Fails with the error of `request` or of the peer, or with 08006 after a few seconds.
-Result<std::string> call_once(std::shared_ptr<TlsContext> context, const NodeAddress& address,
-                              const std::function<Result<std::string>(const TlsSession&)>& request);
+Result<std::string> send_single_request(
+    std::shared_ptr<TlsContext> context, const NodeAddress& address,
+    const std::function<Result<std::string>(const TlsSession&)>& request);
 
 }  // namespace aerolith

@@ -95,7 +95,7 @@ Result<std::pair<RaftNode, std::string>> TlsPeerNetwork::call_address(const Node
             return error(SqlState::kInsufficientPrivilege, "node {} {}", node, reason_of(*refusal));
         return request;
     };
-    std::string response = TRY(call_once(shared_.tls_context(), address, ask));
+    std::string response = TRY(send_single_request(shared_.tls_context(), address, ask));
     return std::pair(node, std::move(response));
 }
 

@@ -41,7 +41,7 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     void suggest(RaftNode peer, const NodeAddress& address);
     /// Reads the certificate files, and uses them for new connections. After a failure, the old ones stay in use.
     Status load_certificate();
-    /// Sends a single request to whichever node listens at a numeric address; see call_once(). Returns that node and
+    /// Sends a single request to whichever node listens at a numeric address; see send_single_request(). Returns that node and
     /// its response. Blocks the thread. Fails if this node would reject that peer.
     Result<std::pair<RaftNode, std::string>> call_address(const NodeAddress& address,
                                                           const std::string& request);

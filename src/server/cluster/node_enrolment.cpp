@@ -136,8 +136,8 @@ class NewNode final : public PeerHandler {
   private:
     Result<JoinReply> ask(const NodeAddress& address, const JoinRequest& request) const {
         std::string binding;
-        const std::string reply =
-            TRY(call_once(tls_, address, [&](const TlsSession& tls) -> Result<std::string> {
+        const std::string reply = TRY(
+            send_single_request(tls_, address, [&](const TlsSession& tls) -> Result<std::string> {
                 binding = tls.exported_binding();
                 return secret_.sign(request, binding);
             }));
@@ -200,7 +200,7 @@ class NewNode final : public PeerHandler {
     }
 
     /// Writes node.conf last, which makes the directory a member's.
-    Status accept(const Admission& admission) {
+    Status accept(const NodeAdmission& admission) {
         Disk& disk = system_disk();
         const NodeCertificate certificate =
             TRY(read_node_certificate(admission.certificate_pem, admission.authority_pem));
