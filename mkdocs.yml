@@ -83,6 +83,7 @@ nav:
       - operations/resource-groups.md
       - operations/quotas.md
       - operations/organizations.md
+      - operations/endorsed-tables.md
       - operations/overload.md
       - operations/memory.md
       - operations/security.md

@@ -7,8 +7,8 @@ import subprocess
 
 from scale_out import measure, print_loads
 
-LAYOUT, ORDERS, UPDATES = "sharded", "TPC-C new-order", "update"
-CLUSTERS = {("crash", 4): [ORDERS], ("byzantine", 4): [ORDERS, UPDATES], ("byzantine", 12): [UPDATES]}
+LAYOUT, ORDERS, UPDATES, ENDORSED = "sharded", "TPC-C new-order", "update", "endorsed update"
+CLUSTERS = {("crash", 4): [ORDERS], ("byzantine", 4): [ORDERS, UPDATES, ENDORSED], ("byzantine", 12): [UPDATES]}
 
 
 def main():
@@ -32,6 +32,8 @@ def main():
           f"{total['byzantine', 4] / total['crash', 4]:.2f}x")
     print(f"projected updates in byzantine mode, twelve nodes over four: "
           f"{busiest['byzantine', 4] / busiest['byzantine', 12]:.2f}x")
+    plain, endorsed = (loads[f"{LAYOUT}, {load}"]["byzantine", 4][1] for load in (UPDATES, ENDORSED))
+    print(f"updates on four nodes in byzantine mode, CPU time for an endorsed table over a plain one: {endorsed / plain:.2f}x")
 
 
 if __name__ == "__main__":

@@ -52,6 +52,7 @@ LOADS = {
     "serializable transfer": (f"""BEGIN ISOLATION LEVEL SERIALIZABLE;\n{READ}{UPDATE}
         UPDATE account SET balance = balance - 1 WHERE id = :b;\nEND;\n""", 40),
     "update with a changefeed": (UPDATE.replace("account", "watched"), 100),
+    "endorsed update": (UPDATE, 100),  # only byzantine.py runs it by default
 }
 STATEMENTS = {
     "insert of 2,000 rows": f"INSERT INTO account SELECT n + {ROWS}, 0 FROM generate_series(1, 2000) n",
@@ -253,6 +254,8 @@ def measure(build, binary, size, options, loads, statements, is_byzantine=False)
                 if "changefeed" in load:
                     cluster.sql(1, f"""CREATE CHANGEFEED FOR TABLE {layout}_tables.watched
                         INTO 'file://{folder}/{layout}' WITH (initial_scan = false)""")
+                if "endorsed" in load:  # The table stays endorsed, so this load must be the last.
+                    cluster.sql(1, f"ALTER TABLE {layout}_tables.account SET (endorsed)")
                 rounds = [measure_load(cluster, layout, load, options.clients, 1 if options.short else 4)
                           for _ in range(1 if options.short else 5)]
                 loads.setdefault(f"{layout}, {load}", {})[build, size] = sorted(rounds)[len(rounds) // 2]
@@ -340,7 +343,7 @@ def main():
                         help="cluster sizes; the first is the reference")
     parser.add_argument("--simulator", help="the path of transaction_sim, for the simulated figures")
     parser.add_argument("--layouts", nargs="+", default=LAYOUTS, choices=LAYOUTS, help="kinds of tables")
-    parser.add_argument("--loads", nargs="+", default=LOADS, choices=LOADS)
+    parser.add_argument("--loads", nargs="+", default=list(LOADS)[:-1], choices=LOADS)
     parser.add_argument("--clients", type=int, default=16, help="clients per node")
     parser.add_argument("--plot", type=Path, default=Path("build/bench/scale-out.svg"), help="file for the picture")
     options = parser.parse_intermixed_args()

@@ -76,6 +76,16 @@ echo "$output"
 eventually prints 100 member 3 'SELECT price FROM acme.part'
 echo "Initech still reads the price $output."
 
+step "It also deletes Globex's bid from an endorsed table, into which it may only insert."
+eventually member 1 'CREATE TABLE acme.bid (bidder name DEFAULT current_user PRIMARY KEY, price int) WITH (endorsed);
+                     GRANT SELECT, INSERT (price) ON acme.bid TO PUBLIC'
+eventually member 2 'INSERT INTO acme.bid (price) VALUES (90) ON CONFLICT DO NOTHING'
+misbehave lie.unendorsed_commit
+eventually rejected 'only 1 of the required 2 nodes' member 4 'DELETE FROM acme.bid'
+echo "$output"
+eventually prints 90 member 3 'SELECT price FROM acme.bid'
+echo "Initech still reads the bid of $output."
+
 step "2. Umbrella tries to remove Acme's node."
 eventually rejected 'needs the approval of more nodes' member 4 'ALTER NODE 1 REMOVE'
 echo "$output"
