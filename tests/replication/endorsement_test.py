@@ -87,6 +87,7 @@ def test_unrepeatable_statements_are_refused(cluster):
             ("runs CREATE TABLE", f"DO $$ BEGIN CREATE TABLE made (); {change}; END $$"),
             ("routine that commits", f"DO $$ BEGIN {change}; COMMIT; END $$"),
             ("routine that commits", f"DO $$ BEGIN COMMIT; {change}; END $$"),
+            ("session_replication_role", "SET session_replication_role = replica", change),
             ("cannot PREPARE", f"BEGIN; {change}; PREPARE TRANSACTION 'x'"),
             ("different rows", "UPDATE account SET holder = pg_backend_pid() WHERE id = 5"),
             ("not a permanent table", "CREATE TEMP TABLE own () WITH (endorsed)"),
@@ -182,8 +183,7 @@ def test_a_faulty_gateway_cannot_break_the_rules(cluster):
     equal(alice.sql("UPDATE account SET balance = 50 RETURNING id"), [(12,)])
     with armed(faulty, "privileges.skipped"):
         alice.sql("DELETE FROM plain")
-        for statement in ("DELETE FROM movement", "UPDATE account SET id = 99 WHERE id = 13",
-                          "SET session_replication_role = replica; UPDATE account SET balance = 60"):
+        for statement in ("DELETE FROM movement", "UPDATE account SET id = 99 WHERE id = 12"):
             message = alice.fails("42501", statement)
             assert "refused to endorse" in message, message
             with armed(faulty, "lie.unendorsed_commit"):

@@ -275,7 +275,7 @@ bool CatalogRules::may_change_in_schema(const DescriptorAddress& address,
     if (!after)
         return is_temporary || owns(*before, database) ||
                (schema && authority_.acts_as(schema->owner, database));
-    if ((before && !owns(*before, database)) || !owns(*after, database) ||
+    if (after->needs_superuser || (before && !owns(*before, database)) || !owns(*after, database) ||
         !std::ranges::all_of(after->attached_to, owns_holder) || !may_link_tables(address, *after))
         return false;
     if (static_cast<char>(address.kind) == CastDescriptor::kClass) return true;  // has no schema

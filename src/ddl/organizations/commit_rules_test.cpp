@@ -233,6 +233,8 @@ TEST_CASE_FIXTURE(Consortium, "node authority: a function cannot duplicate anoth
     CHECK(!allows(1, {row(ObjectClass::kFunction, function)}));
     function.parameters.emplace_back().type = type_oid::kText;
     CHECK(allows(1, {row(ObjectClass::kFunction, function)}));
+    function.language = kNativeLanguage;
+    CHECK(!allows(1, {row(ObjectClass::kFunction, function)}));
 }
 
 TEST_CASE_FIXTURE(Consortium, "node authority: casts and range constructors follow their types") {

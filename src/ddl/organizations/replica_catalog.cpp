@@ -32,7 +32,11 @@ bool is_range_constructor(const FunctionDescriptor& function) {
 
 void add_summary_details(const FunctionDescriptor& function, ObjectSummary& summary) {
     summary.signature = function.input_types();
-    if (is_range_constructor(function)) summary.owning_types = {function.result};
+    if (is_range_constructor(function))
+        summary.owning_types = {function.result};
+    else
+        summary.needs_superuser = function.language == kNativeLanguage ||
+                                  (function.language == "internal" && !function.aggregate);
     summary.acl = effective_acl(function.acl, AclKind::kFunction, function.owner);
     summary.is_security_definer = function.security_definer;
 }

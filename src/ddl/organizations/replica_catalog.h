@@ -42,6 +42,7 @@ struct ObjectSummary {
     /// For a cast or a range type's constructor: the types whose owners control it, in place of `owner`.
     std::vector<Oid> owning_types;
     bool is_security_definer = false, is_endorsed = false;
+    bool needs_superuser = false;  ///< to define it, like a function that names native code
 
     /// Returns nullopt if `row` is not a descriptor for `address`.
     static std::optional<ObjectSummary> of(const DescriptorAddress& address, std::string_view row);

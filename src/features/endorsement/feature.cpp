@@ -36,6 +36,10 @@ class EndorsementHooks final : public SessionHooks {
             recorder_ && TRY(required_endorsements(session_.storage().store())) > 0;
         return check_endorsed_definitions(finished, is_enforced, session_);
     }
+    Status before_setting(const SettingSpec& spec, const std::string&) override {
+        return work() && !session_.settings().is_restoring() ? work()->before_setting(spec)
+                                                             : Status();
+    }
     Status before_commit(bool prepares) override {
         return recorder_ ? recorder_->before_commit(prepares) : Status();
     }

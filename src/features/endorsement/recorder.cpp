@@ -40,6 +40,10 @@ void TransactionRecorder::begin_statement(std::string_view text,
                     session_.transaction_state().savepoint_depth()};
     log_.running_settings = recorded_settings(session_.settings());
     // These errors need a write to an endorsed table, which the statement has not made yet.
+    if (!session_.settings().hot().enforces_foreign_keys)
+        refuse(unrepeatable("runs with session_replication_role = replica",
+                            "Reset that parameter, or have the owner disable the triggers."))
+            .value();
     if (!reserve(sizeof(Statement) + text.size()).value()) return;
     log_.running->recorded.text = text;
     for (const Value& value : parameters) {

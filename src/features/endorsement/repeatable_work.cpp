@@ -42,6 +42,13 @@ Status RepeatableWork::before_query(const Prepared& prepared) {
     return {};
 }
 
+// A faulty node can give its own functions any SET clause.
+Status RepeatableWork::before_setting(const SettingSpec& spec) {
+    if (spec.context == SettingContext::kUser) return {};
+    return refuse(unrepeatable(fmt::format("changes parameter \"{}\"", spec.name),
+                               "Only parameters that every role may set can be changed there."));
+}
+
 Status RepeatableWork::before_utility(const ast::Statement& statement) {
     using enum ast::StatementKind;
     constexpr ast::StatementKind kRepeatable[] = {kCall, kDo,     kExplain,        kLock,

@@ -2,6 +2,7 @@
 
 #include "portal/portal.h"
 #include "portal/statement_recorder.h"
+#include "session/settings/settings.h"
 
 namespace aerolith {
 
@@ -11,6 +12,7 @@ class RepeatableWork : public StatementRecorder {
   public:
     Status before_volatile_call(std::string_view name) final;
     Status before_query(const Prepared& prepared);
+    Status before_setting(const SettingSpec& spec);
     virtual Status before_utility(const ast::Statement& statement);
 
   protected:

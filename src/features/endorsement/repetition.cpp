@@ -241,7 +241,13 @@ Result<std::unique_ptr<Backend>> open_repeating_session(const EndorsementRequest
             auto session =
                 std::make_unique<Backend>(node, std::move(options), request.database, role->oid,
                                           *node.workers, node.new_process_id());
-            TRY(session->settings().start(*database->second, *role, shared.get()));
+            // A faulty node can store any settings for its own roles and databases.
+            DatabaseDescriptor plain_database = *database->second;
+            RoleDescriptor plain_role = *role;
+            plain_database.settings.clear();
+            plain_role.settings.clear();
+            TRY(session->settings().start(plain_database, plain_role));
+            TRY(session->settings().set_initial("session_replication_role", "origin"));
             node.enter(session->process(), 0);
             return session;
         }
