@@ -11,6 +11,7 @@ namespace aerolith {
 class StatementRecorder : public RowIdSource {
   public:
     /// Called when a statement of the client begins to run, and again when EXECUTE runs its prepared query.
+    /// `text` is empty if a portal resumes.
     virtual void begin_statement(std::string_view text, std::span<const Value> parameters) = 0;
     /// Called for each piece of the input of COPY.
     virtual Status add_copy_data(std::string_view data) = 0;

@@ -327,8 +327,8 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
     TRY(transaction_.ensure());
     executed_in_ = transaction_.count();
     backend_.eval().set_statement_time(backend_.eval().clock_time());
-    if (process_.recorder && !portal.done && !portal.run)
-        process_.recorder->begin_statement(prepared.text, portal.parameters);
+    if (const bool resumes = portal.done || portal.run; process_.recorder)
+        process_.recorder->begin_statement(resumes ? "" : prepared.text, portal.parameters);
     if (!prepared.is_query)
         return run_utility_portal(portal, max_rows, client, backend_, backend_.utilities());
     if (portal.done && !prepared.returns_rows) return cannot_run(portal);

@@ -45,7 +45,7 @@ std::vector<RecordedSetting> recorded_settings(const Settings& settings);
 bool is_recorded_setting(const SettingSpec& spec);
 
 struct RecordedStatement {
-    std::string text;       ///< empty for the deferred triggers that COMMIT runs
+    std::string text;       ///< empty if it only ran deferred triggers, as COMMIT does
     std::int64_t time = 0;  ///< statement_timestamp()
     std::vector<RecordedParameter> parameters{};
     std::uint32_t settings = 0;  ///< a position in EndorsementRequest::settings
