@@ -35,6 +35,7 @@ nav:
   - Overview: index.md
   - Getting started:
       - start/getting-started.md
+      - start/command-line.md
       - start/install.md
       - start/containers.md
       - start/*.md

@@ -11,7 +11,7 @@ clean_up() {
     local status=$?
     [[ -z $demo ]] || kill "$demo" 2> /dev/null || true
     wait
-    ((status == 0)) || tail -n 50 "$work/consortium.log" >&2
+    ((status == 0)) || tail -n 20 "$work"/*.log >&2
     [[ -n $kept ]] || rm -rf "$work"
 }
 trap clean_up EXIT

@@ -196,7 +196,8 @@ std::string psql_command(const std::string& host, int port, const std::string& u
 std::string tool_command(std::string_view subcommand, const LocalServer& server) {
     const std::string command =
         fmt::format("{} {}", shell_word(program_invocation_name), subcommand);
-    if (server.port == kDefaultPort) return command;
+    // The default port leads to a demo only while its first node runs.
+    if (server.port == kDefaultPort && !(server.is_demo && subcommand == "stop")) return command;
     return command + " -D " + shell_word(server.directory);
 }
 

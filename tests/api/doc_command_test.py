@@ -56,6 +56,18 @@ def test_import_and_export(node):
     assert "could not write" in run("sh", "-c", '"$0" doc export bulk >/dev/full', BINARY, status=1)
 
 
+def test_import_of_an_array(node):
+    documents = [{"_id": "a", "text": 'x\\"],{\\', "list": [[1, 2], {}]}, {"_id": "b"}]
+    text = json.dumps(documents, indent=2)
+    fails("does not exist", "import", "array", input=text)
+    for malformed in text[:-1], text + "[]", '[{"_id": "c"},]':
+        fails("could not read the JSON array", "import", "array", "--create", input=malformed)
+    equal(doc("import", "array", input=" [ ] "), [{"imported": 0}])
+    equal(doc("import", "array", "--create", input="\n" + text), [{"imported": 2}])
+    equal(doc("export", "array"), documents)
+    fails("line 3:", "import", "array", input="\n\n{\n")
+
+
 def test_encryption(node):
     (ann, ann_public), (bob, bob_public), (new, new_public) = map(keygen, ["ann", "bob", "new"])
     fails("File exists", "keygen", ann)

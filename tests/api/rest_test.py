@@ -23,6 +23,12 @@ class Rest:
                                    headers={name.replace("_", "-").title(): value for name, value in headers.items()})
 
 
+def test_path_of_supabase(node, rest):
+    response = rest.client.get("/rest/v1/books?select=id&order=id").expect(200)
+    equal(response.body, rest("GET books?select=id&order=id").body)
+    assert response.body.endswith(b"]\n")
+
+
 def test_bad_requests(node, rest):
     doubling = "&".join("mentor." * n + "or=(mentor.is.null,mentor.is.null)" for n in range(20))
     for line, status, code in [

@@ -71,6 +71,6 @@ stop_demo
 "$(dirname "$0")/../../examples/consortium/run.sh" "$aerolith" "$port" "$directory"
 check "the consortium example" "0" "$?"
 
-[[ $failed -gt 0 ]] && tail -50 "$log"
+[[ $failed -gt 0 ]] && tail -n 20 "$log" "$directory"/node?.log
 echo "$passed passed, $failed failed"
 [[ $failed -eq 0 ]]

@@ -30,9 +30,9 @@ check() {  # check <what> <expected> <got>
         printf '%s\n    expected %s\n    got      %s\n' "$1" "$2" "$3"
     fi
 }
-start_demo() {
+start_demo() {  # start_demo <option>...
     : >"$log"
-    setsid "$aerolith" demo --nodes 3 --data-dir "$directory" --port $port >"$log" 2>&1 &
+    setsid env -u AEROLITH_NO_PASSWORD "$aerolith" demo --data-dir "$directory" --port $port "$@" >"$log" 2>&1 &
     demo=$!
     check "starts" "1" "$(await_output 1 grep -c 'the cluster is ready' "$log")"
 }
@@ -43,7 +43,14 @@ stop_demo() {
     demo=''
 }
 
+logs_in() {  # logs_in <node>: with the password that the demo has printed
+    AEROLITH_PASSWORD=$(sed -n 's/.*user postgres, password //p' "$log") \
+        "$aerolith" sql -h 127.0.0.1 -p $((port + $1 - 1)) -Atc 'SELECT user' 2>&1
+}
+
 start_demo
+for node in 1 2 3; do check "the password at $node" "postgres" "$(logs_in $node)"; done
+check "the logs are in files" "0 3" "$(grep -c LOG: "$log") $(grep -l LOG: "$directory"/node?.log | wc -l)"
 check "a table" "" "$(ask 1 'CREATE TABLE t (id int PRIMARY KEY, node int)')"
 for node in 1 2 3; do check "write at $node" "" "$(ask $node "INSERT INTO t VALUES ($node, $node)")"; done
 for node in 1 2 3; do check "read at $node" "3" "$(ask $node 'SELECT count(*) FROM t')"; done
@@ -76,13 +83,26 @@ wait $stray
 stray=''
 stop_demo
 
-start_demo
+start_demo --load --load-rate 50
 check "the data is there" "5" "$(ask 2 'SELECT count(*) FROM t')"
+check "the password is there" "postgres" "$(logs_in 2)"
+check "the load runs" "t" "$(await_output t ask 2 "SELECT count(*) > 10 FROM demo.transfer")"
+check "status" "3" "$(PGPORT=$port "$aerolith" status | grep -c ' voter')"
 kill -9 "$(pgrep -P $demo -f "$directory/node1" | head -1)"
 check "another leads" "" "$(await_output '' ask 2 'INSERT INTO t VALUES (6, 2)')"
 check "the others agree" "6" "$(ask 3 'SELECT count(*) FROM t')"
-stop_demo
+transfers=$(ask 2 'SELECT count(*) FROM demo.transfer')
+check "the load goes on" "t" "$(await_output t ask 2 "SELECT count(*) > $transfers + 5 FROM demo.transfer")"
+check "it loses no money" "10000000" "$(ask 3 'SELECT sum(balance) FROM demo.account')"
+check "it reports no error" "" "$(grep 'client of --load' "$log")"
+check "stop ends one node" "Stopped the server in $directory/node3." "$("$aerolith" stop -p $((port + 2)))"
+status_fails() { "$aerolith" status -p $((port + 1)) 2>&1 | grep -c 'reaches no quorum'; }
+check "status without a quorum" "1" "$(await_output 1 status_fails)"
+check "stop ends the demo" "Stopped the demo cluster in $directory." "$(PGPORT=$((port + 1)) "$aerolith" stop)"
+wait $demo
+check "stops" "0" "$?"
+demo=''
 
-[[ $failed -gt 0 ]] && tail -50 "$log"
+[[ $failed -gt 0 ]] && tail -n 20 "$log" "$directory"/node?.log
 echo "$passed passed, $failed failed"
 [[ $failed -eq 0 ]]

@@ -128,6 +128,24 @@ def test_files_and_privileges(node):
     node.sql(f"CANCEL JOB {job}")
 
 
+def test_names_and_shared_files(node):
+    node.sql("CREATE TABLE n AS SELECT 1 AS id", "CREATE ROLE stranger")
+    create = f"CREATE CHANGEFEED named FOR TABLE n INTO 'file://{WORK}/shared?readable_by=%s'"
+    node.fails("22023", create % "others")
+    job = node.value(create % "group")
+    [file] = wait_until(lambda: [*(WORK / "shared").glob("*/*.ndjson")])
+    equal([path.stat().st_mode & 0o777 for path in (file, file.parent, WORK / "shared")], [0o640, 0o750, 0o750])
+    node.fails("42704", "SET ROLE stranger", "DROP CHANGEFEED named")
+    node.fails("42704", "DROP CHANGEFEED other")
+    node.sql("PAUSE JOB named")
+    equal(node.value(status("state", job)), "paused")
+    second = node.value(create % "all")
+    node.fails("42P09", "RESUME JOB named")
+    node.sql(f"CANCEL JOB {second}", "DROP CHANGEFEED named")
+    node.wait_for(status("state", job), "cancelled")
+    node.fails("42704", "DROP CHANGEFEED named")
+
+
 def test_filter_error_after_revoke(node):
     node.sql("CREATE ROLE revoked IN ROLE pg_read_history, pg_write_server_files", "CREATE TABLE r (v text)",
              "GRANT SELECT ON r TO revoked")
