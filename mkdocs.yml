@@ -74,6 +74,7 @@ nav:
       - operations/upgrades.md
       - operations/backup.md
       - operations/point-in-time-recovery.md
+      - operations/console.md
       - operations/monitoring.md
       - operations/history.md
       - operations/slow-queries.md

@@ -1,4 +1,4 @@
-"""Tests the authentication methods, the limits of roles, and the isolation of pooled sessions."""
+"""Tests the authentication methods, the limits of roles, the isolation of pooled sessions, and the console."""
 
 import base64
 import hmac
@@ -12,7 +12,8 @@ from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa, utils
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from api import BINARY, PASSWORD, WORK, ApiCluster, ApiNode, Client, equal, free_port, run, run_tests, wait_until
+import console_checks
+from api import BINARY, PASSWORD, WORK, ApiCluster, Client, ConsoleNode, equal, free_port, run, run_tests, wait_until
 from probe import PATH, SCHEMA, probe, value
 
 SECRET = b"s" * 32
@@ -299,8 +300,17 @@ def test_unsafe_options(_):
     assert "cannot trust" in run(*start, "--api-schemas=a", "--api-jwt-roles=a", "--api-jwks-url=http://a/", status=1)
 
 
-def test_revocation_on_a_cluster(_):
-    cluster = ApiCluster()
+def test_console(node):
+    console_checks.check_files(node)
+    console_checks.check_login(node)
+
+
+class ConsoleCluster(ApiCluster):
+    node_class = ConsoleNode
+
+
+def test_revocation_and_console_on_a_cluster(_):
+    cluster = ConsoleCluster()
     cluster.sql(SCHEMA, "CREATE USER app")
     for node in cluster.nodes:
         token = create_token(node, "app")
@@ -308,14 +318,16 @@ def test_revocation_on_a_cluster(_):
         equal([value(client) for client in clients], ["app"] * 3)
         node.sql("SELECT aerolith.revoke_api_token('app', 't')")
         equal([probe(client).status for client in clients], [401] * 3)
+    console_checks.check_statements(cluster.nodes[1])
+    console_checks.check_outage(cluster)
     cluster.kill()
 
 
 threading.Thread(target=http.server.HTTPServer(("127.0.0.1", ISSUER_PORT), Provider).serve_forever, daemon=True).start()
 (WORK / "secret").write_bytes(SECRET + b"\n")
 # With one I/O thread, all connections share their sessions.
-server = ApiNode("--io-threads=1", "--api-anonymous-role=guest", "--api-jwt-secret-file", WORK / "secret",
-                 "--api-oidc-issuer", ISSUER, "--api-jwt-audience=shop", "--api-jwt-roles=member,postgres",
-                 "-c", "aerolith.failed_login_window=1h")
+server = ConsoleNode("--io-threads=1", "--api-anonymous-role=guest", "--api-jwt-secret-file", WORK / "secret",
+                     "--api-oidc-issuer", ISSUER, "--api-jwt-audience=shop", "--api-jwt-roles=member,postgres",
+                     "-c", "aerolith.failed_login_window=1h")
 server.sql(SCHEMA, "CREATE ROLE guest", "CREATE ROLE member")
 run_tests(server)

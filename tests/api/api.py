@@ -131,6 +131,14 @@ class ApiNode(Node):
         return self.client(name)
 
 
+class ConsoleNode(ApiNode):
+    """An ApiNode that also has a monitoring port."""
+
+    def __init__(self, *options, **keywords):
+        self.http_port = free_port()
+        super().__init__("--http-port", self.http_port, *options, **keywords)
+
+
 class GrpcNode(ApiNode):
     """An ApiNode that also serves gRPC."""
 

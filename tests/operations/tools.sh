@@ -203,7 +203,7 @@ await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/
 psql -c "ALTER ROLE postgres PASSWORD '$PGPASSWORD'" -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
-[[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler balancer pgadmin collector ldap s3 replication api package
+[[ $# -gt 0 ]] || set -- badger prometheus checks activity maintenance pooler balancer pgadmin collector ldap s3 replication api package
 for name in "$@"; do
     if "$name" >"$work/output" 2>&1; then
         passed=$((passed + 1))

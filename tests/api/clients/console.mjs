@@ -1,90 +1,301 @@
-// Drives the SQL editor and the collection browser in Chromium. SCREENSHOTS names a folder for the manual's pictures.
+// Drives the console in Chromium. A cluster has four nodes, and loses all but one. SCREENSHOTS names a folder for pictures.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { chromium } from "playwright-core";
 
-const { API_URL, API_USER, API_PASSWORD, SCREENSHOTS } = process.env;
+const { CONSOLE_URL, API_USER, API_PASSWORD, SCREENSHOTS } = process.env;
+const [ports, pids] = ["NODE_PORTS", "NODE_PIDS"].map((name) => process.env[name].split(","));
+const isCluster = ports.length > 1;
 const sql = (text) => execFileSync("psql", ["-XqAtc", text], { encoding: "utf8" }).trim();
 const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-proxy-server"] });
-const page = await browser.newPage({ viewport: { width: 1100, height: 720 } });
+const page = await browser.newPage({ viewport: { width: 1360, height: 850 } });
 const problems = [];
 page.setDefaultTimeout(120_000);
 page.on("pageerror", (error) => problems.push(error));
-page.on("dialog", (dialog) => dialog.accept());
+page.on("console", (message) => /Content Security|Trusted/.test(message.text()) && problems.push(message.text()));
+page.on("request", (request) => request.url().includes(CONSOLE_URL) || problems.push(request.url()));
 
-const click = (name) => page.getByRole("button", { name, exact: true }).click();
-const screenshot = (name) => SCREENSHOTS && page.screenshot({ path: `${SCREENSHOTS}/console-${name}.png` });
+const markup = "<img src=x onerror=alert(1)>";
+const find = (selector, hasText) => page.locator(selector, { hasText }).first();
+const click = (name, scope = page) => scope.getByRole("button", { name, exact: true }).first().click();
+const dialog = () => page.locator("dialog").last();
+const closed = () => page.locator("dialog").first().waitFor({ state: "detached" });
+const settled = () => page.waitForFunction(() => !document.querySelector(".loading"));
 async function shown(selector, hasText) {
-  await page.locator(selector, { hasText }).first().waitFor();
-  assert.equal(await page.locator("img").count(), 0);
+  await find(selector, hasText).waitFor();
+  assert.equal(await page.locator("img:not(.brand img)").count(), 0);
 }
-async function submit(fields, button) {
-  for (const [id, text] of Object.entries(fields)) await page.fill(`#${id}`, text);
+async function screenshot(name) {
+  if (!SCREENSHOTS || !isCluster) return;
+  await settled();
+  await page.screenshot({ path: `${SCREENSHOTS}/console-${name}.png` });
+}
+async function open(label) {
+  await find("nav a", label).click();
+  await shown("h1", label);
+  await settled();
+}
+async function logIn(user, password) {
+  await page.fill("[name=user]", user);
+  await page.fill("[name=password]", password);
+  await click("Log in");
+}
+async function submit(text, button = "Run") {
+  await page.locator(".CodeMirror").evaluate((host, text) => host.CodeMirror.setValue(text), text);
   await click(button);
 }
-const markup = "<img src=x onerror=alert(1)>";
+async function eventually(check) {
+  while (!check()) await new Promise((resolve) => setTimeout(resolve, 200));
+}
+async function visitAllPages(denied) {
+  for (const label of await page.locator("nav a").allTextContents()) {
+    await open(label);
+    assert.deepEqual(await page.locator(".state.failed").allTextContents(), [], label);
+    assert.equal(await page.locator(".state.denied").count(), Number(denied.includes(label)), label);
+  }
+}
 
-await page.goto(`${API_URL}/console`);
-await submit({ user: API_USER, password: "wrong" }, "Log in");
-await shown("#error", "28P01");
-await submit({ password: API_PASSWORD }, "Log in");
+async function login() {
+  await page.goto(CONSOLE_URL);
+  await logIn(API_USER, "wrong");
+  await shown(".state", "28P01");
+  await logIn(API_USER, API_PASSWORD);
+  await shown(".health", "Healthy");
+  await page.reload();
+  await shown(".health", "Healthy");
+  assert(!(await page.evaluate(() => JSON.stringify([sessionStorage, localStorage]))).includes(API_PASSWORD));
+}
 
-await submit({ statement: `
-  CREATE TABLE shops AS SELECT id, 'city ' || id % 12 AS city FROM generate_series(1, 200) id;
-  CREATE TABLE sales AS SELECT n % 200 AS shop, n % 97 AS amount FROM generate_series(1, 20000) n;
-  DO $$ BEGIN RAISE NOTICE '${markup}'; END $$;
-  SELECT '${markup}' AS "${markup}", NULL; SELECT shop FROM sales` }, "Run");
-for (const place of ["td", "th", "pre"]) await shown(`#results ${place}`, markup);
-await shown("#results h2", "only the first 1000 rows");
-await submit({ statement: `SELECT\n'é', "${markup}"` }, "Run");
-await shown("#error", markup);
-await shown("#outcome", "line 2, column 6");
-await submit({ statement: `DELETE FROM shops WHERE city <> '${markup}'` }, "Explain");
-await shown(".plan code", markup);
-await submit({ statement: "SELECT 1; DELETE FROM shops" }, "Explain");
-await shown("#error", "42601");
-assert.equal(sql("ANALYZE shops, sales; SELECT count(*) FROM shops"), "200");
-await submit({ statement: "SELECT pg_sleep(1000)" }, "Run");
-await click("Cancel");
-await submit({ statement: "SELECT city, sum(amount)\nFROM sales JOIN shops ON shops.id = sales.shop\n" +
-  "WHERE amount > 10\nGROUP BY city\nORDER BY 2 DESC" }, "Run and explain");
-await shown(".plan", "on sales");
-await screenshot("plan");
+async function editor() {
+  await open("SQL editor");
+  await submit(`
+    CREATE TABLE shops AS SELECT id, 'city ' || id % 12 AS city FROM generate_series(1, 200) id;
+    ALTER TABLE shops ADD PRIMARY KEY (id);
+    CREATE TABLE sales AS SELECT n % 200 AS shop, n % 97 AS amount FROM generate_series(1, 20000) n;
+    CREATE TABLE "${markup}" (); CREATE USER clerk PASSWORD 'of clerk'; GRANT SELECT ON shops TO clerk;
+    DO $$ BEGIN RAISE NOTICE '${markup}'; END $$;
+    SELECT '${markup}' AS "${markup}", NULL; SELECT shop FROM sales`);
+  for (const place of ["td", "th", "pre"]) await shown(`.results ${place}`, markup);
+  await shown(".results h2", "only the first 10,000 rows");
+  await submit(`SELECT\n'é', "${markup}"`);
+  await shown(".state.failed", markup);
+  await shown("[role=status]", "line 2, column 6");
+  await submit(`DELETE FROM shops WHERE city <> '${markup}'`, "Explain");
+  await shown(".operator code", markup);
+  await submit("SELECT 1; DELETE FROM shops", "Explain");
+  await shown(".state.failed", "42601");
+  assert.equal(sql("ANALYZE shops, sales; SELECT count(*) FROM shops"), "200");
+  await submit("SELECT * FROM shops WHERE id = $1", "Explain");
+  await shown(".operator code", "$1");
 
-await page.getByRole("link", { name: "Collections" }).click();
-await submit({ "new-name": "sensors" }, "Create");
-await shown("#documents", "No documents");
-sql(`INSERT INTO sensors (id, doc)
-     SELECT 's' || n, jsonb_build_object('floor', n % 5, 'kind', 'thermometer', 'range', ARRAY[-20, n])
-     FROM generate_series(10, 34) n`);
-await click("Find");
-await click("Next");
-await shown("#documents", "s34");
-await click("Previous");
-await shown("#documents", "s10");
-await submit({ filter: '{"floor": {"$gte": 4}}' }, "Find");
-await click("s34");
-await screenshot("collections");
-sql(`UPDATE sensors SET doc = doc || '{"moved": true}' WHERE id = 's34'`);
-await click("Save");
-await shown("#error", "s34");
-assert.equal(sql("SELECT doc -> 'moved' FROM sensors WHERE id = 's34'"), "true");
+  const sleepers = () => sql("SELECT count(*) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(1000)'");
+  await submit("SELECT pg_sleep(1000)");
+  await eventually(() => sleepers() == "1");
+  await click("Cancel");
+  await eventually(() => sleepers() == "0");
 
-for (const id of [markup, ".."]) {
-  const isClosed = () => page.locator("#editor").waitFor({ state: "hidden" });
-  await click("New document");
-  await submit({ "document-id": id, document: `{"floor": 12345678901234567890.10, "note": "${markup}"}` }, "Save");
-  await shown("#documents code", markup);
-  await click(id);
+  await submit(`SELECT 9007199254740993 AS n, 'a,"b"' AS t, NULL AS t, '' AS e`);
+  for (const [format, expected] of [["CSV", `n,t,t,e\n9007199254740993,"a,""b""",,""\n`],
+    ["JSON", `[\n  {"n": 9007199254740993, "t": "a,\\"b\\"", "t_": null, "e": ""}\n]\n`]]) {
+    const [download] = await Promise.all([page.waitForEvent("download"), click(`Export ${format}`)]);
+    assert.equal(readFileSync(await download.path(), "utf8"), expected);
+  }
+
+  await submit("");
+  await page.locator(".CodeMirror").click();
+  await page.keyboard.type("TABLE shop");
+  await shown(".CodeMirror-hint-active", "shops");
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Control+Enter");
+  await shown(".results h2", "200 rows");
+  await shown(".cm-keyword", "TABLE");
+  await submit("SELECT city, sum(amount)\nFROM sales JOIN shops ON shops.id = sales.shop\n" +
+    "WHERE amount > 10\nGROUP BY city\nORDER BY 2 DESC", "Run and explain");
+  await shown(".operator", "on sales");
+  await screenshot("editor");
+  await click("History");
+  assert(!(await dialog().textContent()).includes("CREATE TABLE shops")); // It has a password.
+  await find("dialog tr", "TABLE shops").click();
+  await shown(".CodeMirror", "TABLE shops");
+}
+
+async function openTable(name) {
+  await open("Databases");
+  await find("tr.opens", "postgres").click();
+  await find("tr.opens", name).click();
+  await click("Data");
+}
+
+async function data() {
+  await openTable(markup);
+  await shown(".state", "No rows");
+  await openTable("public.shops");
+  await click("Next");
+  await shown("footer", "Rows 51 to 100");
+  await page.getByLabel("Filter").fill("city = 'city 3'");
+  await click("Apply");
+  await shown("footer", "Rows 1 to 17");
+  await click("Indexes");
+  await shown("td", "shops_pkey");
+
+  const authorization = `Basic ${btoa(`${API_USER}:${API_PASSWORD}`)}`;
+  await fetch(`${process.env.API_URL}/api/v1/collections`,
+    { method: "POST", body: '{"name": "sensors"}', headers: { authorization, "content-type": "application/json" } });
+  sql("INSERT INTO sensors (id, doc) SELECT 's' || n, jsonb_build_object('floor', n % 5) FROM generate_series(10, 34) n");
+  await openTable("public.sensors");
+  await page.getByLabel("Filter").fill('{"floor": {"$gte": 4}}');
+  await click("Apply");
+  await shown("footer", "Rows 1 to 5");
+  await find("tr.opens", "s34").click();
+  sql(`UPDATE sensors SET doc = doc || '{"moved": true}' WHERE id = 's34'`);
   await click("Save");
-  await isClosed();
-  assert.equal(sql(`SELECT doc -> 'floor' FROM sensors WHERE id = '${id}'`), "12345678901234567890.10");
-  await click(id);
+  await shown("dialog .state", "has been changed");
+  await click("Close");
+  await click("New document");
+  await dialog().getByLabel("ID").fill(markup);
+  await dialog().locator("textarea").fill('{"floor": 12345678901234567890.10}');
+  await click("Save");
+  await closed();
+  await find("tr.opens", markup).click();
+  await click("Save");
+  await closed();
+  assert.equal(sql(`SELECT doc -> 'floor', version FROM sensors WHERE id = '${markup}'`), "12345678901234567890.10|2");
+  await page.locator("tr.opens", { hasText: markup }).getByRole("cell", { name: "2", exact: true }).click();
+  await click("Delete…");
   await click("Delete");
-  await isClosed();
+  await closed();
   assert.equal(sql("SELECT count(*) FROM sensors"), "25");
 }
-await click("Log out");
-await shown("#login", "Password");
-assert.deepEqual(problems, []);
-await browser.close();
+
+// The holder and the waiters are on different nodes than each other, and than the console.
+async function blocking() {
+  const psql = (port, name) => spawn("psql", ["-Xq", "-p", port, "-vON_ERROR_STOP=1"], { env: { ...process.env, PGAPPNAME: name } });
+  const holder = psql(ports.at(-1), "holder");
+  holder.stdin.write("BEGIN;\nUPDATE shops SET city = 'Bergen' WHERE id = 7;\n");
+  await eventually(() => sql("SELECT state FROM pg_stat_activity WHERE query LIKE '%Bergen%' AND application_name = 'holder'")
+    == "idle in transaction");
+  const exits = ["Oslo", "Turku"].map((city, i) => {
+    const waiter = psql(ports[(i + 1) % ports.length], city);
+    waiter.stdin.end(`UPDATE shops SET city = '${city}' WHERE id = 7;\n`);
+    return once(waiter, "exit");
+  });
+  await open("Sessions");
+  await shown("tr", "blocks 2 sessions");
+  await screenshot("sessions");
+  await click("Cancel", find("tr", "Turku"));
+  await click("Cancel the statement of session", dialog());
+  assert.equal((await exits[1])[0], 3);
+  await click("Terminate", find("tr", "blocks 1 session"));
+  await shown("dialog", "Bergen");
+  await click("Terminate session", dialog());
+  assert.equal((await exits[0])[0], 0);
+  assert.equal(sql("SELECT city FROM shops WHERE id = 7"), "Oslo");
+  await shown(".state", "No session is blocked");
+  holder.kill();
+}
+
+// The page takes the time from the server, and is told that a day has passed.
+async function yesterday() {
+  await eventually(() => sql("SELECT count(*) > 0 FROM aerolith.statement_history WHERE query LIKE '%AS slowest%'") == "t");
+  await page.route("**/api/sql?*", async (route) => {
+    if (!route.request().postData().includes("AS sees_all")) return route.continue();
+    const json = await (await route.fetch()).json();
+    json.results[0].rows[0][0] = new Date(Date.now() + 86400e3).toISOString().replace("T", " ").replace("Z", "+00");
+    await route.fulfill({ json });
+  });
+  await page.reload();
+  await open("Statements");
+  await shown(".state", "No statements");
+  await page.getByLabel("Time range").selectOption("yesterday");
+  await click("Slowest");
+  await page.getByLabel("Filter statements").fill("FROM shops");
+  await find("tr.opens:first-child", "AS slowest").click();
+  await shown("pre.plan", "on shops");
+  await shown("dialog canvas");
+  await screenshot("statement");
+  await page.keyboard.press("Escape");
+  await open("Overview");
+  await shown("canvas");
+  await page.getByLabel("Time range").selectOption("900");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  await page.reload();
+  await page.locator("canvas").nth(10).waitFor();
+  const { x, y } = await page.locator("canvas").first().boundingBox();
+  await page.mouse.move(x + 100, y + 50);
+  await page.mouse.down();
+  await page.mouse.move(x + 200, y + 50);
+  await page.mouse.up();
+  await page.locator("option[value=shown]").waitFor({ state: "attached" });
+}
+
+async function failedJob() {
+  assert.throws(() => execFileSync("psql", ["-Xc", "CREATE UNIQUE INDEX CONCURRENTLY ON sales (shop)"], { stdio: "ignore" }));
+  await open("Jobs");
+  await click("Failed");
+  await shown(".error-text", "unique");
+}
+
+async function ordinaryRole() {
+  await click("Log out");
+  await logIn("clerk", "of clerk");
+  await shown("aside", "clerk");
+  await visitAllPages(["Overview"]);
+  await openTable("public.sales");
+  await shown(".state.denied", "needs SELECT");
+  await openTable("public.shops");
+  await shown("footer", "Rows 1 to 50");
+  sql("ALTER ROLE clerk PASSWORD 'changed'");
+  await shown(".login", "Your login has ended");
+  await logIn(API_USER, API_PASSWORD);
+}
+
+async function nodes() {
+  await open("Nodes");
+  const others = (await page.locator("tr:not(:has-text('this one')) td:first-child > strong").allTextContents());
+  const row = (name) => find(`tr:has(strong:text-is("${name}"))`);
+  async function remove(name) {
+    await click("Remove", row(name));
+    assert(await dialog().getByRole("button", { name: "Remove" }).isDisabled());
+    await dialog().getByRole("textbox").fill(name);
+    await click("Remove", dialog());
+  }
+  await click("Drain", row(others[0]));
+  await click("Drain", dialog());
+  await row(others[0]).getByText("draining").waitFor();
+  await screenshot("nodes");
+  await click("Resume", row(others[0]));
+  await row(others[0]).getByText("active").waitFor();
+  await remove(others[0]);
+  await shown(".toast", "has left the cluster");
+  await shown("tr", "node removal");
+  await eventually(() => sql("SELECT count(*) FROM aerolith.nodes") == "3");
+  await remove(others[1]);
+  await shown("dialog .state", "55000");
+  await click("Close");
+
+  for (const pid of pids.slice(1)) process.kill(pid, "SIGKILL");
+  await shown(".health", "No leader");
+  await row(others[1]).getByText("unreachable").waitFor();
+  await screenshot("outage");
+}
+
+try {
+  await login();
+  await editor();
+  sql("SELECT pg_sleep(2) AS slowest FROM shops WHERE id = 1");
+  await data();
+  await blocking();
+  await failedJob();
+  await visitAllPages([]);
+  await yesterday();
+  await ordinaryRole();
+  if (isCluster) await nodes();
+  assert.deepEqual(problems, []);
+} catch (error) {
+  console.error(problems, await page.locator("body").innerText());
+  throw error;
+} finally {
+  await browser.close();
+}

@@ -9,7 +9,6 @@ import {button, card, code, column, drawer, empty, facts, figure, live, meter, n
   from "./widgets.js";
 
 const kOrders = {total_ms: "Total time", max_ms: "Slowest", mean_ms: "Mean time", calls: "Calls"};
-const kNeeds = "The history of statements needs membership in pg_monitor. \"Since start\" shows your own statements.";
 const kBars = 120;
 
 function showStatement(statement) {
@@ -35,12 +34,12 @@ function showStatement(statement) {
            ...statement.slowest_at && {"Slowest recorded": time(statement.slowest_at)}}),
     card("Text", h("pre", statement.query),
       button("Open in the editor", () => openInEditor(statement.query, statement.database), "small")),
-    card("Plans", live(plans, kNeeds)), card("Slowest execution over time", live(timeline, kNeeds)),
+    card("Plans", live(plans)), card("Slowest execution over time", live(timeline)),
   ).addEventListener("close", () => controller.abort());
 }
 
 export function statements(view) {
-  const source = tab.statementSource ?? (server.seesAll ? "history" : "start");
+  const source = tab.statementSource ?? "history";
   let order = "total_ms", search = "", load;
   function prepare() {
     load = source == "history" ? paced((from, to) => query("statement_history", from, to, order, search))
@@ -57,10 +56,11 @@ export function statements(view) {
     ], {isSortable: false, onOpen: showStatement, otherwise: empty("No statements", source == "history"
       ? "The history has the top statements of each interval. The current interval is not recorded yet."
       : "No recorded statement matches.")});
-  }, kNeeds);
+  });
   const update = () => (prepare(), list.refresh());
   view.tools(segments({history: "History", start: "Since start"}, source, value => (tab.statementSource = value, view.reload())),
     source == "history" && rangePicker(view));
-  return card("Top 100 statements", list, searchBox("Filter statements", text => (search = text, update())),
-    segments(kOrders, order, value => (order = value, update())));
+  return [!server.seesAll && note("You see the statements only of your own role. Members of pg_monitor see all of them."),
+    card("Top 100 statements", list, searchBox("Filter statements", text => (search = text, update())),
+      segments(kOrders, order, value => (order = value, update())))];
 }
