@@ -1,5 +1,6 @@
 #include "backup/salvage/tail_votes.h"
 
+#include "cluster/state/checked_share.h"
 #include "cluster/state/state_machine.h"
 #include "txn/gateway/commit_groups.h"
 
@@ -98,6 +99,18 @@ Status read_system_votes(MvccStore& store, LogTail& tail) {
     return rows->status();
 }
 
+// A cut in byzantine mode writes no vote. It counts as the system group's vote for each of its shares.
+Status read_cut_votes(MvccStore& store, GroupId group, LogTail& tail) {
+    for (const auto& [name, share] : TRY(read_checked_shares(store, group))) {
+        // Without a gateway, the share matches no decision of its own.
+        const GroupDecision cut = TRY(read_group_decision(store, group, {{}, {}, share.index}));
+        if (cut.kind == GroupDecision::Kind::kCommitted)
+            add_final_vote(tail, kSystemGroup, name,
+                           {GroupVote::Kind::kAccepted, {cut.at, cut.at}});
+    }
+    return {};
+}
+
 // `Resolve` erases the list of participants from the store.
 Status read_logged_participants(const RaftPersisted& log, LogTail& tail) {
     return for_each_group_commit(log, UINT64_MAX, [&](const GroupCommit& entry) -> Status {
@@ -158,7 +171,12 @@ Status read_tail_votes(MvccStore& store, const std::map<std::uint64_t, Recovered
     for (const auto& each : tail.frontiers) TRY(read_prepare_records(store, each.first, tail));
     for (const auto& each : tail.frontiers) TRY(read_vote_records(store, each.first, tail));
     TRY(read_system_votes(store, tail));
+    for (const auto& each : tail.frontiers) TRY(read_cut_votes(store, each.first, tail));
     for (const auto& each : logs) TRY(read_logged_participants(each.second.persisted, tail));
+    // The same holds for the shares that a group has already resolved.
+    for (auto& [name, commit] : tail.commits)
+        if (commit.is_committed && commit.time.timestamp <= tail.system)
+            commit.accepted.insert(kSystemGroup);
     return {};
 }
 

@@ -171,8 +171,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Passes the data of an applied entry to `then` on the replica's thread. Fails with 55000 if the entry is not
     /// applied or has left the in-memory log.
     void entry(RaftIndex index, std::function<void(Result<RaftBytes>)> then);
-    /// Passes to `then` the log index of the transaction with timestamp `commit`. Fails like entry().
-    void find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then);
+    /// Passes to `then` the log index of the transaction with timestamp `commit`: the last such entry for whose data
+    /// `matches` holds, unless that is empty. Fails like entry().
+    void find_commit(Timestamp commit, std::function<bool(std::string_view)> matches,
+                     std::function<void(Result<RaftIndex>)> then);
     /// Returns the evidence against each node that this replica knows to be Byzantine.
     std::map<RaftNode, Evidence> evidence() const;
     /// Returns the nodes that evidence in the store proves to be Byzantine, including evidence that this replica has

@@ -42,13 +42,15 @@ void RaftReplica::entry(RaftIndex index, std::function<void(Result<RaftBytes>)> 
 }
 
 /// Commit timestamps increase along the system group's log, except in commits that the replicas have rejected.
-void RaftReplica::find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then) {
-    enqueue([this, commit, then = std::move(then)] {
+void RaftReplica::find_commit(Timestamp commit, std::function<bool(std::string_view)> matches,
+                              std::function<void(Result<RaftIndex>)> then) {
+    enqueue([this, commit, matches = std::move(matches), then = std::move(then)] {
         RaftIndex index = machine_.applied().index;
         for (const RaftEntry* entry; (entry = core_->entry(index)); --index) {
             if (entry->kind != RaftEntryKind::kCommand) continue;
             const std::optional<Timestamp> found = commit_of(*entry->data);
-            if (found && *found == commit) return then(index);
+            if (found && *found == commit && (!matches || matches(*entry->data)))
+                return then(index);
             if (found && *found < commit && group() == kSystemGroup) break;
         }
         then(not_in_memory("the row's last change"));

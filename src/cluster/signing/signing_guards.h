@@ -47,6 +47,8 @@ class SigningGuards {
         /// A leader logs no commit or `Prepare` whose named locks conflict with those of an earlier one
         kLocksAtLeader,
         kDecisionAuthor,  ///< only the gateway of a `Prepare` can commit it
+        kCutSignatures,   ///< a cut needs the signatures of f + 1 nodes
+        kCutOrders,  ///< a member signs a cut only if the gateway of each `Prepare` has ordered its commit
         kCount
     };
 

@@ -30,14 +30,20 @@ Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group)
         return shares;
     ByteReader list(value);
     const auto names = TRY(decode_body<std::vector<std::string>>(list));
-    for (const std::string& name : names) {
-        if (!TRY(store.get_state(state_names::group_record(group, checked_records::kShare + name),
-                                 value)))
-            continue;  // resolved meanwhile
-        ByteReader reader(value);
-        shares[name] = TRY(decode_body<CheckedShare>(reader));
-    }
+    for (const std::string& name : names)  // some may be resolved meanwhile
+        if (std::optional<CheckedShare> share = TRY(read_checked_share(store, group, name)))
+            shares[name] = std::move(*share);
     return shares;
+}
+
+Result<std::optional<CheckedShare>> read_checked_share(MvccStore& store, std::uint64_t group,
+                                                       const std::string& name) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::group_record(group, checked_records::kShare + name),
+                             value)))
+        return std::optional<CheckedShare>();
+    ByteReader reader(value);
+    return std::optional(TRY(decode_body<CheckedShare>(reader)));
 }
 
 Result<Timestamp> read_group_fence(MvccStore& store, std::uint64_t group) {

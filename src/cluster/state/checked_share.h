@@ -34,7 +34,8 @@ struct CheckedShare {
 
     // Set by the leader
     std::vector<std::string> parts;  ///< the names of the staged parts, without their first byte
-    SpanSet reads;                   ///< the keys that a serializable transaction has read
+    SpanSet
+        reads;  ///< the keys that a serializable transaction has read, and CheckShare::locked_rows
     // Set by each member
     std::uint64_t index = 0;  ///< of the log entry
     std::string digest{};     ///< see digest_of_share()
@@ -62,6 +63,9 @@ bool have_conflicting_locks(const std::vector<LockCondition>& first,
 
 /// Returns the group's prepared commits, as this node has applied them.
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group);
+/// Returns the prepared commit with this name, or nullopt if the group has none.
+Result<std::optional<CheckedShare>> read_checked_share(MvccStore& store, std::uint64_t group,
+                                                       const std::string& name);
 /// Returns the group's checked_records::kFence, or 0.
 Result<Timestamp> read_group_fence(MvccStore& store, std::uint64_t group);
 /// Returns the writes in a record of the kind kPrepare or LoggedParts::kWritesRecord, or nullopt if the record does not exist.

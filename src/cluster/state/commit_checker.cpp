@@ -5,7 +5,9 @@
 #include "cluster/shards/group_ownership.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/commit_author.h"
+#include "cluster/state/group_cut.h"
 #include "cluster/state/group_decisions.h"
+#include "cluster/state/member_keys.h"
 #include "cluster/state/write_rules.h"
 #include "storage/mvcc/ledger_keys.h"
 
@@ -180,6 +182,9 @@ Status CommitChecker::check_authority(const CheckedCommit& command, const Conten
             decision.verdict = TRY(check_decision_author(store_, writes, node, guards_));
         return {};
     }));
+    if (decision.verdict != CommitVerdict::kCommitted) return {};
+    decision.detail = TRY(find_violation_of_cut(command.conditions, content));
+    if (!decision.detail.empty()) decision.verdict = CommitVerdict::kNotAuthorized;
     if (decision.verdict != CommitVerdict::kCommitted || !authority_) return {};
     ByteReader body(content.parts.inner.substr(sizeof(CommandKind)));
     const WriteTransaction transaction = TRY(WriteTransaction::decode(body));
@@ -189,6 +194,49 @@ Status CommitChecker::check_authority(const CheckedCommit& command, const Conten
     decision.detail = TRY(authority_->find_violation(commit));
     if (!decision.detail.empty()) decision.verdict = CommitVerdict::kNotAuthorized;
     return {};
+}
+
+// A cut is the only write of its commit, so no other decision has its timestamp.
+Result<std::string> CommitChecker::find_violation_of_cut(const CommitConditions& conditions,
+                                                         const Content& content) {
+    bool has_cut = false;
+    TRY(for_all_writes(content, [&](std::string_view writes) {
+        return for_each_write(writes, [&](WriteEffect effect, std::string_view key, auto) {
+            has_cut |= effect != WriteEffect::kDelete && is_cut_key(key);
+            return Status();
+        });
+    }));
+    if (!has_cut) return std::string();
+    const std::string invalid = "The members of the commit group have not signed the cut.";
+    if (!content.parts.staged.parts.empty()) return invalid;
+    ByteReader reader(content.writes);
+    const EncodedWrite write = TRY(read_write(reader));
+    const Result<GroupCut> cut = decode_fields<GroupCut>(write.row);
+    if (!reader.at_end() || !cut.ok() ||
+        (guards_.on(SigningGuards::kCutSignatures) &&
+         !TRY(is_confirmed_cut(store_, signing_, write.key, *cut, conditions))))
+        return invalid;
+    // Each gateway needs the same authority as for a decision of its own.
+    for (const GroupCut::Author& author : cut->authors) {
+        if (TRY(is_removed_member(store_, author.gateway)))
+            return fmt::format("Node {} has been removed.", author.gateway);
+        if (!authority_) continue;
+        std::string decision;
+        append_write(decision, {WriteEffect::kInsertNew,
+                                Timestamp(),
+                                decision_key(group_of_decision_key(write.key),
+                                             number_of_decision_key(write.key)),
+                                encode_fields(CommittedShare{author.gateway, {}, author.scope}),
+                                {}});
+        std::string violation = TRY(authority_->find_violation(
+            {author.gateway,
+             author.role,
+             content.commit,
+             {},
+             [&](const SignedCommit::Visitor& visit) { return visit(decision); }}));
+        if (!violation.empty()) return violation;
+    }
+    return std::string();
 }
 
 Result<bool> CommitChecker::is_in_order(Timestamp commit) {

@@ -67,6 +67,9 @@ class CommitChecker {
     /// Changes the verdict of `decision` if the gateway may not make the commit's writes.
     Status check_authority(const CheckedCommit& command, const Content& content,
                            CommitDecision& decision);
+    /// Returns why the commit may not insert its cuts, or an empty string if it may or has none.
+    Result<std::string> find_violation_of_cut(const CommitConditions& conditions,
+                                              const Content& content);
     Result<bool> is_in_order(Timestamp commit);
     Result<bool> holds(const ReadCondition& read, Timestamp snapshot);
     Result<bool> versions_hold(std::string_view writes);

@@ -19,6 +19,11 @@ struct ShareScope {
                std::ranges::includes(rewritten_ledgers, other.rewritten_ledgers) &&
                std::ranges::includes(truncated_ledgers, other.truncated_ledgers);
     }
+    void add(const ShareScope& other) {
+        indexes.insert(other.indexes.begin(), other.indexes.end());
+        rewritten_ledgers.insert(other.rewritten_ledgers.begin(), other.rewritten_ledgers.end());
+        truncated_ledgers.insert(other.truncated_ledgers.begin(), other.truncated_ledgers.end());
+    }
     void fields(auto& archive) { archive(indexes, rewritten_ledgers, truncated_ledgers); }
 };
 

@@ -52,7 +52,7 @@ bool DecisionWrites::add(std::string_view writes) {
         const auto group = load_big<std::uint64_t>(write.key.data() + kGroupAt);
         const std::uint64_t number = number_of_decision_key(write.key);
         const bool replaces = write.effect == WriteEffect::kReplace;
-        if (write.key == decision_key(group, number)) {
+        if (write.key == decision_key(group, number) || is_cut_key(write.key)) {
             if (write.effect == WriteEffect::kDelete)
                 deleted_[group] = std::max(deleted_[group], number);
             else if (write.effect != WriteEffect::kInsertNew || write.replaces != Timestamp())
@@ -97,9 +97,11 @@ Result<CommitVerdict> check_decision_author(MvccStore& store, std::string_view w
             if (write.key == resolved_mark_key(group, number) ||
                 is_handover_mark_key(write.key, group))
                 is_own = number == gateway;
-            if (write.key == decision_key(group, number)) {
-                if (number <= TRY(last_deleted_decision(store, group)))
-                    return CommitVerdict::kDecisionDeleted;
+            const bool is_decision = write.key == decision_key(group, number);
+            if ((is_decision || is_cut_key(write.key)) &&
+                number <= TRY(last_deleted_decision(store, group)))
+                return CommitVerdict::kDecisionDeleted;
+            if (is_decision) {
                 const Result<CommittedShare> share = decode_fields<CommittedShare>(write.row);
                 is_own = write.row.empty() || (share.ok() && share->gateway == gateway);
             }

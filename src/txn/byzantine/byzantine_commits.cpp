@@ -77,7 +77,9 @@ Status ByzantineCommits::commit(LockOwner& session, CommitRequest request) {
     if (request.observer) TRY(request.observer->before_signing(request.entry));
     const std::uint32_t slot = TRY(take_slot());
     Status result = commit_in_slot(GatewayLocks::session_of(session), request, slot);
-    if (result.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
+    // The gateways count the transactions of a cut.
+    if (result.ok() && !inserts_cut(request.entry))
+        commits_.fetch_add(1, std::memory_order_relaxed);
     std::lock_guard lock(slots_mutex_);
     free_slots_.push_back(slot);
     return result;
@@ -232,10 +234,12 @@ Status ByzantineCommits::conclude(Pending& commit) {
         if (commit.request.log_index) *commit.request.log_index = decision.index;
         return {};
     }
-    // Locks from an earlier term, such as those of a prepared transaction, are no evidence against this leader.
+    // Locks from an earlier term, such as those of a prepared transaction, are no evidence against this leader. Neither
+    // are those of a cut, which other nodes have reported.
     std::unique_lock lock(commit.session.mutex);
-    const bool has_granted_locks =
-        commit.session.began_in == decision.term && commit.request.ends_prepared.empty();
+    const bool has_granted_locks = commit.session.began_in == decision.term &&
+                                   commit.request.ends_prepared.empty() &&
+                                   !inserts_cut(commit.request.entry);
     lock.unlock();
     if (const char* offence = offence_behind(decision.verdict); offence && has_granted_locks)
         replica_.depose(decision.term, offence);

@@ -45,7 +45,9 @@ class ByzantineCommits final : public CommitManager {
     Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) override;
     void end_serializable(LockOwner&, Timestamp) override {}
     bool needs_conditions() const override { return true; }
-    std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
+    std::uint64_t commits() const override {
+        return commits_.load(std::memory_order_relaxed) + requests_.commits();
+    }
 
   private:
     /// One commit, from its first request to its outcome.

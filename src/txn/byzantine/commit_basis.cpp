@@ -4,6 +4,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/locks/lock_conflicts.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/protocol/group_layout.h"
 #include "txn/rows/committed_rows.h"
 
 namespace aerolith {
@@ -155,8 +156,11 @@ Result<CommitConditions> CommitBasis::conditions(const WriteSet* writes, const R
     for (KeySpan span : reads->spans()) {
         if (span.end.empty()) span.end.assign(8, '\xff');
         if (span.start >= span.end) continue;
-        const std::uint64_t count = TRY(count_rows(rows, span, snapshot, left, cancel));
-        if (count > left) break;
+        // The members of a commit group need no count, and check ranges of any size.
+        const bool is_in_groups = rows.groups() && span.end > data_keys().start;
+        const std::uint64_t count =
+            is_in_groups ? 0 : TRY(count_rows(rows, span, snapshot, left, cancel));
+        if (count > left) continue;
         left -= count;
         conditions.reads.push_back({std::move(span.start), std::move(span.end), count});
     }

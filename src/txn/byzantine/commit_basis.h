@@ -22,7 +22,7 @@ class ReadSpans;
 class CommitBasis {
   public:
     /// Replicas rescan the ranges that a serializable transaction has read, and apply no other entries meanwhile.
-    /// Ranges beyond this total number of rows are therefore validated by the leader alone.
+    /// Ranges of the system group beyond this total number of rows are therefore validated by the leader alone.
     static constexpr std::uint64_t kMaxCheckedRows = 100'000;
 
     Result<bool> has_row(std::string_view key) const { return TRY(version_of(key)).has_value(); }

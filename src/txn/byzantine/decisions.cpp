@@ -23,8 +23,8 @@ Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
     return {};
 }
 
-static Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex index,
-                                 CancelToken& cancel) {
+Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex index,
+                          CancelToken& cancel) {
     const CommitGroupsHost& host = groups.host();
     const std::uint64_t replacements = host.store.replacements();
     const std::string key = decision_key(group, index);
@@ -39,24 +39,37 @@ static Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex 
     return commit_in_system_group(host, owner, std::move(writes), cancel);
 }
 
-Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const CommitId& id,
-                             bool aborts, CancelToken& cancel) {
+Status log_decided_commits(CommitGroups& groups, GroupLeader& leader,
+                           std::span<const CommitId> ids) {
     using Kind = GroupDecision::Kind;
     MvccStore& store = groups.host().store;
-    const PendingCommitPtr commit = leader.prepared(id.transaction);
-    if (!commit || commit->id != id) return {};
-    const CheckedShares shares = TRY(read_checked_shares(store, leader.group()));
-    if (!shares.contains(id.name())) return {};
-    const CheckedShare& share = shares.at(id.name());
-    if (aborts && !TRY(is_prepare_decided(store, leader.group(), share.index)))
-        TRY(abort_if_undecided(groups, leader.group(), share.index, cancel));
-    // A large commit is written in steps, and a faulty gateway can change its decision in a later one.
-    const Timestamp complete = TRY(last_system_commit(store));
-    const GroupDecision decision = TRY(read_group_decision(store, leader.group(), share));
-    if ((decision.kind == Kind::kCommitted || decision.kind == Kind::kAborted) &&
-        decision.at <= complete)
-        leader.log_decision(commit, decision.kind == Kind::kCommitted, decision.at);
+    std::map<RaftIndex, std::pair<PendingCommitPtr, CheckedShare>> prepared;
+    for (const CommitId& id : ids) {
+        const PendingCommitPtr commit = leader.prepared(id.transaction);
+        if (!commit || commit->id != id) continue;
+        if (const auto share = TRY(read_checked_share(store, leader.group(), id.name())))
+            prepared[share->index] = {commit, *share};
+    }
+    if (prepared.empty()) return {};
+    const GroupDecisions decisions = TRY(GroupDecisions::read(
+        store, leader.group(), prepared.begin()->first, prepared.rbegin()->first));
+    for (const auto& [index, each] : prepared) {
+        const GroupDecision decision = TRY(decisions.of(each.second));
+        if (decision.kind == Kind::kCommitted || decision.kind == Kind::kAborted)
+            leader.log_decision(each.first, decision.kind == Kind::kCommitted, decision.at);
+    }
     return {};
+}
+
+Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const CommitId& id,
+                             bool aborts, CancelToken& cancel) {
+    MvccStore& store = groups.host().store;
+    if (aborts && leader.prepared(id.transaction)) {
+        const auto share = TRY(read_checked_share(store, leader.group(), id.name()));
+        if (share && !TRY(is_prepare_decided(store, leader.group(), share->index)))
+            TRY(abort_if_undecided(groups, leader.group(), share->index, cancel));
+    }
+    return log_decided_commits(groups, leader, {&id, 1});
 }
 
 Status ClaimFencer::step(CommitGroups& groups, GroupId group) {
@@ -89,9 +102,25 @@ Status ClaimFencer::step(CommitGroups& groups, GroupId group) {
     return {};
 }
 
-// Each deletion makes the members flush their stores, so it waits until it covers a whole kCommitLifetime.
-Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel) {
+/// Adds the keys of the leading old rows in `span` to `old`. Returns the log index of the first other row, if any.
+/// Each deletion makes the members flush their stores, so it waits until it covers a whole kCommitLifetime.
+static Result<RaftIndex> find_old_decisions(MvccStore& store, const KeySpan& span, Timestamp now,
+                                            std::map<std::string, Timestamp>& old) {
     constexpr std::size_t kMaxRows = 65536;
+    const auto rows = store.engine().iterate(Family::kRows, span.start, span.end);
+    rows->seek(span.start);
+    for (std::size_t count = 0; rows->valid(); rows->next(), ++count) {
+        const Timestamp decided = TRY(read_version_head(rows->value())).timestamp;
+        if (count == kMaxRows ||
+            now < timestamp_after(decided, (old.empty() ? 2 : 1) * kCommitLifetime))
+            return number_of_decision_key(rows->key());
+        old.emplace(rows->key(), decided);
+    }
+    TRY(rows->status());
+    return RaftIndex{UINT64_MAX};
+}
+
+Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel) {
     // A member that is down for longer needs a snapshot.
     constexpr std::chrono::hours kMaxMemberLag{1};
     const CommitGroupsHost& host = groups.host();
@@ -100,20 +129,21 @@ Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& ca
     // No member would confirm a false decision that is ahead of the log.
     const RaftIndex applied = TRY(read_member_progress(groups, group)).index;
     if (applied <= deleted) return {};
-    const KeySpan span{decision_key(group, deleted + 1), decision_key(group, applied + 1)};
+    std::map<std::string, Timestamp> old;
+    RaftIndex kept = applied + 1;
+    for (const auto key_of : {decision_key, cut_key}) {
+        const KeySpan span{key_of(group, deleted + 1), key_of(group, applied + 1)};
+        kept = std::min(kept, TRY(find_old_decisions(host.store, span, now, old)));
+    }
     WriteTransactionBuilder writes({});
     RaftIndex last = 0;
-    Timestamp oldest;
-    auto rows = host.store.engine().iterate(Family::kRows, span.start, span.end);
-    rows->seek(span.start);
-    for (std::size_t count = 0; rows->valid() && count < kMaxRows; rows->next(), ++count) {
-        const Timestamp decided = TRY(read_version_head(rows->value())).timestamp;
-        if (count == 0) oldest = decided;
-        if (now < timestamp_after(decided, (count == 0 ? 2 : 1) * kCommitLifetime)) break;
-        last = number_of_decision_key(rows->key());
-        writes.add(WriteEffect::kDelete, rows->key(), {});
+    Timestamp oldest = now;
+    for (const auto& [key, decided] : old) {
+        if (number_of_decision_key(key) >= kept) continue;
+        last = std::max(last, number_of_decision_key(key));
+        oldest = std::min(oldest, decided);
+        writes.add(WriteEffect::kDelete, key, {});
     }
-    TRY(std::exchange(rows, nullptr)->status());
     const bool is_overdue = now > timestamp_after(oldest, kMaxMemberLag);
     for (const bool flushes : {false, true})
         if (last == 0 ||

@@ -15,6 +15,12 @@ class LockOwner;
 Status lock_decision_rows(CommitGroups& groups, LockOwner& owner,
                           const std::vector<std::string>& keys, CancelToken& cancel);
 
+/// Has the system group abort the `Prepare` at `index`, unless it is decided. A cut can still precede the abort.
+Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex index,
+                          CancelToken& cancel);
+/// Makes the leader log the outcomes of those of the prepared commits that the system group has decided.
+Status log_decided_commits(CommitGroups& groups, GroupLeader& leader,
+                           std::span<const CommitId> ids);
 /// Makes the leader log the outcome of a prepared commit if the system group has decided it. With `aborts`, first has
 /// the system group abort it, unless it is decided.
 Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const CommitId& id,
@@ -32,7 +38,7 @@ class ClaimFencer {
     LeaderWatch::Request request_;
 };
 
-/// Deletes old decisions that the group's members no longer need.
+/// Deletes old decisions and cuts that the group's members no longer need.
 Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel);
 /// Serves ConfirmResolved. Fails with 57P03 if this node cannot confirm it.
 Result<bool> confirm_resolved(CommitGroups& groups, GroupId group, const ConfirmResolved& request,

@@ -24,8 +24,7 @@ void adapt_to_row_write(LockCondition& condition, const NamedLock& lock,
                         const std::optional<WriteSet::Found>& write) {
     const auto mode = static_cast<RowLockMode>(lock.name.mode);
     // Updates of these rows leave no trace, so the other holders check the row's version instead.
-    const bool has_untraced_updates =
-        GroupLayout::is_data(lock.key) && !condition.is_from_commit_group;
+    const bool has_untraced_updates = GroupLayout::is_data(lock.key);
     // FOR KEY SHARE records no version, and the deletion of the transaction's own insert is no write.
     if (mode == RowLockMode::kKeyShare || !write || (write->deleted && lock.is_absent)) {
         condition.conflicts |= static_cast<LockMask>(condition.conflicts << kWrittenModeOffset);
@@ -43,7 +42,11 @@ void adapt_to_row_write(LockCondition& condition, const NamedLock& lock,
 bool NamedLocks::accepts(const LockName& name) const {
     if (locks_.size() >= LockCondition::kMaxPerCommit || key_bytes_ >= kMaxKeyBytes) return false;
     const auto found = modes_.find(name.tag());
-    return found == modes_.end() || (found->second & lock_bit(name.mode)) == 0;
+    if (found == modes_.end()) return true;
+    // Each row lock excludes all that FOR KEY SHARE excludes.
+    const bool is_key_share = name.lock_class == LockClass::kRow &&
+                              name.mode == static_cast<std::uint8_t>(RowLockMode::kKeyShare);
+    return !is_key_share && (found->second & lock_bit(name.mode)) == 0;
 }
 
 void NamedLocks::add(NamedLock lock) {

@@ -27,7 +27,7 @@ class NamedLocks {
   public:
     static constexpr std::size_t kMaxKeyBytes = 4u << 20;
 
-    /// Returns false if the lock is already named, or a limit is reached.
+    /// Returns false if the lock is already named or implied, or a limit is reached.
     bool accepts(const LockName& name) const;
     /// REQUIRES: accepts(lock.name)
     void add(NamedLock lock);

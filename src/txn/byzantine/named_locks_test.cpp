@@ -80,11 +80,11 @@ TEST_CASE("named locks: of two holders of a row, the later commit fails if their
                 // The versions that the writes name decide between two writers.
                 const bool fails =
                     row_locks_conflict(first.mode, second.mode) && !(first.write && second.write);
-                const bool is_untraced = !has_groups && first.write && first.mode != kUpdate;
+                const bool is_untraced = first.write && first.mode != kUpdate;
                 CHECK(replica.check(second.conditions(10, has_groups)) ==
-                      (!fails        ? CommitVerdict::kCommitted
-                       : is_untraced ? CommitVerdict::kLockedRowChanged
-                                     : rejection));
+                      (!fails                       ? CommitVerdict::kCommitted
+                       : is_untraced && !has_groups ? CommitVerdict::kLockedRowChanged
+                                                    : rejection));
                 CHECK(replica.check(second.conditions(20, has_groups)) ==
                       CommitVerdict::kCommitted);
             }
@@ -114,6 +114,7 @@ TEST_CASE("named locks: inserts and plain updates leave no trace") {
     CHECK(inserter.conditions(10, true).held_locks.empty());
     const RowLockHolder updater{RowLockMode::kNoKeyUpdate, WriteKind::kReplaceKeepingKeys};
     CHECK(updater.conditions(10, false).held_locks.at(0).mode == 0);
+    CHECK(updater.conditions(10, true).held_locks.at(0).mode == 0);
 }
 
 TEST_CASE("named locks: a lock that is older than an evicted trace fails without blame") {

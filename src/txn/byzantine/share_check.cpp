@@ -1,6 +1,7 @@
 #include "txn/byzantine/share_check.h"
 
 #include "cluster/state/group_decisions.h"
+#include "txn/byzantine/cuts.h"
 #include "txn/gateway/member_state.h"
 #include "txn/local_rows/span_versions.h"
 
@@ -42,6 +43,9 @@ class ShareCheck {
         if (guards(SigningGuards::kVersions) && !TRY(are_versions_current()))
             answer.state = State::kRowChanged;
         if (!TRY(are_reads_current())) answer.state = State::kReadChanged;
+        if (guards(SigningGuards::kHeldLocks) && !TRY(are_locked_rows_current()))
+            answer.state = State::kLockedRowChanged;
+        answer.needs_own_decision = TRY(needs_own_decision(store_, request_));
         return answer;
     }
 
@@ -106,17 +110,26 @@ class ShareCheck {
         return true;
     }
 
+    Result<bool> are_locked_rows_current() {
+        RowBuffer row;
+        for (const LockCondition& lock : request_.locked_rows) {
+            const MvccStore::Version stored = TRY(store_.latest(lock.row_key, row));
+            if (stored.found && !stored.deleted && stored.commit > lock.since) return false;
+        }
+        return true;
+    }
+
     // Above the GC horizon, every deletion has a tombstone.
     Result<bool> are_reads_current() {
-        if (own_.reads.empty()) return true;
+        if (own_.reads.empty() || !request_.snapshot) return true;
         const GroupOwnership ownership = TRY(GroupOwnership::read(store_, group_));
         for (const KeySpan& span : own_.reads) {
             const auto rows =
-                store_.engine().iterate_newer(span.start, span.end, request_.snapshot.value);
+                store_.engine().iterate_newer(span.start, span.end, request_.snapshot->value);
             for (rows->seek(span.start); rows->valid(); rows->next())
-                if (rows->stamped_value().stamp > request_.snapshot.value) return false;
+                if (rows->stamped_value().stamp > request_.snapshot->value) return false;
             TRY(rows->status());
-            if (group_horizon(store_, ownership, span.start) > request_.snapshot) return false;
+            if (group_horizon(store_, ownership, span.start) > *request_.snapshot) return false;
         }
         return true;
     }

@@ -2,6 +2,8 @@
 
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
+#include "txn/byzantine/byzantine_commits.h"
+#include "txn/byzantine/cuts.h"
 #include "txn/byzantine/decisions.h"
 #include "txn/commit/recent_commits.h"
 
@@ -14,12 +16,21 @@ static Error rejected_share(GroupId group, std::string detail) {
         .hint("The transaction might succeed if retried.");
 }
 
-SpanSet take_group_reads(CommitConditions& conditions) {
-    SpanSet reads;
+GroupReads take_group_reads(CommitConditions& conditions) {
+    GroupReads reads;
+    for (LockCondition& lock : conditions.held_locks) {
+        if (!lock.is_from_commit_group || lock.row_key.empty()) continue;
+        reads.locked_rows.push_back(lock);
+        lock.row_key.clear();
+    }
+    // Ascending spans take constant time to add.
+    std::ranges::sort(reads.locked_rows, {}, &LockCondition::row_key);
+    for (const LockCondition& lock : reads.locked_rows)
+        reads.keys.add(KeySpan::of_key(lock.row_key));
     std::erase_if(conditions.reads, [&, data = data_keys()](const ReadCondition& read) {
         if (read.end <= data.start) return false;
         if (read.start < data.end)  // the others are reads of temporary tables
-            reads.add({std::max(read.start, data.start), std::min(read.end, data.end)});
+            reads.keys.add({std::max(read.start, data.start), std::min(read.end, data.end)});
         return true;
     });
     return reads;
@@ -33,12 +44,22 @@ Result<bool> CheckedAttempt::prepare(const std::map<GroupId, RequestGroupVote>& 
 
 Result<bool> CheckedAttempt::prepare_all(const std::map<GroupId, RequestGroupVote>& shares) {
     for (const auto& [group, share] : shares) TRY(add_share(group, share));
+    if (may_use_cut(shares)) {
+        CheckShare& check = open_.begin()->second.check;
+        for (const LockCondition& lock : request_.conditions->held_locks)
+            if (lock.mode == 0) check.updated_rows.push_back(lock);
+        cut_check_ = check;
+    }
     for (Deadline deadline = host_.system.next_leader_deadline();; host_.system.pause()) {
         TRY(cancel_.check());
         std::set<GroupId> accepted;
         if (!TRY(request_votes(accepted))) return false;
         TRY(check_with_members(std::move(accepted), deadline));
-        if (open_.empty()) return lock_decisions();
+        if (open_.empty()) {
+            if (cut_check_ && TRY(may_join_cut())) return true;
+            cut_check_.reset();
+            return lock_decisions();
+        }
         if (deadline.passed() || host_.system.stopped())
             return GroupClient::unavailable(open_.begin()->first);
     }
@@ -53,7 +74,9 @@ Status CheckedAttempt::add_share(GroupId group, const RequestGroupVote& share) {
     if (!request_.conditions->commits_prepared)
         named = locks_.named_in(group, request_.conditions->held_locks, CheckedShare::kMaxLocks);
     CheckShare check{id_, digest_of_share(share.share->writes, parts, share.reads, named), 0,
-                     request_.snapshot};
+                     request_.read_spans ? std::optional(request_.snapshot) : std::nullopt};
+    for (const LockCondition& lock : reads_.locked_rows)
+        if (share.reads.contains(lock.row_key)) check.locked_rows.push_back(lock);
     AssignedGroups assigned = writes_.assigned_groups(group);
     TRY(assigned.add_writes(host_.map, share.share->writes));
     for (const KeySpan& span : share.reads) assigned.add_span(host_.map, span);
@@ -118,6 +141,8 @@ Status CheckedAttempt::check_with_members(std::set<GroupId> groups, Deadline& de
 Result<bool> CheckedAttempt::complete_step(GroupId group, const CheckShare::Answer& answer) {
     using State = CheckShare::Answer::State;
     if (answer.state == State::kReadChanged) return no_serial_order();
+    if (answer.state == State::kLockedRowChanged)
+        return rejected_share(group, std::string(kLockConflictDetail));
     if (answer.state == State::kRowChanged)
         return rejected_share(group, "Another transaction has changed a written row.");
     if (answer.state != State::kValid ||
@@ -126,6 +151,7 @@ Result<bool> CheckedAttempt::complete_step(GroupId group, const CheckShare::Answ
     OpenShare& share = open_.at(group);
     decisions_.try_emplace(group,
                            CommittedShare{id_.transaction.node, share.check.digest, answer.scope});
+    share.check.locked_rows.clear();
     if (++share.check.step <= share.vote.share->parts.size()) return true;
     open_.erase(group);
     return false;
@@ -143,26 +169,32 @@ Result<bool> CheckedAttempt::lock_decisions() {
     return true;
 }
 
-Status CheckedAttempt::add_decisions() {
+// A lagging member of a former owner must not serve the written keys at later snapshots.
+// Another node's mark may precede the handover, and then be void below a fence.
+Result<std::vector<std::string>> CheckedAttempt::missing_handover_marks() const {
     HandoverClock handovers;
-    for (const auto& [group, share] : prepared_) {
+    for (const auto& [group, share] : prepared_)
+        for (GroupId each = 0; each < share.clock.counts.size(); ++each)
+            handovers.raise(each, share.clock.of(each));
+    std::vector<std::string> keys;
+    RowBuffer row;
+    for (GroupId each = 0; each < handovers.counts.size(); ++each) {
+        if (handovers.of(each) == 0) continue;
+        std::string key = handover_mark_key(each, handovers.of(each), id_.transaction.node);
+        if (!TRY(host_.store.latest(key, row)).found) keys.push_back(std::move(key));
+    }
+    return keys;
+}
+
+Status CheckedAttempt::add_decisions() {
+    for (const auto& [group, share] : prepared_)
         append_write(request_.entry, {WriteEffect::kInsertNew,
                                       Timestamp(),
                                       decision_key(group, share.index),
                                       encode_fields(decisions_.at(group)),
                                       {}});
-        for (GroupId each = 0; each < share.clock.counts.size(); ++each)
-            handovers.raise(each, share.clock.of(each));
-    }
-    // A lagging member of a former owner must not serve the written keys at later snapshots.
-    // Another node's mark may precede the handover, and then be void below a fence.
-    RowBuffer row;
-    for (GroupId each = 0; each < handovers.counts.size(); ++each) {
-        if (handovers.of(each) == 0) continue;
-        const std::string key = handover_mark_key(each, handovers.of(each), id_.transaction.node);
-        if (!TRY(host_.store.latest(key, row)).found)
-            append_write(request_.entry, {WriteEffect::kReplace, std::nullopt, key, {}, {}});
-    }
+    for (const std::string& key : TRY(missing_handover_marks()))
+        append_write(request_.entry, {WriteEffect::kReplace, std::nullopt, key, {}, {}});
     // Salvage reads the same vote in all modes.
     append_write(request_.entry, {WriteEffect::kInsertNew,
                                   std::nullopt,
@@ -172,8 +204,76 @@ Status CheckedAttempt::add_decisions() {
     return {};
 }
 
-Status CheckedAttempt::commit() {
+// A later attempt has a decision of its own, whose verdict explains why a cut has failed.
+bool CheckedAttempt::may_use_cut(const std::map<GroupId, RequestGroupVote>& shares) const {
+    return id_.attempt == 0 && shares.size() == 1 && writes_.parts().empty() &&
+           request_.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
+           !request_.large_writes && !request_.prepares && request_.ends_prepared.empty() &&
+           fits_cut(*request_.conditions);
+}
+
+// The members have applied the earlier commits of this group. With its marks, this node has applied those of the
+// former owners of the keys.
+Result<bool> CheckedAttempt::may_join_cut() {
+    const auto& [group, share] = *prepared_.begin();
+    if (share.needs_own_decision || !TRY(missing_handover_marks()).empty() ||
+        TRY(needs_own_decision(host_.store, *cut_check_)) ||
+        TRY(signatures_for_cut(host_.store, group)) == 0)
+        return false;
+    // The system group's leader will not see this session, so it cannot report lost locks.
+    const auto applied = [&] { return host_.find(kSystemGroup)->applied_index(); };
+    return host_.locks.lock_epoch(owner_, applied, cancel_).ok();
+}
+
+Result<bool> CheckedAttempt::commit_in_cut() {
+    const auto& [group, checked] = *prepared_.begin();
+    const std::shared_ptr<RaftReplica> system = host_.find(kSystemGroup);
+    CutOrder order{id_,           checked.index, cut_check_->digest,
+                   checked.scope, request_.role, request_.conditions->locks};
+    for (const LockCondition& lock : request_.conditions->held_locks)
+        if (lock.mode != 0) order.rows.push_back(lock);
+    order.signature.node = system->self();
+    order.signature.bytes = system->signing().signatures->sign_and_cache(
+        signed_order(system->signing().cluster, group, order));
+    const auto answers = groups_.client().call_all<JoinCut>({{group, {order}}}, cancel_);
+    const Timestamp hint = answers.at(group).ok() ? *answers.at(group) : Timestamp();
+    (void)host_.system.reach({hint, hint}, cancel_);
+    if (hint != Timestamp() && !system->guards().on(SigningGuards::kOwnEntry)) return true;
+    const GroupDecision decision = TRY(await_decision(group, {{}, {}, checked.index}));
+    if (decision.kind == GroupDecision::Kind::kAborted) {
+        finish(std::nullopt);
+        has_given_way_ = true;
+        return false;
+    }
+    locks_.hand_over(group);
+    host_.commits.count_commit();
+    (void)host_.system.reach({decision.at, decision.at}, cancel_);  // the next snapshot waits again
+    if (hint < decision.at) finish(decision.at);  // the leader does not know of the cut
+    if (request_.log_index) {
+        *request_.log_index = kLoggedInCommitGroups;
+        GatewayLocks::session_of(owner_).last_group_commit = {group, decision.at, id_.name()};
+    }
+    return true;
+}
+
+// A leader may keep an order and use it much later, so only the system group's log can end the attempt.
+Result<GroupDecision> CheckedAttempt::await_decision(GroupId group, const CheckedShare& share) {
+    using Kind = GroupDecision::Kind;
+    const Deadline deadline = host_.system.next_leader_deadline();
+    for (bool has_tried = false;; has_tried = true) {
+        const Result<GroupDecision> decision = read_group_decision(host_.store, group, share);
+        if (!decision.ok() || decision->kind == Kind::kDeleted) return outcome_unknown();
+        if (decision->kind != Kind::kUndecided) return *decision;
+        if (cancel_.is_cancelled()) return commit_wait_cancelled();
+        if (deadline.passed() || host_.system.stopped()) return outcome_unknown();
+        if (has_tried) host_.system.pause();
+        (void)abort_if_undecided(groups_, group, share.index, cancel_);
+    }
+}
+
+Result<bool> CheckedAttempt::commit() {
     DEBUG_ASSERT(prepared_.size() == asked_.size());
+    if (cut_check_) return commit_in_cut();
     TRY(add_decisions());
     request_.sync = true;
     Status outcome = host_.system_commits().commit(owner_, std::move(request_));
@@ -183,7 +283,8 @@ Status CheckedAttempt::commit() {
     } else if (outcome.error().state() != SqlState::kStatementCompletionUnknown) {
         finish(std::nullopt);
     }
-    return outcome;
+    TRY(std::move(outcome));
+    return true;
 }
 
 // The leaders read the outcome from the system group. If these requests fail, recovery does that later.

@@ -6,17 +6,28 @@
 
 namespace aerolith {
 
+/// The conditions of a commit that the members of commit groups check instead of the system group.
+struct GroupReads {
+    SpanSet keys;  ///< the reads of a serializable transaction, and the keys of `locked_rows`
+    std::vector<LockCondition> locked_rows;  ///< see CheckShare::locked_rows
+};
+
+/// Removes the ranges and row keys of commit groups from the conditions, and returns them.
+GroupReads take_group_reads(CommitConditions& conditions);
+
 /// One attempt of a gateway to commit in byzantine mode; see docs/internals/byzantine-groups.md. Each step runs in all
 /// groups at once. Wound-wait (Rosenkrantz et al. 1978) on the CommitId prevents deadlocks. Not thread-safe.
 class CheckedAttempt {
   public:
     CheckedAttempt(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
-                   const WriteSplitter& writes, CommitId id, CommitRequest& request)
+                   const WriteSplitter& writes, const GroupReads& reads, CommitId id,
+                   CommitRequest& request)
         : groups_(groups),
           host_(groups.host()),
           locks_(locks),
           owner_(owner),
           writes_(writes),
+          reads_(reads),
           id_(id),
           request_(request),
           cancel_(*request.cancel) {}
@@ -24,9 +35,9 @@ class CheckedAttempt {
     /// Has the groups log their shares, and their members check them. Returns false if the attempt is aborted and the
     /// transaction may make another. Fails with 40001 if a check fails, and with 57P03 if a group is unavailable.
     Result<bool> prepare(const std::map<GroupId, RequestGroupVote>& shares);
-    /// Commits the request and the decisions in the system group. Fails like ByzantineCommits::commit().
-    /// REQUIRES: prepare() has returned true.
-    Status commit();
+    /// Commits with a cut if possible, and otherwise commits the request and the decisions in the system group. Returns
+    /// false like prepare(), and fails like ByzantineCommits::commit(). REQUIRES: prepare() has returned true.
+    Result<bool> commit();
     /// Returns whether the attempt was aborted although its groups are available and own its keys.
     bool has_given_way() const { return has_given_way_; }
 
@@ -50,7 +61,16 @@ class CheckedAttempt {
     Result<bool> complete_step(GroupId group, const CheckShare::Answer& answer);
     /// Returns false if an older commit or recovery has aborted a share.
     Result<bool> lock_decisions();
+    /// Returns the keys of the handover marks that the commit depends on, and that this node has yet to write.
+    Result<std::vector<std::string>> missing_handover_marks() const;
     Status add_decisions();
+    /// Returns whether the request alone allows a cut.
+    bool may_use_cut(const std::map<GroupId, RequestGroupVote>& shares) const;
+    /// Returns whether the state of the system group allows a cut of the share, which the members have checked.
+    Result<bool> may_join_cut();
+    Result<bool> commit_in_cut();
+    /// Returns the outcome of a share whose order is out. Has the system group abort it if it is undecided.
+    Result<GroupDecision> await_decision(GroupId group, const CheckedShare& share);
     void finish(std::optional<Timestamp> commit);
 
     CommitGroups& groups_;
@@ -58,6 +78,7 @@ class CheckedAttempt {
     GroupLocks& locks_;
     LockOwner& owner_;
     const WriteSplitter& writes_;
+    const GroupReads& reads_;
     const CommitId id_;
     CommitRequest& request_;
     CancelToken& cancel_;
@@ -67,10 +88,8 @@ class CheckedAttempt {
     std::map<GroupId, AssignedGroups> assigned_;
     std::map<GroupId, CheckShare::Answer> prepared_;
     std::map<GroupId, CommittedShare> decisions_;
+    std::optional<CheckShare> cut_check_;  // set while a cut may commit the only share
     bool has_given_way_ = false;
 };
-
-/// Removes the ranges of commit groups from the read conditions, and returns them.
-SpanSet take_group_reads(CommitConditions& conditions);
 
 }  // namespace aerolith

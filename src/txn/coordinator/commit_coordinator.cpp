@@ -116,20 +116,22 @@ class CommitCoordinator {
         if (!request_.log_index) return;
         *request_.log_index = kLoggedInCommitGroups;
         for (const auto& [group, request] : voted_) {
-            GatewayLocks::session_of(owner_).last_group_commit = {group, time_.timestamp};
+            GatewayLocks::session_of(owner_).last_group_commit = {group, time_.timestamp, {}};
             if (request.share && !(request.share->writes.empty() && request.share->parts.empty()))
                 return;
         }
     }
 
     Status attempt_checked() {
-        CheckedAttempt checked(groups_, locks_, owner_, writes_, id_, request_);
+        CheckedAttempt checked(groups_, locks_, owner_, writes_, reads_, id_, request_);
         has_moved_ = !TRY(checked.prepare(open_));
+        if (!has_moved_) {
+            for (const auto& [group, request] : open_) accepted_.push_back(group);
+            record_prepared_groups();
+            has_moved_ = !TRY(checked.commit());
+        }
         has_given_way_ = checked.has_given_way();
-        if (has_moved_) return no_leader_error();
-        for (const auto& [group, request] : open_) accepted_.push_back(group);
-        record_prepared_groups();
-        return checked.commit();
+        return has_moved_ ? Status(no_leader_error()) : Status();
     }
 
     Status find_prepared_groups() {
@@ -160,7 +162,7 @@ class CommitCoordinator {
 
     /// Moves the shares of the commit groups to `open_`, and leaves that of the system group in `request_`.
     Status split() {
-        if ((host_.byzantine || request_.read_spans || !request_.ends_prepared.empty()) &&
+        if ((request_.read_spans || !request_.ends_prepared.empty()) &&
             host_.disabled != GroupGuard::kReportedWrites)
             TRY(collect_written_keys());
         TRY(writes_.extract(request_, locks_.locked_groups()));
@@ -205,7 +207,7 @@ class CommitCoordinator {
         // A group that is down releases the locks when it returns; see release_ended_holds().
         for (const GroupId group : prepared_in_)
             if (!directory_.is_down(group)) share_of(group);
-        for (const KeySpan& span : reads_) {
+        for (const KeySpan& span : reads_.keys) {
             for (const GroupRoutes::Piece& piece : groups_.routes().pieces(span)) {
                 share_of(piece.group);
                 open_[piece.group].reads.add(piece.span);
@@ -437,7 +439,7 @@ class CommitCoordinator {
     CancelToken& cancel_;
     WriteSplitter writes_{groups_, locks_.id(), cancel_};
     CommitId id_;
-    SpanSet reads_;               // which the commit groups check in byzantine mode
+    GroupReads reads_;            // only in byzantine mode
     bool has_given_way_ = false;  // the attempt was aborted in favour of another commit
     bool has_system_share_ = false;
     std::string certification_;                 // for RequestGroupVote

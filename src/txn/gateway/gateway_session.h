@@ -62,8 +62,12 @@ struct GatewaySession {
     bool detached = false;  ///< true after GatewayLocks::detach() of the owner
     /// `xids.own` is registered with a new leader, and can be lost, like a lock.
     SessionXids xids;
-    /// A participant and the timestamp of the last commit that bypassed the system group. Only the session uses it.
-    std::pair<std::uint64_t, Timestamp> last_group_commit;
+    /// The last commit without an entry of its own in the system group. Only the session uses it.
+    struct {
+        std::uint64_t group = 0;  ///< a participant
+        Timestamp commit;
+        std::string name;  ///< CommitId::name() if a cut has committed it, and otherwise empty
+    } last_group_commit;
 
     void set_committing(OriginRegistry::OutcomePtr outcome) {
         std::lock_guard lock(mutex);

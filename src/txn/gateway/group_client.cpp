@@ -73,7 +73,7 @@ void GroupClient::note_outcome(GroupId group, GroupMessage kind, bool has_succee
 // Rows also change legitimately, if a transaction has lost its locks in a failover.
 void GroupClient::note_check(GroupId group, const CommitId& id, CheckShare::Answer::State state) {
     using State = CheckShare::Answer::State;
-    if (state == State::kRowChanged) return;
+    if (state == State::kRowChanged || state == State::kLockedRowChanged) return;
     if (state != State::kAltered) return note_outcome(group, GroupMessage::kPrepareShare, true);
     const std::shared_ptr<RaftReplica> replica = find_(group);
     const std::lock_guard lock(mutex_);

@@ -88,8 +88,14 @@ Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_larg
     if (TRY(has_claim_ahead(host.store, group, progress, snapshot)) ||
         progress.index < TRY(last_deleted_decision(host.store, group)))
         return GroupClient::unavailable(group);
+    RaftIndex first = UINT64_MAX, last = 0;
     for (const auto& [name, share] : state.shares) {
-        const GroupDecision decision = TRY(read_group_decision(host.store, group, share));
+        first = std::min(first, share.index);
+        last = std::max(last, share.index);
+    }
+    const GroupDecisions decisions = TRY(GroupDecisions::read(host.store, group, first, last));
+    for (const auto& [name, share] : state.shares) {
+        const GroupDecision decision = TRY(decisions.of(share));
         if (decision.kind == GroupDecision::Kind::kDeleted) return GroupClient::unavailable(group);
         if (decision.kind != GroupDecision::Kind::kCommitted || decision.at > snapshot) continue;
         awaits_large_commit = !share.parts.empty() && host.find(group)->leadership().leader != 0;

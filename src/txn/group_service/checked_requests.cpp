@@ -40,10 +40,19 @@ static Result<std::string> serve_checked_request(const auto& serve, auto& server
     return encode_fields(TRY(std::invoke(serve, server, group, request, cancel)));
 }
 
-std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(GroupMessage kind,
-                                                                         GroupId group,
-                                                                         std::string_view body,
-                                                                         CancelToken& cancel) {
+// Another node must not be able to cancel the cut of other transactions. A session of this node must stay cancellable.
+Result<std::string> GroupService::serve_join_cut(RaftNode from, GroupId group,
+                                                 std::string_view body, CancelToken& cancel) {
+    const JoinCut request = TRY(decode_fields<JoinCut>(body));
+    std::unique_lock lock(mutex_);
+    CutMaker& maker = cut_makers_.try_emplace(group, groups_, group).first->second;
+    lock.unlock();
+    return encode_fields(
+        TRY(maker.serve(request, cancel, from == host_.system.self() ? cancel : stopping_)));
+}
+
+std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(
+    RaftNode from, GroupMessage kind, GroupId group, std::string_view body, CancelToken& cancel) {
     if (group == kSystemGroup || !host_.find(group)) return std::nullopt;
     switch (kind) {
         case PrepareShare::kKind:
@@ -56,6 +65,10 @@ std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(GroupMe
             return serve_checked_request<CheckShare>(check_share, groups_, group, body, cancel);
         case ReadShare::kKind:
             return serve_checked_request<ReadShare>(read_share, groups_, group, body, cancel);
+        case JoinCut::kKind:
+            return serve_join_cut(from, group, body, cancel);
+        case ConfirmCut::kKind:
+            return serve_checked_request<ConfirmCut>(confirm_cut, groups_, group, body, cancel);
         case ReadAtMember::kKind:
             return serve_checked_request<ReadAtMember>(&MemberReads::serve, groups_.member_reads(),
                                                        group, body, cancel);

@@ -330,7 +330,7 @@ Result<std::string> GroupService::called(RaftNode from, std::string_view request
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
     if (host_.byzantine) {
-        if (auto reply = serve_in_byzantine_mode(kind, group, reader.rest(), cancel))
+        if (auto reply = serve_in_byzantine_mode(from, kind, group, reader.rest(), cancel))
             return std::move(*reply);
     }
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);

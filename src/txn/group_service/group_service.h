@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/rpc/state_sender.h"
+#include "txn/byzantine/cuts.h"
 #include "txn/byzantine/decisions.h"
 #include "txn/gateway/commit_groups.h"
 #include "txn/group_service/commit_stamper.h"
@@ -58,9 +59,11 @@ class GroupService final : public PeerHandler {
     Result<std::string> serve_measurement(GroupLeader& leader, std::string_view body);
 
     /// Returns nullopt for a request that is the same in all modes (checked_requests.cpp).
-    std::optional<Result<std::string>> serve_in_byzantine_mode(GroupMessage kind, GroupId group,
-                                                               std::string_view body,
+    std::optional<Result<std::string>> serve_in_byzantine_mode(RaftNode from, GroupMessage kind,
+                                                               GroupId group, std::string_view body,
                                                                CancelToken& cancel);
+    Result<std::string> serve_join_cut(RaftNode from, GroupId group, std::string_view body,
+                                       CancelToken& cancel);
     // --- lock_transfers.cpp
     /// Returns the gateways whose locks `next` could not get.
     Result<std::set<RaftNode>> inherit_locks(GroupLeader& next);
@@ -115,6 +118,8 @@ class GroupService final : public PeerHandler {
     };
     /// A group can have several: if a leader fails to log its identity, its predecessor is asked again.
     std::multimap<GroupId, FormerLeader> former_leaders_;
+    std::map<GroupId, CutMaker>
+        cut_makers_;  // never erased, because callers use them without the mutex
     std::map<RaftNode, Deadline> shutting_down_;  // when each announcement expires
     std::vector<std::unique_ptr<Service>>
         services_;  // the first two run `stamper_` and recall_leases()

@@ -42,10 +42,23 @@ Error too_large(std::string_view what, std::size_t limit) {
         .detail(fmt::format("There are more than {} bytes in {}.", limit, what));
 }
 
-Result<Receipt> receipt_at_timestamp(RaftReplica& replica, Timestamp commit, CancelToken& cancel) {
-    const auto index = TRY(
-        await_answer<RaftIndex>([&](auto then) { replica.find_commit(commit, std::move(then)); },
-                                Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
+/// Returns whether the log entry is the `Resolve` of the commit with this name.
+bool resolves_commit(std::string_view name, std::string_view entry) {
+    if (!is_entry_of(GroupCommit::kId, entry)) return false;
+    ByteReader body(entry.substr(sizeof(CommandKind)));
+    const Result<GroupCommit> command = decode_body<GroupCommit>(body);
+    return command.ok() && command->commit != Timestamp() && !command->records.empty() &&
+           command->records.front().name == GroupLeader::kPrepareRecord + std::string(name);
+}
+
+/// `name` is as in RequestReceipt.
+Result<Receipt> receipt_at_timestamp(RaftReplica& replica, Timestamp commit, CancelToken& cancel,
+                                     const std::string& name = {}) {
+    std::function<bool(std::string_view)> matches;
+    if (!name.empty()) matches = std::bind_front(resolves_commit, name);
+    const auto index = TRY(await_answer<RaftIndex>(
+        [&](auto then) { replica.find_commit(commit, matches, std::move(then)); },
+        Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     return receipt_of_entry(replica, index, cancel);
 }
 
@@ -170,14 +183,18 @@ Result<std::string> serve_receipt(CommitGroups& groups, GroupId group, std::stri
     // A commit in several groups is acknowledged before it is applied.
     groups.rows().catch_up(group, request.commit, cancel);
     if (!groups.rows().can_read_here(group, request.commit)) return no_leader_error();
-    return encode_fields(receipt_to_json(
-        TRY(receipt_at_timestamp(*groups.host().find(group), request.commit, cancel))));
+    return encode_fields(receipt_to_json(TRY(
+        receipt_at_timestamp(*groups.host().find(group), request.commit, cancel, request.name))));
 }
 
 Result<Receipt> receipt_of_last_group_commit(CommitGroups& groups, LockOwner& session,
                                              CancelToken& cancel) {
-    const auto [group, commit] = GatewayLocks::session_of(session).last_group_commit;
-    return receipt_from_leader(groups, group, {commit, {}, {}}, cancel);
+    const auto [group, commit, name] = GatewayLocks::session_of(session).last_group_commit;
+    Receipt receipt = TRY(receipt_from_leader(groups, group, {commit, {}, {}, name}, cancel));
+    if (name.empty() || resolves_commit(name, receipt.data)) return receipt;
+    return error(SqlState::kProtocolViolation,
+                 "the leader of commit group {} has sent the receipt of another transaction", group)
+        .hint("Request a row receipt from a member of the group.");
 }
 
 Result<Receipt> receipt_of_row(CommitGroups& groups, RaftReplica& system, std::string_view key,

@@ -11,7 +11,9 @@ struct RequestReceipt {
     using Answer = std::string;  ///< see receipt_to_json()
     Timestamp commit;
     std::string table, key;
-    void fields(auto& archive) { archive(commit, table, key); }
+    std::string
+        name{};  ///< CommitId::name(), if other commits of the group can have the same timestamp
+    void fields(auto& archive) { archive(commit, table, key, name); }
 };
 
 /// Answers an encoded RequestReceipt from this node's log of `group`. Blocks, and fails like ClusterNode::row_receipt().

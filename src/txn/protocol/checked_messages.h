@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/state/committed_share.h"
+#include "cluster/state/group_cut.h"
 #include "txn/protocol/group_messages.h"
 
 namespace aerolith {
@@ -16,6 +16,30 @@ struct PrepareShare {
     void fields(auto& archive) { archive(vote, vote.reads, vote.named_locks); }
 };
 
+/// A gateway's request to commit a share that the members have checked, and that is its transaction's only one.
+struct CutOrder {
+    static constexpr std::size_t kMaxLocks = 64;  ///< in each of `tables` and `rows`
+
+    CommitId id;
+    RaftIndex index = 0;  ///< of the `Prepare`, so that the order cannot be replayed
+    std::string digest{};
+    ShareScope scope{};
+    std::uint32_t role = 0;
+    std::vector<TableLockCondition> tables{};
+    std::vector<LockCondition> rows{};  ///< the locks that leave a trace
+    CutSignature signature{};           ///< the gateway's, of signed_order()
+    void fields(auto& archive) { archive(id, index, digest, scope, role, tables, rows, signature); }
+};
+
+/// Asks a group's leader to commit a share with its next cut. The answer is only a hint: a commit of the system group at
+/// or after the cut, or 0 if the leader knows of none. Any node can read the outcome there.
+struct JoinCut {
+    static constexpr GroupMessage kKind = GroupMessage::kJoinCut;
+    using Answer = Timestamp;
+    CutOrder order;
+    void fields(auto& archive) { archive(order); }
+};
+
 // Any member serves the following requests from its own replica, and fails if that lags. See MemberQuorum.
 
 /// Checks a `Prepare` against the rows and the earlier prepared commits.
@@ -25,8 +49,12 @@ struct CheckShare {
     std::string digest;  ///< see digest_of_share()
     std::uint32_t step =
         0;  ///< 0 for the reads and the writes in the `Prepare`, n for the nth staged part
-    Timestamp snapshot;  ///< of the reads
-    void fields(auto& archive) { archive(id, digest, step, snapshot); }
+    std::optional<Timestamp> snapshot;  ///< of the reads, if the transaction is serializable
+    /// The conditions with a LockCondition::row_key. Their keys are among the share's reads.
+    std::vector<LockCondition> locked_rows{};
+    /// The conditions that leave no trace, if a cut may commit the share; see needs_own_decision().
+    std::vector<LockCondition> updated_rows{};
+    void fields(auto& archive) { archive(id, digest, step, snapshot, locked_rows, updated_rows); }
 
     struct Answer {
         enum class State : std::uint8_t {
@@ -34,6 +62,7 @@ struct CheckShare {
             kAltered,
             kRowChanged,
             kReadChanged,
+            kLockedRowChanged,
             kAwaitsLargeCommit,
             kAwaitsYounger
         };
@@ -43,7 +72,10 @@ struct CheckShare {
         CommitId
             younger{};  ///< for kAwaitsYounger: the undecided attempt that the gateway must abort
         ShareScope scope{};  ///< for the decision
-        void fields(auto& archive) { archive(state, index, clock, younger, scope); }
+        bool needs_own_decision = false;
+        void fields(auto& archive) {
+            archive(state, index, clock, younger, scope, needs_own_decision);
+        }
     };
 };
 
@@ -59,6 +91,14 @@ struct ReadShare {
         std::string writes{};  ///< to `indexes`, including the staged ones
         void fields(auto& archive) { archive(share, writes); }
     };
+};
+
+/// Requests the member's signature of the cut that a CutBuilder makes from these orders.
+struct ConfirmCut {
+    static constexpr GroupMessage kKind = GroupMessage::kConfirmCut;
+    using Answer = CutSignature;
+    std::vector<CutOrder> orders;
+    void fields(auto& archive) { archive(orders); }
 };
 
 /// Reads rows once the member has applied all commits up to `through`, which is visible at the sender.

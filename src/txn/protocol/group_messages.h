@@ -33,6 +33,8 @@ enum class GroupMessage : std::uint8_t {
     kConfirmResolved = 38,
     kReadHorizon = 39,
     kReadShare = 60,
+    kJoinCut = 30,
+    kConfirmCut = 31,
 
     kStageHandover = 28,  ///< from a leader to another
     kStage = 14,

@@ -1,9 +1,12 @@
 // The leader's handlers for snapshot, commit and sequence requests.
+#include <boost/scope_exit.hpp>
+
 #include "cluster/commands/commit_parts.h"
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/commit_author.h"
+#include "cluster/state/group_decisions.h"
 #include "runtime/timeout_scale.h"
 #include "storage/spill/spill_space.h"
 #include "txn/byzantine/byzantine_commits.h"
@@ -50,6 +53,19 @@ Result<std::shared_ptr<void>> admit_named_locks(const LeaderComponents& parts,
         return no_leader_error();
     if (!registration) return locks_lost_error().detail(std::string(kLockConflictDetail));
     return registration;
+}
+
+/// Acquires the table locks of a cut for `owner`. Its transactions hold them too, unless their gateways have failed or
+/// given up. Fails with 40001 if a lock is not free, because the cut would then fail the commit of the new holder.
+Status lock_tables_of_cut(LockManager& locks, LockOwner& owner, const CommitConditions& conditions,
+                          CancelToken& cancel) {
+    for (const TableLockCondition& lock : conditions.locks) {
+        if ((lock_bit(lock.mode) & kWeakModes) == 0) return FieldReader::corrupt();
+        if (TRY(locks.acquire(owner, {LockClass::kRelation, 0, lock.table}, lock.mode,
+                              WaitPolicy::kNoWait, cancel)) == LockOutcome::kNotAvailable)
+            return locks_lost_error();
+    }
+    return {};
 }
 
 /// Logs the invalid entries that failpoints request. `entry` is a valid CheckedCommit.
@@ -176,6 +192,16 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     Result<std::shared_ptr<void>> registration =
         admit_named_locks(parts_, proposed_locks_, request.conditions);
     if (!registration.ok()) return failure(registration.error());
+    // No acquisition number covers the locks of a cut, so they must not outlast this request.
+    const std::size_t own_locks = session.owner.position();
+    BOOST_SCOPE_EXIT_ALL(&) {
+        if (session.owner.position() > own_locks) locks_.release_after(session.owner, own_locks);
+    };
+    if (request.conditions && inserts_cut(request.entry)) {
+        const Status locked =
+            lock_tables_of_cut(locks_, session.owner, *request.conditions, cancel);
+        if (!locked.ok()) return failure(locked.error());
+    }
     if (parts_.byzantine) log_injected_lies(*parts_.byzantine, parts_.replica, term_, *entry);
     session.commit_number = request.number;
     session.commit_answer.reset();

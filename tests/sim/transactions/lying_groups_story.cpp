@@ -29,6 +29,9 @@ constexpr GroupFault kGroupFaults[] = {
     {"late commit", {}, LeaderLie::kLateCommit},
     {"malformed entry", GroupLie::kMalformedEntry, {}, SigningGuards::kValidEntries},
     {"censor", GroupLie::kCensor, {}, SigningGuards::kProgress},
+    {"forged cut", GroupLie::kForgedCut, {}, SigningGuards::kCutSignatures},
+    {"forged order", GroupLie::kForgedOrder, {}, SigningGuards::kCutOrders},
+    {"false cut", GroupLie::kFalseCut, {}, SigningGuards::kOwnEntry},
     {"grant unwritten rows", GroupLie::kGrantRows, {}, SigningGuards::kHeldLocks},
 };
 
@@ -58,7 +61,7 @@ LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, 
     world_.uses_point_statements = false;
     if (fault.in_system_group == LeaderLie::kGrantTables) world_.uses_all_requests = true;
     if (fault.in_system_group == LeaderLie::kLateCommit ||
-        fault.in_groups == GroupLie::kLowTimestamp)
+        fault.in_groups == GroupLie::kLowTimestamp || fault.in_groups == GroupLie::kFalseCut)
         part_bytes_ = 4096;
     if (fault.in_system_group == LeaderLie::kSkipValidation) world_.is_serializable = true;
     // Only the system group's leader guards the reads of a prepared transaction.
@@ -84,6 +87,8 @@ std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
     };
     if (id != liar_node_) return made;
     node.signing_guards.disable(SigningGuards::kLocksAtLeader);
+    if (fault_.in_groups == GroupLie::kForgedOrder)
+        node.signing_guards.disable(SigningGuards::kCutOrders);
     if (fault_.in_system_group != LeaderLie::kNone) node.liar = &liar_;
     node.intercept_groups = [this](GroupService& honest) {
         return std::make_unique<LyingMember>(honest, fault_.in_groups, [this] {

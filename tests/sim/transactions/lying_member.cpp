@@ -4,6 +4,7 @@
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/handover_proof.h"
+#include "txn/byzantine/cuts.h"
 #include "txn/byzantine/decisions.h"
 
 namespace aerolith::sim {
@@ -20,6 +21,9 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
     if (auto reply = invent_reply(kind, group)) return *reply;
     if (auto altered = alter_request(kind, group, reader.rest()))
         return honest_.called(from, *altered, cancel);
+    if (kind == JoinCut::kKind &&
+        (lie_ == GroupLie::kFalseResolve || lie_ == GroupLie::kLowTimestamp))
+        forge_outcome(group, TRY(decode_fields<JoinCut>(reader.rest())).order.id);
     if (kind == FinishCommit::kKind &&
         (lie_ == GroupLie::kFalseResolve || lie_ == GroupLie::kLowTimestamp)) {
         const ResolveCommit outcome = TRY(decode_fields<FinishCommit>(reader.rest())).outcome;
@@ -29,10 +33,12 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
     if (kind == PrepareShare::kKind && lie_ == GroupLie::kMalformedEntry && honest_.leader(group) &&
         tells_())
         honest_.groups().host().find(group)->propose(malformed_entry(group), {}, [](auto&) {});
-    if (kind == PrepareShare::kKind && lie_ == GroupLie::kForgedDecision && tells_()) {
+    const bool forges_cuts = lie_ == GroupLie::kForgedCut || lie_ == GroupLie::kForgedOrder;
+    if (kind == PrepareShare::kKind && (forges_cuts || lie_ == GroupLie::kForgedDecision) &&
+        tells_()) {
         Result<std::string> vote = honest_.called(from, request, cancel);
-        (void)forge_decision(group, TRY(decode_fields<PrepareShare>(reader.rest())).vote.id,
-                             cancel);
+        const CommitId id = TRY(decode_fields<PrepareShare>(reader.rest())).vote.id;
+        (void)(forges_cuts ? forge_cut(group, id, cancel) : forge_decision(group, id, cancel));
         return vote;
     }
     if (kind == PrepareShare::kKind || kind == CheckShare::kKind) abuse_leadership(group);
@@ -59,6 +65,10 @@ std::optional<std::string> LyingMember::invent_reply(GroupMessage kind, GroupId 
                                {}});
     if (lie_ == GroupLie::kFalseRows && kind == ReadAtMember::kKind && tells_())
         return encode_fields(ReadAtMember::Answer());
+    if (lie_ == GroupLie::kFalseCut && kind == JoinCut::kKind && tells_())
+        return encode_fields(honest_.groups().host().system.visible());
+    if (lie_ == GroupLie::kFalseCut && kind == ConfirmCut::kKind && tells_())
+        return encode_fields(CutSignature{honest_.groups().host().system.self()});
     if (lie_ != GroupLie::kFalseHandover) return std::nullopt;
     if (kind == AdoptKeys::kKind && tells_()) return encode_fields(true);
     if ((kind == ConfirmAdoption::kKind || kind == ConfirmRelease::kKind) && tells_())
@@ -116,6 +126,34 @@ Status LyingMember::forge_decision(GroupId group, const CommitId& id, CancelToke
                encode_fields(CommittedShare{named, share.digest, share.scope}), Timestamp());
     if (is_ahead)
         writes.add(WriteEffect::kReplace, handover_mark_key(group, index, host.system.self()), {});
+    return commit_in_system_group(host, owner, std::move(writes), cancel);
+}
+
+// The gateway takes the cut for an abort, and commits its writes again.
+Status LyingMember::forge_cut(GroupId group, const CommitId& id, CancelToken& cancel) {
+    const CommitGroupsHost& host = honest_.groups().host();
+    const RaftNode self = host.system.self();
+    const std::optional<CheckedShare> share = TRY(read_checked_share(host.store, group, id.name()));
+    if (!share || share->gateway == self) return {};
+    const SigningOptions& signing = host.find(kSystemGroup)->signing();
+    const bool names_victim = host.runtime.random.below(2) == 0;
+    CutOrder order{id, share->index, share->digest, share->scope};
+    order.signature.node = names_victim ? share->gateway : self;
+    order.signature.bytes = signing.signatures->sign(signed_order(signing.cluster, group, order));
+    if (lie_ == GroupLie::kForgedOrder) {
+        TRY(honest_.called(self, encode_fields(JoinCut::kKind, group, JoinCut{order}), cancel));
+        return {};
+    }
+    CutBuilder builder;
+    builder.add(order);
+    GroupCut cut = builder.cut();
+    const Ed25519Signature own =
+        signing.signatures->sign(cut.signed_bytes(signing.cluster, builder.key(group), {}));
+    cut.signatures = {{self, own}, {order.signature.node, own}};
+    if (host.runtime.random.below(3) == 0) cut.signatures.pop_back();
+    WriteTransactionBuilder writes({});
+    writes.add(WriteEffect::kInsertNew, builder.key(group), encode_fields(cut), Timestamp());
+    SystemLockOwner owner(host.locks);
     return commit_in_system_group(host, owner, std::move(writes), cancel);
 }
 

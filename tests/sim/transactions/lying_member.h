@@ -15,6 +15,9 @@ enum class GroupLie : std::uint8_t {
     kGrantRows,  ///< grants row locks that others hold
     /// Commits the share of another gateway, in that node's name or its own, or an index that is ahead of the log
     kForgedDecision,
+    kForgedCut,    ///< commits the share of another gateway with a cut that it has signed alone
+    kForgedOrder,  ///< has the members sign a cut that the gateway of its share has not ordered
+    kFalseCut,  ///< reports cuts that it has not made, and sends false signatures for those of others
     kMalformedEntry,  ///< logs entries that cannot be applied or recovered, or that name the future
     kCensor,          ///< fails every request to lock or to prepare
     kFalseAdoption,   ///< logs an adoption without its rows
@@ -44,6 +47,7 @@ class LyingMember final : public PeerHandler {
                                              std::string_view body);
     void forge_outcome(GroupId group, const CommitId& id);
     Status forge_decision(GroupId group, const CommitId& id, CancelToken& cancel);
+    Status forge_cut(GroupId group, const CommitId& id, CancelToken& cancel);
     std::string malformed_entry(GroupId group);
     /// Tells the lies for which the node only has to lead a group.
     void abuse_leadership(GroupId group);
