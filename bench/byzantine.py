@@ -15,16 +15,17 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary")
     parser.add_argument("--short", action="store_true", help="run one short round instead of five long ones")
-    parser.add_argument("--clients", type=int, help="clients per node (default: 16, or 8 with --short)")
+    parser.add_argument("--clients", type=int, help="clients per node (default: 16); fewer make smaller cuts", default=16)
+    parser.add_argument("--memory-limit", default="512MB", help="of each node (default: 512MB)")
     options = parser.parse_args()
-    options.clients = options.clients or (8 if options.short else 16)
     options.layouts = [LAYOUT]
     print(subprocess.check_output([options.binary, "version"], text=True).splitlines()[0])
     print(f"{options.clients} clients per node")
     loads = {}
     for (mode, size), names in CLUSTERS.items():
         options.loads = names
-        measure(mode, options.binary, size, options, loads, {}, is_byzantine=mode == "byzantine")
+        measure(mode, options.binary, size, options, loads, {}, is_byzantine=mode == "byzantine",
+                memory_limit=options.memory_limit)
     print_loads(loads)
     total = {cluster: figures[1] for cluster, figures in loads[f"{LAYOUT}, {ORDERS}"].items()}
     busiest = {cluster: figures[0] for cluster, figures in loads[f"{LAYOUT}, {UPDATES}"].items()}
@@ -34,6 +35,8 @@ def main():
           f"{busiest['byzantine', 4] / busiest['byzantine', 12]:.2f}x")
     plain, endorsed = (loads[f"{LAYOUT}, {load}"]["byzantine", 4][1] for load in (UPDATES, ENDORSED))
     print(f"updates on four nodes in byzantine mode, CPU time for an endorsed table over a plain one: {endorsed / plain:.2f}x")
+    for (_, size), figures in loads[f"{LAYOUT}, {UPDATES}"].items():
+        print(f"entries of the system group for each update on {size} nodes: {figures[5]:.3f}")
 
 
 if __name__ == "__main__":

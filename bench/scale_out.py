@@ -62,7 +62,8 @@ STATEMENTS = {
 COUNTERS = """
     SELECT sum(value) FILTER (WHERE name IN ('peer_frames_sent', 'peer_frames_received')),
            sum(value) FILTER (WHERE name = 'entries_committed'),
-           sum(value) FILTER (WHERE name = 'log_syncs')
+           sum(value) FILTER (WHERE name = 'log_syncs'),
+           (SELECT max(applied_index) FROM aerolith.raft_groups WHERE consensus_group = 1)
     FROM aerolith.node_metrics GROUP BY node ORDER BY node"""
 ARRANGEMENT = """
     SELECT * FROM aerolith.row_places; SELECT * FROM aerolith.replicas; SELECT leader FROM aerolith.shards"""
@@ -84,7 +85,7 @@ def can_disable_polling(binary):
 class Cluster:
     """The processes of `aerolith demo`, or a standalone node. Nodes are numbered from 1."""
 
-    def __init__(self, binary, size, folder, port=None, is_byzantine=False):
+    def __init__(self, binary, size, folder, port=None, is_byzantine=False, memory_limit=None):
         self.nodes, self.folder, self.port = range(1, size + 1), folder, port or random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
         self.has_reference_tables = b"replicas=all" in Path(binary).read_bytes()  # a baseline may lack them
@@ -96,6 +97,8 @@ class Cluster:
         if is_byzantine:  # By default, all nodes would be members of one commit group.
             command.append("--replication=byzantine")
             flags.append(f"--commit-groups={size // 4}")
+        if memory_limit:
+            flags.append(f"--memory-limit={memory_limit}")
         with open(folder / "log", "w") as log:
             self.demo = subprocess.Popen([binary, *command, f"--data-dir={folder}/data", f"--port={self.port}", *flags],
                                          stdout=log, stderr=log)
@@ -153,7 +156,8 @@ class Cluster:
         return True
 
     def work_during(self, action):
-        """Returns the duration of action(), and each node's CPU microseconds, frames, log entries and syncs."""
+        """Returns the duration of action(), and each node's CPU microseconds, frames, log entries and syncs, and the
+        entries of the system group."""
         def counters():
             return [[float(value or 0) for value in line.split("|")] for line in self.sql(1, COUNTERS).splitlines()]
 
@@ -171,7 +175,7 @@ class Cluster:
         self.idle = self.work_during(lambda: None)[1], self.work_during(lambda: time.sleep(1))[1]
 
     def net_work(self, action, count):
-        """Returns the four figures of work_during(), each as a list by node, minus idle work and divided by `count`."""
+        """Returns the five figures of work_during(), each as a list by node, minus idle work and divided by `count`."""
         seconds, work = self.work_during(action)
         return zip(*([max(0, total - fixed - (second - fixed) * seconds) / count for total, fixed, second in zip(*node)]
                      for node in zip(work, *self.idle)))
@@ -225,9 +229,10 @@ def measure_load(cluster, layout, load, clients, length):
     # The difference of two runs leaves out connecting and planning, which grow with the number of nodes.
     run(STARTUP_TRANSACTIONS)
     startup, whole = work_of(STARTUP_TRANSACTIONS), work_of(STARTUP_TRANSACTIONS + each)
-    cpu, frames, entries, syncs = ([max(0, a - b) for a, b in zip(*figure)] for figure in zip(whole, startup))
+    cpu, frames, entries, syncs, system = ([max(0, a - b) for a, b in zip(*figure)] for figure in zip(whole, startup))
     busiest = max(cpu) or math.nan  # if background work has distorted the idle measurement
-    return busiest, sum(cpu), statistics.mean(entries), statistics.mean(syncs), frames[cluster.leader() - 1], *cpu
+    return busiest, sum(cpu), statistics.mean(entries), statistics.mean(syncs), frames[cluster.leader() - 1], \
+        system[0], *cpu
 
 
 def measure_statement(cluster, layout, text):
@@ -238,10 +243,10 @@ def measure_statement(cluster, layout, text):
     return frames[node - 1]
 
 
-def measure(build, binary, size, options, loads, statements, is_byzantine=False):
+def measure(build, binary, size, options, loads, statements, **settings):
     """Adds the figures of one cluster to loads[title][build, size] and statements[title][build, size]."""
     with tempfile.TemporaryDirectory(prefix="aerolith-bench.") as folder, \
-            contextlib.closing(Cluster(binary, size, Path(folder), is_byzantine=is_byzantine)) as cluster:
+            contextlib.closing(Cluster(binary, size, Path(folder), **settings)) as cluster:
         cluster.connect()
         for layout in options.layouts:
             print(f"measuring {build}, {size} nodes, {layout} tables", file=sys.stderr)
@@ -284,14 +289,14 @@ def speedups(clusters):
 
 
 def print_loads(loads):
-    print(f"\n{'per transaction':22} busiest  all nodes  projected  relative  log entries  log syncs  frames at  CPU of each"
-          f"\n{'':21} node, us         us    1,000/s               per node   per node     leader  node, us")
+    print(f"\n{'per transaction':22} busiest  all nodes  projected  relative  log entries  log syncs  frames at   system  CPU of each"
+          f"\n{'':21} node, us         us    1,000/s               per node   per node     leader  entries  node, us")
     for title, clusters in loads.items():
         print(title)
         for (build, size), ratio in speedups(clusters).items():
-            busiest, total, entries, syncs, frames, *cpu = clusters[build, size]
+            busiest, total, entries, syncs, frames, system, *cpu = clusters[build, size]
             print(f"  {f'{build}, {size} nodes':20}{busiest:8.1f}{total:11.0f}{1000 / busiest:11.1f}{ratio:9.2f}x"
-                  f"{entries:13.2f}{syncs:11.2f}{frames:11.2f} ", *map(round, cpu))
+                  f"{entries:13.2f}{syncs:11.2f}{frames:11.2f}{system:9.2f} ", *map(round, cpu))
 
 
 def print_statements(statements):

@@ -210,11 +210,20 @@ def test_receipts_and_digests(cluster):
     retry(cluster.nodes[4], "UPDATE account SET n = 7 WHERE id = 7")
     (WORK / "receipt.json").write_text(retry(cluster, "SELECT aerolith.row_receipt('account', 7)::text")[0][0])
     assert "is valid" in run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
-    [(role, receipt)] = retry(cluster.nodes[4], "UPDATE account SET n = 8 WHERE id = 8",
-                              "SELECT session_user::text::regrole::oid, aerolith.receipt()::text")
-    (WORK / "receipt.json").write_text(receipt)
-    printed = run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
-    assert f"node 5, role OID {role} " in printed, printed
+
+    def verified_receipt(statement):
+        [(role, entry, receipt)] = retry(cluster.nodes[4], statement, """
+            SELECT session_user::text::regrole::oid, aerolith.last_commit(), aerolith.receipt()::text""")
+        (WORK / "receipt.json").write_text(receipt)
+        printed = run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
+        assert "is valid" in printed and (entry is None or f"node 5, role OID {role} " in printed), printed
+        return entry, json.loads(receipt)["group"]
+
+    update = "UPDATE account SET n = 8 WHERE id = 8"
+    equal(verified_receipt(f"{update}; SELECT pg_advisory_xact_lock(8)")[1], 1)
+    # A cut commits these, so they have no entry in the system group. A first attempt can fail for other reasons.
+    for statement in update, f"BEGIN ISOLATION LEVEL SERIALIZABLE; {update}; END":
+        wait_until(lambda: verified_receipt(statement)[0] is None, f"a cut for {statement}")
     retry(cluster, "SELECT aerolith.take_digests()")
     cluster.wait_for("""SELECT count(DISTINCT node) >= 3 FROM aerolith.digests JOIN aerolith.shards USING (shard_id)
                         WHERE agrees AND relation = 'account'::regclass""")

@@ -149,7 +149,7 @@ class GroupPlanner {
         });
     }
 
-    // In byzantine mode, a smaller group adds no throughput, and can tolerate fewer faults than the whole cluster.
+    // In byzantine mode, a smaller group can tolerate fewer faults than the whole cluster, so the operator must request it.
     bool uses_all_nodes(const ReplicaPolicy& policy) const {
         if (policy.is_reference()) return true;
         return policy == ReplicaPolicy() && (nodes_.all.size() < 2 * kDefaultCopies ||

@@ -22,14 +22,18 @@ bool have_conflicting_locks(const std::vector<LockCondition>& first,
     return false;
 }
 
-Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group) {
-    CheckedShares shares;
+Result<std::vector<std::string>> read_checked_share_names(MvccStore& store, std::uint64_t group) {
     std::string value;
     if (!TRY(
             store.get_state(state_names::group_record(group, checked_records::kShareNames), value)))
-        return shares;
+        return std::vector<std::string>();
     ByteReader list(value);
-    const auto names = TRY(decode_body<std::vector<std::string>>(list));
+    return decode_body<std::vector<std::string>>(list);
+}
+
+Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group) {
+    CheckedShares shares;
+    const std::vector<std::string> names = TRY(read_checked_share_names(store, group));
     for (const std::string& name : names)  // some may be resolved meanwhile
         if (std::optional<CheckedShare> share = TRY(read_checked_share(store, group, name)))
             shares[name] = std::move(*share);

@@ -63,6 +63,8 @@ bool have_conflicting_locks(const std::vector<LockCondition>& first,
 
 /// Returns the group's prepared commits, as this node has applied them.
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group);
+/// Returns the names of those commits, in ascending order.
+Result<std::vector<std::string>> read_checked_share_names(MvccStore& store, std::uint64_t group);
 /// Returns the prepared commit with this name, or nullopt if the group has none.
 Result<std::optional<CheckedShare>> read_checked_share(MvccStore& store, std::uint64_t group,
                                                        const std::string& name);

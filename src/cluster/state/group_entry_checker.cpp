@@ -56,7 +56,6 @@ class GroupEntryChecker {
         ByteReader reader(entry_.data);
         const Result<CommandKind> kind = reader.get<CommandKind>();
         if (!kind.ok()) return reject_and_accuse();
-        shares_ = TRY(read_checked_shares(store_, entry_.group));
         if (*kind == ChangeOwnership::kId) return check_ownership(reader);
         if (*kind != GroupCommit::kId) return reject_and_accuse();
         Result<GroupCommit> command = decode_body<GroupCommit>(reader);
@@ -100,6 +99,7 @@ class GroupEntryChecker {
         }
         // Files from an announcement could miss the conflicting commits that a faulty leader logs after it.
         if (command_.logged || names_parts()) return Kind::kRejected;
+        shares_ = TRY(read_checked_shares(store_, entry_.group));
         if (are_pair(records, kPrepare, kShare)) return check_prepare(*records[0], *records[1]);
         if (records.size() == 1 && records[0]->name == kFence) return check_fence(*records[0]);
         for (const Record* record : records)
@@ -170,7 +170,9 @@ class GroupEntryChecker {
             TRY(add_changed_ledgers(share, *writes));
         description.value = encode_fields(share);
         shares_[name] = std::move(share);
-        list_shares();
+        std::vector<std::string> names;
+        for (const auto& each : shares_) names.push_back(each.first);
+        list_shares(names);
         return Kind::kAccepted;
     }
 
@@ -249,15 +251,17 @@ class GroupEntryChecker {
     }
 
     Result<Kind> check_resolve(const std::string& name) {
-        const auto share = shares_.extract(name);
-        if (!share) return Kind::kRejected;
+        std::vector<std::string> names = TRY(read_checked_share_names(store_, entry_.group));
+        const std::optional<CheckedShare> share =
+            TRY(read_checked_share(store_, entry_.group, name));
+        if (std::erase(names, name) == 0 || !share) return Kind::kRejected;
         const std::string writes = TRY(writes_of_share(name));
         bool applies_all = command_.logged ? command_.logged->digest == LoggedWrites::hash(writes)
                                            : writes.empty();
-        if (!TRY(commits_parts_of(share.mapped()))) applies_all = false;
+        if (!TRY(commits_parts_of(*share))) applies_all = false;
         added_.push_back({checked_records::kShare + name, {}});
-        list_shares();
-        return check_outcome(share.mapped(), applies_all, !command_.logged && !names_parts());
+        list_shares(names);
+        return check_outcome(*share, applies_all, !command_.logged && !names_parts());
     }
 
     /// The flags specify for which of the two outcomes the entry is correct.
@@ -284,7 +288,7 @@ class GroupEntryChecker {
             (guards_.on(SigningGuards::kValidEntries) &&
              !TRY(is_valid_ownership_change(store_, entry_.group, *change, guards_))))
             return Kind::kRejected;
-        for (const auto& [name, share] : shares_)
+        for (const auto& [name, share] : TRY(read_checked_shares(store_, entry_.group)))
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))
                 return Kind::kRejected;
         return Kind::kAccepted;
@@ -319,9 +323,7 @@ class GroupEntryChecker {
         return std::optional(TRY(decode_body<StagedPartSummary>(reader)));
     }
 
-    void list_shares() {
-        std::vector<std::string> names;
-        for (const auto& [name, share] : shares_) names.push_back(name);
+    void list_shares(const std::vector<std::string>& names) {
         added_.push_back(
             {checked_records::kShareNames, names.empty() ? std::string() : encode_fields(names)});
     }
@@ -332,7 +334,7 @@ class GroupEntryChecker {
     const LeaderRecordCheck check_leader_records_;
     const SigningGuards guards_;
     std::optional<std::uint64_t> epoch_;
-    CheckedShares shares_;
+    CheckedShares shares_;  // not read for a `Resolve`, whose cost would grow with their number
     GroupCommit command_;
     std::optional<AttestationKind> offence_;
     std::vector<Record> added_;  // the records that the members maintain

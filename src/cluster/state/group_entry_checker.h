@@ -29,7 +29,7 @@ struct CheckedShare;
 struct GroupCommit;
 
 /// Checks the records of an entry that only the group's leaders read, and whose formats belong to the `txn` layer. `entry`
-/// includes the records that the members add, and `shares` are the prepared commits after it. All replicas must use the same
+/// includes the records that the members add, and `shares` are the prepared commits after it, or empty for a `Resolve`. All replicas must use the same
 /// function.
 using LeaderRecordCheck = bool (*)(const GroupCommit& entry, std::uint64_t index,
                                    const std::map<std::string, CheckedShare>& shares);

@@ -234,9 +234,10 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
         session, names, cancel, [&](const Reply& reply) -> Result<std::size_t> {
             const auto answer = TRY(reply.as<AcquireAllAnswer>());
             if (answer.newest != Timestamp() && client_.trusts_snapshots()) newest = answer.newest;
-            if (!client_.is_byzantine()) lease = {reply.term, answer.table_lease};
+            if (groups_ || !client_.is_byzantine()) lease = {reply.term, answer.table_lease};
             if (answer.is_from_oracle) granted = {answer.newest, reply.visible};
-            if (lease.number != 0 && !groups_) table_lease_.add(lease, names);
+            if (lease.number != 0 && (!groups_ || client_.is_byzantine()))
+                table_lease_.add(lease, names, confirmation.drops);
             return names.size();
         }));
     if (groups_ && !client_.is_byzantine()) {
@@ -249,7 +250,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
             if (lease.number != 0)
                 groups()->catalog_lease().confirm(confirmation, granted.timestamp);
         }
-        if (lease.number != 0) table_lease_.add(lease, names);
+        if (lease.number != 0) table_lease_.add(lease, names, confirmation.drops);
     }
     timed.set_acquired();
     return newest;

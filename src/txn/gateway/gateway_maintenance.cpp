@@ -16,7 +16,7 @@ void GatewayLocks::detect_dropped_advisory_locks() {
 }
 
 void GatewayLocks::on_recall(const RecallMessage& recall) {
-    if (!client_.is_byzantine()) table_lease_.end(recall.table_lease);
+    table_lease_.end(recall.table_lease);
     wake_maintenance_();
 }
 

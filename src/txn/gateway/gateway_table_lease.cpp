@@ -3,14 +3,18 @@
 
 #include "common/fast_paths.h"
 #include "common/mutex_held.h"
-#include "txn/gateway/gateway_locks.h"
+#include "txn/gateway/commit_groups.h"
 
 namespace aerolith {
 
-void GatewayTableLease::add(TableLeaseId id, std::span<const LockName> tables) {
+void GatewayTableLease::add(TableLeaseId id, std::span<const LockName> tables,
+                            std::uint64_t drops) {
     const std::lock_guard lock(mutex_);
     if (id < newest_) return;
-    if (std::exchange(newest_, id) != id) tables_.clear();
+    if (std::exchange(newest_, id) != id) {
+        tables_.clear();
+        drops_ = drops;
+    }
     for (const LockName& table : tables) tables_.insert(table.low);
 }
 
@@ -21,6 +25,11 @@ std::optional<TableLeaseId> GatewayTableLease::covering(std::span<const LockName
     };
     if (newest_ <= ended_ || !std::ranges::all_of(locks, is_covered)) return std::nullopt;
     return newest_;
+}
+
+bool GatewayTableLease::follows(TableLeaseId id, std::uint64_t drops) {
+    const std::lock_guard lock(mutex_);
+    return id == newest_ && drops == drops_;
 }
 
 void GatewayTableLease::end(TableLeaseId id) {
@@ -61,7 +70,16 @@ Result<std::optional<Timestamp>> GatewayLocks::lock_tables_under_lease(
         lease = TRY(usable_table_lease(session, leader, tables));
     }
     if (!lease) return Newest();
-    const SnapshotBatcher::Answer answer = TRY(snapshot_confirming(*lease, cancel));
+    SnapshotBatcher::Answer answer;
+    if (client_.is_byzantine()) {
+        // A lease that the node has not returned ends only with an entry, which a quorum's snapshot includes.
+        answer.timestamp = TRY(groups()->host().snapshot(cancel));
+        if (client_.source().leadership().term == lease->term &&
+            table_lease_.follows(*lease, origins_.drops()))
+            answer.table_lease = *lease;
+    } else {
+        answer = TRY(snapshot_confirming(*lease, cancel));
+    }
     if (answer.table_lease != *lease) table_lease_.end(*lease);
     // settle() looks at the session after a lease has ended, so the check and the grant must share the mutex.
     const std::lock_guard lock(session.mutex);

@@ -76,13 +76,23 @@ static void make_replies_canonical(const RowReadRequest& read,
     }
 }
 
+Result<bool> MemberReads::is_still_waiting(GroupId group, Timestamp snapshot) {
+    std::unique_lock lock(mutex_);
+    const Awaited awaited = awaited_[group];
+    lock.unlock();
+    if (awaited.index == 0 || awaited.commit > snapshot) return false;
+    const auto share = TRY(read_checked_share(groups_.host().store, group, awaited.name));
+    return share && share->index == awaited.index;
+}
+
 // A `Prepare` that is undecided at a visible snapshot commits above it, so no read waits for a gateway.
 Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_large_commit) {
     const CommitGroupsHost& host = groups_.host();
     if (groups_.rows().can_read_here(group, snapshot) || host.disabled == GroupGuard::kReadWait)
         return {};
     const std::uint64_t replacements = host.store.replacements();
-    if (host.system.visible() < snapshot) return GroupClient::unavailable(group);
+    if (host.system.visible() < snapshot || TRY(is_still_waiting(group, snapshot)))
+        return GroupClient::unavailable(group);
     const MemberProgress progress = TRY(read_member_progress(groups_, group));
     const MemberState state = TRY(MemberState::read(groups_, group));
     if (TRY(has_claim_ahead(host.store, group, progress, snapshot)) ||
@@ -99,6 +109,8 @@ Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_larg
         if (decision.kind == GroupDecision::Kind::kDeleted) return GroupClient::unavailable(group);
         if (decision.kind != GroupDecision::Kind::kCommitted || decision.at > snapshot) continue;
         awaits_large_commit = !share.parts.empty() && host.find(group)->leadership().leader != 0;
+        if (const std::lock_guard lock(mutex_); share.parts.empty())
+            awaited_[group] = {name, share.index, decision.at};
         return GroupClient::unavailable(group);
     }
     if (host.system.visible() < snapshot || host.store.replacements() != replacements)

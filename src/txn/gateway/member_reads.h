@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <mutex>
 
 #include "txn/gateway/member_quorum.h"
 
@@ -24,10 +25,20 @@ class MemberReads {
   private:
     /// Like catch_up(), without waiting. Sets `awaits_large_commit` if staged parts are being applied.
     Status resolve(GroupId group, Timestamp snapshot, bool& awaits_large_commit);
+    /// Returns whether the snapshot still waits for the group's element of `awaited_`.
+    Result<bool> is_still_waiting(GroupId group, Timestamp snapshot);
     Status distrust_tracked_changes(CancelToken& cancel);
 
     CommitGroups& groups_;
     std::atomic<std::uint64_t> tracked_store_{UINT64_MAX};  // MvccStore::replacements()
+    /// A small commit that was decided but not resolved. It spares waiting readers the search among all pending ones.
+    struct Awaited {
+        std::string name;
+        RaftIndex index = 0;
+        Timestamp commit;
+    };
+    std::mutex mutex_;
+    std::map<GroupId, Awaited> awaited_;
 };
 
 }  // namespace aerolith

@@ -136,7 +136,10 @@ void LeaderService::received(RaftNode from, std::string_view message) {
     if (version == kLeaderVersion && kind == LeaderRequest::kRecall) {
         RecallMessage recall;
         reader(recall);
-        if (reader.finish().ok()) on_recall_(recall);
+        // Another node could end leases that do not exist yet, and which this node would then never return.
+        const bool is_from_leader =
+            parts_.source.leadership() == Leadership{recall.table_lease.term, from};
+        if (reader.finish().ok() && (is_from_leader || !parts_.byzantine)) on_recall_(recall);
         return;
     }
     if (version != kLeaderVersion || kind != LeaderRequest::kRelease) return;

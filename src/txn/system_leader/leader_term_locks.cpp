@@ -123,7 +123,10 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
         // Read the timestamp first, so that the lease check proves that no later commit existed at that time.
         const Timestamp newest = parts_.replica.visible();
         AcquireAllAnswer answer{parts_.source.holds_lease(term_) ? newest : Timestamp()};
-        if (!parts_.byzantine && from != parts_.source.self() && is_enabled(FastPath::kLockLease))
+        const bool are_tables =
+            std::ranges::count(request.locks, LockClass::kRow, &LockName::lock_class) == 0;
+        if ((!parts_.byzantine || (uses_commit_groups() && are_tables)) &&
+            from != parts_.source.self() && is_enabled(FastPath::kLockLease))
             answer.table_lease = table_leases_.try_grant(from, request.locks);
         if (const Timestamp issued = snapshot_of_groups(cancel);
             issued != Timestamp() &&

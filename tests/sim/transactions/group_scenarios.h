@@ -17,6 +17,8 @@ bool run_lock_scenarios();
 /// Checks in byzantine mode that a commit in four groups takes no more rounds than in one, and that commits which
 /// reach two groups in opposite orders do not deadlock.
 bool run_parallel_scenarios();
+/// Returns whether concurrent commits in one group share the entries of the system group in byzantine mode.
+bool run_cut_scenarios();
 /// Repairs a group that has lost two of its three nodes. In even seeds, the survivor has missed the last changes.
 bool run_repair_scenarios(std::uint64_t seeds);
 /// Gives each node of two clusters the same load, and compares their busiest nodes apart from the oracle.

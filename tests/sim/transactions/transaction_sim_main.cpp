@@ -7,6 +7,7 @@
 // transaction_sim --group-scenarios <count>: scripted faults and message counts with commit groups.
 // transaction_sim --group-repair <count>: only the repair of a lost quorum, with so many seeds.
 // transaction_sim --group-parallel: only the rounds and the deadlocks of commits in byzantine mode.
+// transaction_sim --group-cuts: only the cost of commits in one group for the system group in byzantine mode.
 // transaction_sim --group-scale: only the message counts and the loss of one quorum.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
@@ -172,7 +173,7 @@ int run_transaction_sim(int argc, char** argv) {
         return are_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc == 3 && std::strcmp(argv[1], "--group-scenarios") == 0)
         return run_scale_scenarios() && run_recovery_scenarios() && run_lock_scenarios() &&
-                       run_parallel_scenarios() && run_repair_scenarios(2) &&
+                       run_parallel_scenarios() && run_cut_scenarios() && run_repair_scenarios(2) &&
                        run_guard_scenarios(std::strtoull(argv[2], nullptr, 10))
                    ? 0
                    : 1;
@@ -180,6 +181,7 @@ int run_transaction_sim(int argc, char** argv) {
         return run_repair_scenarios(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc == 2 && std::strcmp(argv[1], "--group-parallel") == 0)
         return run_parallel_scenarios() ? 0 : 1;
+    if (argc == 2 && std::strcmp(argv[1], "--group-cuts") == 0) return run_cut_scenarios() ? 0 : 1;
     if (argc == 2 && std::strcmp(argv[1], "--group-scale") == 0)
         return run_scale_scenarios() ? 0 : 1;
     if (argc == 4 && std::strcmp(argv[1], "--group-load") == 0)
