@@ -15,7 +15,7 @@
 mtype = { unknown, committed, aborted };
 
 byte clock, cut_at, abort_at, conflict_at; /* the timestamps of the system group's commits; 0 if there is none */
-bool ordered, signed, reported;
+bool ordered, confirmed, reported;
 mtype answer = unknown, applied = unknown;
 
 bool members_agree = true;
@@ -55,15 +55,15 @@ active proctype faulty_leader() {
     bool has_lock;
     do
 #ifdef NO_ORDER_CHECK
-    :: signed = true
+    :: confirmed = true
 #else
-    :: ordered -> signed = true
+    :: ordered -> confirmed = true
 #endif
     :: atomic {
 #ifdef NO_SIGNATURES
            cut_at == 0 ->
 #else
-           cut_at == 0 && signed ->
+           cut_at == 0 && confirmed ->
 #endif
            if
            :: has_lock = true
