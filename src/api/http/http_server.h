@@ -17,13 +17,13 @@ struct HttpSite {
     /// Runs before the route, if set. Returns true if it has answered the request. An error response keeps its headers.
     std::function<Result<bool>(Exchange&)> policy = {};
     /// Authenticates requests and lends sessions. Without it, routes run on the event loop, and may call only
-    /// Exchange::request(), client(), cancel_token(), set_header() and respond(). A server with a single loop may set it
-    /// later, on that loop.
+    /// Exchange::request(), client(), cancel_token(), set_header() and respond(). A server with a single loop may set
+    /// it later, on that loop.
     Gateway* gateway = nullptr;
     /// Returns the TLS context for a new connection, or nullptr.
     std::function<std::shared_ptr<TlsContext>()> tls = {};
-    std::string_view
-        challenge;  ///< the default WWW-Authenticate header of a response with status 401
+    /// The default WWW-Authenticate header of a response with status 401.
+    std::string_view challenge;
     int max_connections = 0;
     std::chrono::seconds timeout;  ///< for a stalled client
     bool keeps_alive = true;       ///< whether a connection may have several requests

@@ -9,7 +9,8 @@ namespace aerolith::api {
 /// open_session() must be called on a fiber; other threads get one from spawn().
 class Gateway {
   public:
-    /// `threads` are the API's I/O threads; without any, sessions run on the workers and spawn() is not available. All arguments must outlive the gateway.
+    /// `threads` are the API's I/O threads; without any, sessions run on the workers and spawn() is not available.
+    /// All arguments must outlive the gateway.
     Gateway(const ApiOptions& options, Instance& instance, const WireShared& wire,
             std::vector<FiberExecutor*> threads);
     /// Checks the options. Must be called first.

@@ -9,8 +9,8 @@ namespace aerolith::history {
 /// Records a node's history, and reads and stores that of the cluster.
 ///
 /// The leader collects the new records of all nodes and stores them with one commit, so that the traffic of an idle
-/// cluster does not grow with its size. A node that stops commits its own records. Readers add the records that are only
-/// in memory.
+/// cluster does not grow with its size. A node that stops commits its own records. Readers add the records that are
+/// only in memory.
 class NodeHistory final : public NodeHooks {
   public:
     explicit NodeHistory(Instance::Parts& node);

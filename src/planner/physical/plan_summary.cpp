@@ -8,10 +8,15 @@
 
 namespace aerolith {
 
+[[gnu::noinline]] bool& summarizes_expressions() {
+    thread_local bool is_set = false;
+    return is_set;
+}
+
 std::string summarize_plan(const PhysicalPlan& plan) {
     constexpr std::size_t kMaxNodes = 200, kMaxBytes = 8192;
     const Unmetered unmetered;
-    const ScopedValue<bool> summary(summarizes_expressions, true);
+    const ScopedValue<bool> summary(summarizes_expressions(), true);
     std::set<const PhysicalNode*> nodes;
     const auto count = [&](const PhysicalNode& node) -> std::optional<Measured> {
         nodes.insert(&node);

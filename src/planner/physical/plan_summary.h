@@ -11,7 +11,7 @@ namespace aerolith {
 /// be cancelled, and does not suspend the calling fiber.
 std::string summarize_plan(const PhysicalPlan& plan);
 
-/// Set during summarize_plan(), for print_expr().
-inline thread_local bool summarizes_expressions = false;
+/// Returns this thread's flag that is set during summarize_plan(), for print_expr().
+bool& summarizes_expressions();
 
 }  // namespace aerolith

@@ -178,7 +178,7 @@ class ExprPrinter {
 std::string print_expr(const Expr& expr, const std::vector<std::string>& names) {
     constexpr int kMaxSummaryNodes = 60;
     int nodes_left = kMaxSummaryNodes;
-    return ExprPrinter(names, summarizes_expressions ? &nodes_left : nullptr).print(expr);
+    return ExprPrinter(names, summarizes_expressions() ? &nodes_left : nullptr).print(expr);
 }
 
 }  // namespace aerolith
