@@ -168,5 +168,19 @@ def test_certificates_are_renewed_and_admit_no_node_by_themselves(_):
     first.logs("node 9 has not been enrolled")
     await_members([first, second])
 
+    # Neither does a node trust the certificate while it lacks the cluster's state, as a new node does.
+    for node in forged, first, second:
+        node.kill()
+    empty = JoiningNode(second.address)
+    shutil.copytree(second.data / "cluster", empty.data / "cluster")
+    empty.join(first.address)
+    forged = JoiningNode()
+    run(BINARY, "cluster", "join", "--data-dir", forged.data, "--ca", authority, "--node=9", "--listen", forged.address,
+        f"--peer=2={empty.address}")
+    empty.logs("could not connect to node 1")
+    forged.start(wait=False)
+    forged.logs(f"node 2 at {empty.address}")
+    assert f"could not connect to node 2 at {empty.address}" in forged.log.read_text()
+
 
 run_tests([JoiningNode() for _ in range(3)])

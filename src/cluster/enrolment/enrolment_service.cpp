@@ -265,6 +265,7 @@ Result<std::string> EnrolmentService::enrol(std::string_view request, CancelToke
         host_.configuration.replication};
     for (const auto& [member, address] : TRY(host_.membership.members()))
         if (member != node) admission.members.push_back({member, to_string(address)});
+    admission.keys = TRY(directory_.member_keys());
     host_.log(Severity::kLog, fmt::format("enrolled node {} with join token {}", node, token.id()));
     return JoinReply{.admission = std::move(admission)}.seal(token, binding);
 }

@@ -90,10 +90,11 @@ struct NodeAdmission {
     std::string authority_pem, certificate_pem;
     Replication replication;
     std::vector<Member> members{};
+    std::vector<EnrolledNode> keys{};  ///< of the members
 
     void fields(auto& archive) {
         archive(authority_pem, certificate_pem, replication.mode, replication.changes,
-                replication.first, members);
+                replication.first, members, keys);
     }
 };
 

@@ -1,6 +1,5 @@
 #include "cluster/enrolment/peer_directory.h"
 
-#include "cluster/enrolment/join_token.h"
 #include "cluster/rpc/single_call.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "runtime/timeout_scale.h"
@@ -20,40 +19,77 @@ struct DirectoryListing {
     void fields(auto& archive) { archive(members, connected); }
 };
 
+std::string peer_keys_file(const NodeIdentity& identity) {
+    return identity.directory() + "/peer_keys";
+}
+
 }  // namespace
 
-Status PeerDirectory::refresh() {
+Status write_peer_keys(Disk& disk, const NodeIdentity& identity,
+                       const std::vector<EnrolledNode>& keys) {
+    return disk.replace_file(peer_keys_file(identity), encode_fields(keys));
+}
+
+Result<bool> PeerDirectory::refresh() {
+    if (!has_read_file_) {
+        Disk& disk = host_.runtime.disk;
+        if (const std::string file = peer_keys_file(host_.identity); TRY(disk.exists(file))) {
+            const std::string content = TRY(disk.read_file(file));
+            const auto stored = TRY(decode_fields<std::vector<EnrolledNode>>(content));
+            for (const EnrolledNode& each : stored) members_.emplace(each.node, each.key.bytes);
+            is_closed_ = true;
+        }
+        has_read_file_ = true;
+    }
     const std::optional<EnrolmentRecord> record = TRY(read_enrolment(host_.store));
-    if (!record) return {};
+    if (!record) return false;
     const MemberKeys keys = TRY(read_member_keys(host_.store));
     // A node that is installing a snapshot, or replaying the log from before it joined, may not know its leader.
     if (std::string mark; TRY(host_.store.get_state(state_names::kTakeover, mark)) ||
                           !keys.contains(host_.configuration.node))
-        return {};
+        return false;
     is_closed_ = true;
     members_.insert(keys.begin(), keys.end());
     enrolled_.clear();
     for (const JoinToken& token : record->tokens)
         for (const EnrolledNode& each : token.nodes)
             if (!keys.contains(each.node)) enrolled_.emplace(each.node, each.key.bytes);
+    return true;
+}
+
+Result<std::vector<EnrolledNode>> PeerDirectory::member_keys() const {
+    std::vector<EnrolledNode> keys;
+    for (const auto& [node, key] : TRY(read_member_keys(host_.store)))
+        if (!TRY(host_.membership.was_removed(node))) keys.push_back({node, {key}});
+    return keys;
+}
+
+Status PeerDirectory::store_member_keys() {
+    const std::vector<EnrolledNode> keys = TRY(member_keys());
+    std::string encoded = encode_fields(keys);
+    // The installation of a snapshot may have begun to erase the state while it was read.
+    if (const std::lock_guard lock(mutex_); encoded == stored_ || !TRY(refresh())) return {};
+    TRY(write_peer_keys(host_.runtime.disk, host_.identity, keys));
+    stored_ = std::move(encoded);
     return {};
 }
 
 Status PeerDirectory::check_enrolled(RaftNode node, const std::optional<PublicKey>& key) {
     const std::lock_guard lock(mutex_);
-    TRY(refresh());
+    const bool is_complete = TRY(refresh());
     if (!is_closed_ ||
         (key && (members_.contains({node, *key}) || enrolled_.contains({node, *key}))))
         return {};
+    if (!is_complete)
+        return error(SqlState::kCannotConnectNow,
+                     "this node has not received the key of node {} yet", node);
     return error(SqlState::kInvalidAuthorizationSpecification,
                  "node {} has not been enrolled with this key, or its join token was revoked",
                  node);
 }
 
 Result<std::string> PeerDirectory::answer() const {
-    DirectoryListing listing;
-    for (const auto& [node, key] : TRY(read_member_keys(host_.store)))
-        listing.members.push_back({node, {key}});
+    DirectoryListing listing{TRY(member_keys()), {}};
     listing.connected.push_back({host_.configuration.node, to_string(host_.configuration.listen)});
     for (const auto& [node, address] : host_.network.introduced())
         if (host_.network.connected(node)) listing.connected.push_back({node, to_string(address)});
@@ -82,12 +118,13 @@ Result<std::set<RaftNode>> PeerDirectory::expected_peers(const Keys& enrolled) c
 
 Status PeerDirectory::run(const std::atomic<bool>& is_stopping) {
     std::unique_lock lock(mutex_);
-    TRY(refresh());
+    const bool is_complete = TRY(refresh());
     const bool is_closed = is_closed_;
     const Keys before = std::exchange(checked_, enrolled_);
     lock.unlock();
     TlsPeerNetwork& network = host_.network;
     if (!std::ranges::includes(checked_, before)) network.recheck_keys();
+    if (is_complete) (void)store_member_keys();  // the next call retries
     if (!is_closed && host_.configuration.join.empty()) return {};
 
     const std::set<RaftNode> expected = TRY(expected_peers(checked_));

@@ -107,7 +107,11 @@ Status PeerSession::secured(const TlsSubject& peer) {
         counters_ = std::make_shared<PeerCounters>();
         return {};
     }
-    node_ = TRY(shared_.identify(peer));
+    Result<RaftNode> identified = shared_.identify(peer);
+    // A new node does not know the nodes that join at the same time. They dial again.
+    if (!identified.ok() && identified.error().state() == SqlState::kCannotConnectNow)
+        ends_silently_ = true;
+    node_ = TRY(std::move(identified));
     key_ = peer.public_key;
     counters_ = shared_.counters_of(node_);
     if (called_ == 0) return {};

@@ -1,3 +1,4 @@
+#include "cluster/enrolment/enrolment_service.h"
 #include "ddl/access/disclose.h"
 #include "ddl/sharding/operator_statement.h"
 #include "executor/rows/table_format.h"

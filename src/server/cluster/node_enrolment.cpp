@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cluster/enrolment/founding_vote.h"
+#include "cluster/enrolment/peer_directory.h"
 #include "cluster/membership/node_identity.h"
 #include "cluster/rpc/single_call.h"
 #include "cluster/rpc/tls_peer_network.h"
@@ -212,6 +213,7 @@ class NewNode final : public PeerHandler {
         if (!node_.founder) (void)disk.remove(identity_.founding_file());  // from before a crash
         TRY(disk.replace_file(identity_.authority_file(), admission.authority_pem));
         TRY(disk.replace_file(identity_.certificate_file(), admission.certificate_pem));
+        TRY(write_peer_keys(disk, identity_, admission.keys));
         TRY(identity_.write(disk, node_));
         write_log(Severity::kLog, fmt::format("{} cluster \"{}\" as node {} at {}",
                                               node_.founder ? "founded" : "enrolled in",

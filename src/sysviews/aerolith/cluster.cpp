@@ -1,3 +1,4 @@
+#include "cluster/enrolment/enrolment_service.h"
 #include "cluster/membership/cluster_version.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/signing/fault_proof.h"

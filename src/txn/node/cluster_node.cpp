@@ -1,5 +1,6 @@
 #include "txn/node/cluster_node.h"
 
+#include "cluster/enrolment/enrolment_service.h"
 #include "cluster/groups/election_log.h"
 #include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_version.h"

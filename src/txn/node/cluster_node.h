@@ -3,7 +3,6 @@
 #include <memory>
 
 #include "cluster/digests/digest_service.h"
-#include "cluster/enrolment/enrolment_service.h"
 #include "cluster/membership/cluster_manager.h"
 #include "cluster/rpc/peer_traffic.h"
 #include "txn/node/cluster_transactions.h"
@@ -14,6 +13,7 @@ namespace aerolith {
 class TenantRegistry;
 
 class ElectionLog;
+class EnrolmentService;
 class ShardMap;
 class TlsPeerNetwork;
 class TransactionManager;
