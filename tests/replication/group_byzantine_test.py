@@ -120,6 +120,10 @@ def test_superusers_cannot_reach_the_files_of_a_node(cluster):
                       f"BACKUP CLUSTER TO 'file://{target}'", f"SHOW BACKUPS IN 's3://bucket/a' WITH (key_file = '{key}')"):
         assert "only this node's operator" in remote.fails("42501", statement), statement
     assert "only this node's operator" in node.fails("42501", f"DO $$ BEGIN {copy}; END $$")
+    program = f"aerolith.set_master_key('command:touch {target}')"
+    assert "only this node's operator" in remote.fails("42501", f"SELECT {program}")
+    assert "only this node's operator" in node.fails("42501", f"DO $$ BEGIN PERFORM {program}; END $$")
+    assert "exit code 3" in node.fails("F0000", "SELECT aerolith.set_master_key('command:exit ''3'' ')")
 
     # A view or a default could call these in the operator's own session.
     for statement in (f"SELECT pg_read_file('{key}')", "SELECT pg_ls_dir('cluster')", f"SELECT lo_import('{key}')",

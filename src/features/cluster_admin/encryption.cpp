@@ -1,4 +1,5 @@
 // Functions that manage encryption at rest on the session's node.
+#include "ddl/sharding/operator_statement.h"
 #include "runtime/blocking.h"
 #include "session/session_function.h"
 #include "storage/encryption/key_manager.h"
@@ -19,6 +20,9 @@ Result<Value> set_master_key(SessionContext& session, const std::vector<Value>& 
     if (!session.roles().is_superuser())
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to set the master key");
     const std::string source(arguments[0].as<std::string_view>());
+    std::string literal;
+    for (const char c : source) literal.append(c == '\'' ? 2 : 1, c);
+    TRY(check_host_command(fmt::format("SELECT aerolith.set_master_key('{}')", literal), session));
     return change_encryption_keys(
         [&] { return session.storage().encryption().set_master_key(source); });
 }
