@@ -83,13 +83,14 @@ def test_the_configuration_reaches_a_node_that_is_down_and_one_that_joins(cluste
     cluster.wait_for(DIFFERENCES, [(3, None, None, None)])
     down.start()
     wait_until(cluster.add_node().answers, "the new node")
-    cluster.wait_for("SELECT node, name, error IS NOT NULL FROM aerolith.node_configuration WHERE differs", [(3, "master_key", True)])
+    cluster.wait_for("SELECT node, name, error LIKE '%command%' FROM aerolith.node_configuration WHERE differs",
+                     [(3, "master_key", True)])
     Path(f"{key}.copied").touch()
     for node in cluster.nodes:
         node.wait_for("SELECT state, current_setting('work_mem') FROM aerolith.encryption", [("encrypted", "7MB")])
         wait_until(lambda: admits(node, "app"), "the rules")
         assert admits(node, "admin") and not admits(node, "other")
-    equal(cluster.sql(DIFFERENCES), [])
+    cluster.wait_for(DIFFERENCES, [])
     equal(down.sql("SELECT type, auth_method FROM pg_hba_file_rules"),
           [("local", "trust"), ("host", "scram-sha-256"), ("host", "trust")])
 
@@ -99,6 +100,16 @@ def test_the_configuration_reaches_a_node_that_is_down_and_one_that_joins(cluste
     equal(down.value("SELECT data_key FROM aerolith.encryption"), 1)
     cluster.sql("SELECT aerolith.set_cluster_hba(NULL)")
     wait_until(lambda: admits(down, "other"), "the node's own rules")
+
+
+def test_a_source_that_provides_a_new_key_is_read_again(cluster):
+    (WORK / "master.key").write_text(os.urandom(32).hex())
+    source = cluster.value("SELECT cluster_value FROM aerolith.node_configuration WHERE name = 'master_key'")
+    cluster.sql(f"SELECT aerolith.set_cluster_master_key('{source}')")
+    cluster.wait_for(DIFFERENCES, [])
+    cluster.nodes[1].kill()
+    cluster.nodes[1].start()
+    equal(cluster.nodes[1].value("SELECT data_key FROM aerolith.encryption"), 2)
 
 
 run_tests(TrustingCluster(3))

@@ -60,6 +60,14 @@ class ConfigurationRows {
         });
     }
 
+    /// A node with the right source can still need the key that the source provided earlier.
+    void add_master_key(const ConfigurationPart& wanted) {
+        for (auto& [node, report] : reports_)
+            if (report.master_key_version < wanted.version)
+                report.master_key.error = "the node has not applied the latest change yet";
+        add_item("master_key", wanted.text, &ConfigurationReport::master_key);
+    }
+
     PendingRows take() { return std::move(rows_); }
 
   private:
@@ -122,7 +130,7 @@ SetRows compare_configuration(std::span<const Value>, SessionContext& session) {
         "pg_hba.conf",
         describe_host_rules(TRY(node.options.parse_cluster_rules(stored.hba.text, nullptr))),
         &ConfigurationReport::hba);
-    rows.add_item("master_key", stored.master_key.text, &ConfigurationReport::master_key);
+    rows.add_master_key(stored.master_key);
     return listed_rows(rows.take());
 }
 

@@ -22,9 +22,9 @@ Status check_rules_are_known(const std::string& text, Instance::Parts& node) {
     return {};
 }
 
+/// Also runs if the node already has this source, because the source may now provide another key.
 Status adopt_master_key(const std::string& source, Instance::Parts& node) {
-    KeyManager& keys = node.storage->encryption();
-    if (!source.empty() && keys.status().keyring.source != source) TRY(keys.set_master_key(source));
+    if (!source.empty()) TRY(node.storage->encryption().set_master_key(source));
     return {};
 }
 
@@ -79,11 +79,11 @@ void NodeConfigurator::step() {
         const ConfigurationPart& part = (*stored).*file->part;
         if (part.version == 0 || (part.version == file->applied && !file->retry.passed())) continue;
         const Result<bool> changed = update(*file, part);
-        file->applied = part.version;
         file->retry = changed.ok() ? Deadline::never() : Deadline::after(std::chrono::seconds(5));
         if (changed.ok() && *changed && file != &master_key_) node_.options.reload();
         const std::string error = changed.ok() ? "" : changed.error().message();
         const std::lock_guard lock(mutex_);
+        file->applied = part.version;
         if (std::exchange(file->error, error) != error && !error.empty())
             node_.report(Severity::kWarning,
                          fmt::format("could not apply the cluster's {}, and will retry: {}",
@@ -118,6 +118,7 @@ ConfigurationReport NodeConfigurator::report() {
     if (!settings_.error.empty()) report.settings_error = settings_.error;
     if (!hba_.error.empty()) report.hba.error = hba_.error;
     report.master_key.error = master_key_.error;
+    report.master_key_version = master_key_.applied;
     return report;
 }
 

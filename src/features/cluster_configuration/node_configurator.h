@@ -21,8 +21,11 @@ struct ConfigurationReport {
     std::vector<Setting> settings;  ///< those of the files and the command line
     std::string settings_error;
     Item hba, master_key;
+    std::int64_t master_key_version = 0;  ///< the last one that the node has tried to apply
 
-    void fields(auto& archive) { archive(settings, settings_error, hba, master_key); }
+    void fields(auto& archive) {
+        archive(settings, settings_error, hba, master_key, master_key_version);
+    }
 };
 
 /// Returns the rules for TCP, one on each line, in a canonical form.
@@ -46,7 +49,7 @@ class NodeConfigurator final : public NodeHooks {
         ConfigurationPart StoredConfiguration::*part;
         /// Runs before the file is written.
         Status (*prepare)(const std::string& text, Instance::Parts& node);
-        std::int64_t applied = 0;  // a version
+        std::int64_t applied = 0;  // a version; written under mutex_
         Deadline retry{0};
         std::string error = {};  // under mutex_
     };
