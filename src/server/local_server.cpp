@@ -197,7 +197,11 @@ std::string tool_command(std::string_view subcommand, const LocalServer& server)
     const std::string command =
         fmt::format("{} {}", shell_word(program_invocation_name), subcommand);
     // The default port leads to a demo only while its first node runs.
-    if (server.port == kDefaultPort && !(server.is_demo && subcommand == "stop")) return command;
+    const bool is_default =
+        server.port == kDefaultPort && !(server.is_demo && subcommand == "stop") &&
+        std::ranges::all_of(std::array{"AEROLITH_DATA_DIR", "PGHOST", "PGPORT"},
+                            [](const char* name) { return environment_value(name).empty(); });
+    if (is_default) return command;
     return command + " -D " + shell_word(server.directory);
 }
 
