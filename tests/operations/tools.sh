@@ -197,7 +197,7 @@ http=$(free_port)
 PGPORT=$(free_port)
 export PGHOST=$work PGPORT PGUSER=postgres PGDATABASE=postgres PGPASSWORD=for-tools PGCONNECT_TIMEOUT=5
 "$build/aerolith" start --data-dir "$work/data" --socket-dir "$work" --port "$PGPORT" --http-port "$http" \
-    -c log_min_duration_statement=0 2>"$work/log" &
+    -c log_min_duration_statement=0 >/dev/null 2>"$work/log" &
 started+=($!)
 await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/null || exit
 psql -c "ALTER ROLE postgres PASSWORD '$PGPASSWORD'" -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
