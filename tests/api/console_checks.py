@@ -56,6 +56,7 @@ def check_files(node):
     used = re.findall(r'(?:query\(|queryIn\([\w.]+, |listing\(view, "[^"]+", |ask\()"(\w+)"', own_scripts)
     equal(set(used), set(statements(node)))
     get(node, "/console/missing.js").expect(404)
+    equal(get(node, "/console/").expect(303).headers["Location"], "/")
 
 
 def check_login(node):
@@ -102,7 +103,7 @@ def check_statements(node):
     node.sql(f"CREATE USER ordinary PASSWORD '{PASSWORD}'")
     changes = {"drain_node", "resume_node", "remove_node"}
     for user, expected in [("postgres", dict.fromkeys(changes, "42704")),
-                           ("ordinary", dict.fromkeys(changes | {"metric_history"}, "42501"))]:
+                           ("ordinary", dict.fromkeys(changes | {"metric_history", "join_token"}, "42501"))]:
         tab = Console(node, user)
         responses = {name: tab.sql(*statement, fixed="") for name, statement in statements(node).items()}
         failures = {name: response.json for name, response in responses.items() if response.status != 200}

@@ -14,6 +14,7 @@ aerolith_suite(operations.encryption /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_
 foreach(name cluster_configuration drain history)
   aerolith_suite(operations.${name} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${server})
 endforeach()
+set_property(TEST operations.history APPEND PROPERTY ENVIRONMENT AEROLITH_SKEW_LIBRARY=$<TARGET_FILE:skewed_clock>)
 aerolith_suite(operations.full_disk ${CMAKE_CURRENT_SOURCE_DIR}/full_disk.sh ${server})
 aerolith_suite(operations.connection_limits
   with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/connection_limits.sh)

@@ -1,10 +1,12 @@
 """Tests aerolith.metric_history and aerolith.statement_history; see docs/operations/history.md."""
 
 import sys
+import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).parents[1] / "replication"))
 from servers import TrustingCluster, TrustingNode, equal, run_tests
+from skewed_node import SkewedNode
 
 METRICS = """commits_per_second connections cpu_usage disk_free_bytes disk_used_bytes errors_per_second
     latency_p50_seconds latency_p99_seconds memory_bytes replication_lag_seconds statements_per_second""".split()
@@ -23,6 +25,31 @@ def test_a_node_keeps_its_history_across_a_restart(_):
     node.sql("SELECT aerolith.set_cluster_setting('aerolith.monitoring_retention', '0')")
     node.wait_for("SELECT count(*) FROM aerolith.metric_history", 0)
     equal(node.sql("SELECT * FROM aerolith.statement_history"), [])
+    node.kill()
+
+
+def test_the_history_becomes_coarser_and_expires(_):
+    day = 86400
+    noon = int(day / 2 - time.time()) % day
+    node = SkewedNode("-c", "aerolith.monitoring_write_interval=1s", skew=noon)
+    node.sql("CREATE TABLE t AS SELECT 1 AS id", "SELECT pg_sleep(0.01) FROM t", "SELECT pg_sleep(1) AS slowest FROM t")
+    slowest = """SELECT query LIKE '%AS slowest%' AND plan LIKE '%Scan on t%' FROM aerolith.statement_history
+        WHERE time >= current_date - {0} AND time < current_date - {0} + 1 AND query LIKE '%FROM t'
+        ORDER BY max_ms DESC LIMIT 1"""
+    aligned = """SELECT bool_and(extract(epoch FROM time) % {} = 0) FROM aerolith.metric_history
+        WHERE time < current_date - {} + 1"""
+
+    def restart(days):
+        node.stop()
+        node.set_skew(noon + days * day)
+        node.start()
+
+    for days, step in [(1, 300), (29, 7200)]:
+        restart(days)
+        node.wait_for(aligned.format(step, days))
+        equal(node.value(slowest.format(days)), True)
+    restart(32)
+    equal(node.value(slowest.format(32)), None)
     node.kill()
 
 

@@ -1,26 +1,11 @@
 """Tests nodes whose operating system has a wrong clock, which skewed_clock.cpp simulates."""
-import os
 import time
 
-from servers import BINARY, WORK, Cluster, Node, equal, run_tests
+from servers import WORK, Cluster, Node, equal, run_tests
+from skewed_node import SkewedNode
 
-LIBRARY = os.environ.get("AEROLITH_SKEW_LIBRARY", os.path.dirname(BINARY) + "/tests/replication/libskewed_clock.so")
 HOUR, YEAR = 3600, 365 * 86400
 OFFSET = "SELECT round(value / 1e6 / {})::int FROM aerolith.node_metrics WHERE name = 'clock_offset' AND node = {}"
-
-
-class SkewedNode(Node):
-    def __init__(self, *options, start=True, skew=0):
-        super().__init__(*options, start=False)
-        self.skew_file = self.data.with_suffix(".skew")
-        self.set_skew(skew)
-        self.process_options = {"env": os.environ | {"LD_PRELOAD": LIBRARY, "AEROLITH_SKEW_FILE": str(self.skew_file)}}
-        if start:
-            self.start()
-
-    def set_skew(self, seconds):
-        with self.skew_file.open("a") as file:
-            file.truncate(seconds)
 
 
 class SkewedCluster(Cluster):

@@ -9,8 +9,8 @@ namespace {
 /// Allows only the console's own files, and makes the browser reject any string that is assigned as markup.
 constexpr std::string_view kConsolePolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for "
-    "'script'";
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'";
 
 constexpr std::pair<std::string_view, std::string_view> kConsoleFileTypes[] = {
     {".html", "text/html"},
@@ -21,6 +21,11 @@ constexpr std::pair<std::string_view, std::string_view> kConsoleFileTypes[] = {
 
 Status serve_console_file(Exchange& exchange) {
     const Request& request = exchange.request();
+    if (request.segments.empty() && request.target.starts_with("/console")) {
+        // The page refers to its files by relative paths, which are valid only at "/".
+        exchange.set_header("Location", "/");
+        return exchange.respond(303);
+    }
     const std::string name = request.segments.empty() ? "index.html" : request.segments[0];
     const std::string_view content = embedded_console_file(name);
     if (content.empty() || request.segments.size() > 1)

@@ -1,8 +1,10 @@
-// Drives the console in Chromium. A cluster has four nodes, and loses all but one. SCREENSHOTS names a folder for pictures.
+// Drives the console in Chromium. A cluster has four nodes, and loses all but one. SCREENSHOTS names a folder for
+// pictures. If PAGES_FROM_SOURCE is set, the browser gets the files of the source tree instead of the server's.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { chromium } from "playwright-core";
 
 const { CONSOLE_URL, API_USER, API_PASSWORD, SCREENSHOTS } = process.env;
@@ -16,6 +18,12 @@ page.setDefaultTimeout(120_000);
 page.on("pageerror", (error) => problems.push(error));
 page.on("console", (message) => /Content Security|Trusted/.test(message.text()) && problems.push(message.text()));
 page.on("request", (request) => request.url().includes(CONSOLE_URL) || problems.push(request.url()));
+if (process.env.PAGES_FROM_SOURCE) {
+  await page.context().route(/\/console\/[\w.-]+$/, async (route) => {
+    const path = `${process.env.AEROLITH_SOURCE}/src/api/console/page/${route.request().url().split("/").at(-1)}`;
+    await (existsSync(path) ? route.fulfill({ path }) : route.continue());
+  });
+}
 
 const markup = "<img src=x onerror=alert(1)>";
 const find = (selector, hasText) => page.locator(selector, { hasText }).first();
@@ -33,6 +41,7 @@ async function screenshot(name) {
   await page.screenshot({ path: `${SCREENSHOTS}/console-${name}.png` });
 }
 async function open(label) {
+  if (await page.locator("dialog").count()) await page.keyboard.press("Escape");
   await find("nav a", label).click();
   await shown("h1", label);
   await settled();
@@ -198,11 +207,14 @@ async function blocking() {
 
 // The page takes the time from the server, and is told that a day has passed.
 async function yesterday() {
-  await eventually(() => sql("SELECT count(*) > 0 FROM aerolith.statement_history WHERE query LIKE '%AS slowest%'") == "t");
+  const recorded = () => sql("SELECT extract(epoch FROM time) FROM aerolith.statement_history WHERE query ~ 'AS slowest'");
+  await eventually(recorded);
+  const nextDay = new Date(recorded() * 1000);
+  nextDay.setHours(36);
   await page.route("**/api/sql?*", async (route) => {
     if (!route.request().postData().includes("AS sees_all")) return route.continue();
     const json = await (await route.fetch()).json();
-    json.results[0].rows[0][0] = new Date(Date.now() + 86400e3).toISOString().replace("T", " ").replace("Z", "+00");
+    json.results[0].rows[0][0] = nextDay.toISOString().replace("T", " ").replace("Z", "+00");
     await route.fulfill({ json });
   });
   await page.reload();
@@ -237,11 +249,85 @@ async function failedJob() {
   await shown(".error-text", "unique");
 }
 
+// Puts markup into every name that a page shows. The word "console_query" must not hide the statement of another role.
+async function hostileNames() {
+  const name = `"${markup}"`, database = `dbname='${markup}' user='${markup}' password=x host=127.0.0.1`;
+  sql(`CREATE USER ${name} PASSWORD 'x'; CREATE RESOURCE GROUP ${name}`);
+  sql(`CREATE DATABASE ${name} OWNER ${name}`);
+  const session = spawn("psql", ["-Xq", `${database} application_name='${markup}'`]);
+  session.stdin.write(`
+    CREATE TABLE ${name} (${name} text PRIMARY KEY DEFAULT '${markup}', CONSTRAINT "check ${markup}" CHECK (true));
+    COMMENT ON COLUMN ${name}.${name} IS '${markup}';
+    INSERT INTO ${name} DEFAULT VALUES;
+    SELECT pg_sleep(1) AS console_query, * FROM ${name};
+    BEGIN; LOCK ${name};\n`);
+  await eventually(() => sql("SELECT 1 FROM aerolith.statement_history WHERE query LIKE '%sleep%AS console_query, *%'"));
+  await open("Sessions");
+  await page.locator("tr.opens", { hasText: `LOCK ${name}` }).getByRole("cell").first().click();
+  await shown("dialog dd", markup);
+  await shown("dialog td", markup);
+  await open("Statements");
+  await find("tr.opens", "AS console_query, *").click();
+  await shown("pre.plan", markup);
+  await open("Tenants");
+  await shown("td", markup);
+  session.kill();
+  await open("Databases");
+  await find("tr.opens", markup).click();
+  await shown(".crumbs", markup);
+  await find("tr.opens", `public.${name}`).click();
+  for (const part of ["Columns", "Data", "Indexes", "Constraints"]) {
+    await click(part);
+    await settled();
+    await shown("td", markup);
+  }
+  await open("SQL editor");
+  await submit("");
+  await page.locator(".CodeMirror").click();
+  await page.keyboard.type('TABLE "<im');
+  await page.keyboard.press("Control+Space");
+  await visitAllPages([]);
+  await open("SQL editor");
+  await page.getByLabel("Database").selectOption("postgres");
+}
+
+// A page of another origin can neither use a ticket that it knows, nor log in, nor embed the console.
+async function otherSite() {
+  const site = createServer((_, response) => response.end("<html></html>")).listen(0, "127.0.0.1");
+  await once(site, "listening");
+  const other = await page.context().newPage(), ticket = JSON.parse(await page.evaluate(() => sessionStorage.ticket));
+  await other.goto(`http://127.0.0.1:${site.address().port}`);
+  const statuses = await other.evaluate(async ([url, ...authorizations]) => {
+    const body = JSON.stringify({ sql: "CREATE TABLE forged ()" }), statuses = [];
+    for (const [i, endpoint] of ["sql", "login"].entries()) {
+      for (const mode of ["cors", "no-cors"]) {
+        const request = { method: "POST", mode, body, credentials: "include", headers: { authorization: authorizations[i] } };
+        statuses.push(await fetch(`${url}/console/api/${endpoint}`, request).then(({ status }) => status, () => 0));
+      }
+    }
+    await new Promise((onload) => document.body.append(Object.assign(document.createElement("iframe"), { src: url, onload })));
+    return statuses;
+  }, [CONSOLE_URL, `Bearer ${ticket}`, `Basic ${btoa(`${API_USER}:${API_PASSWORD}`)}`]);
+  assert.deepEqual(statuses, [0, 0, 0, 0]);
+  assert.equal(sql("SELECT to_regclass('forged')"), "");
+  assert(!other.frames()[1].url().startsWith(CONSOLE_URL));
+  await other.close();
+  site.close();
+}
+
 async function ordinaryRole() {
   await click("Log out");
   await logIn("clerk", "of clerk");
   await shown("aside", "clerk");
   await visitAllPages(["Overview"]);
+  await open("Statements");
+  await page.getByLabel("Time range").selectOption("3600");
+  for (const source of ["Since start", "History"]) {
+    await click(source);
+    await settled();
+    const roles = await page.locator("tbody td:nth-child(3)").allTextContents();
+    assert.deepEqual(roles.filter((role) => role != "clerk"), []);
+  }
   await openTable("public.sales");
   await shown(".state.denied", "needs SELECT");
   await openTable("public.shops");
@@ -288,7 +374,8 @@ try {
   await data();
   await blocking();
   await failedJob();
-  await visitAllPages([]);
+  await hostileNames();
+  await otherSite();
   await yesterday();
   await ordinaryRole();
   if (isCluster) await nodes();

@@ -23,7 +23,7 @@ async function post(endpoint, options, authorization, body, signal) {
 export async function checkReady() {
   const response = await fetch("ready").catch(() => null);
   const reason = response?.ok === false ? (await response.text()).trim() : "";
-  server.readsLocally = /leader/.test(reason);
+  server.readsLocally = /no known leader/.test(reason);
   return reason;
 }
 

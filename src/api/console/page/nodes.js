@@ -3,7 +3,7 @@ import {query, server} from "./client.js";
 import {h} from "./dom.js";
 import {bytes, count, number, seconds} from "./format.js";
 import {jobTable} from "./jobs.js";
-import {actions, badge, button, card, column, confirm, empty, figure, meter, note, table, toast} from "./widgets.js";
+import {actions, badge, button, card, column, confirm, drawer, empty, figure, meter, note, table, toast} from "./widgets.js";
 
 const kOperations = /node|drain|leader|snapshot/i;
 
@@ -25,7 +25,8 @@ function nodeButtons(view, {node, state, role, is_self}) {
   if (!server.isSuperuser || role == "standalone" || role == "leaving") return null;
   const thenRefresh = work => async () => (await work(), view.refresh());
   const drain = () => confirm({title: `Drain node ${node}?`, action: "Drain", look: "primary", text: h("p",
-    "The node transfers its leadership and rejects new clients, except superusers. Existing sessions continue. Resume undoes this.",
+    "The node transfers its leaderships and rejects new clients. It ends each session as soon as that session has no " +
+    "open transaction. Superusers are exempt. Resume undoes this.",
   )}, thenRefresh(() => query("drain_node", node)));
   const remove = () => confirm({title: `Remove node ${node} permanently?`, action: "Remove", word: `node ${node}`, text: [
     h("p", "The node drains, its replicas move to other nodes, and then it leaves the cluster. It cannot rejoin, and its " +
@@ -38,10 +39,27 @@ function nodeButtons(view, {node, state, role, is_self}) {
     button("Remove", remove, "small.risky")];
 }
 
+function addNode() {
+  confirm({title: "Add a node", action: "Create a token", look: "primary", text: h("p",
+    "A new node needs a token, which admits one node within an hour. The token gives access to all data.",
+  )}, async () => {
+    const members = await query("nodes"), [{token}] = await query("join_token");
+    const addresses = members.filter(node => node.connected && node.address).slice(0, 3).map(node => node.address);
+    // Further nodes of a cluster on one machine need their own ports.
+    const isLocal = addresses.every(address => /^(127\.|localhost:)/.test(address));
+    const port = Math.max(...members.map(node => node.address?.split(":").at(-1) ?? 0)) + 1;
+    const options = ["--data-dir NEW_DIRECTORY", `--join ${addresses}`,
+      isLocal && `--port ${port + 200} --peer-listen 127.0.0.1:${port} --advertise 127.0.0.1:${port}`];
+    const command = `AEROLITH_TOKEN=${token} \\\naerolith start ${options.filter(Boolean).join(" \\\n  ")}`;
+    drawer("Add a node", card("Run this command on the new node", h("pre", command)),
+      note("The token cannot be shown again. The node appears in the list when it has joined."));
+  });
+}
+
 const usage = (used, limit) => used == null ? "–" : meter(used, limit, `${bytes(used)} of ${bytes(limit)}`, true);
 
 export function nodes(view) {
-  const list = view.live(async () => table(await query("nodes"), [
+  const memberTable = members => table(members, [
     column("Node", "node", (node, {address, labels, is_self}) =>
       [h("strong", `node ${node}`), is_self && h("span.faint", " (this one)"), h("small", [address, labels].filter(Boolean).join(" · "))]),
     column("State", "state", (state, {connected, replicas}) => [
@@ -53,9 +71,16 @@ export function nodes(view) {
     figure("Unapplied", "entries_unapplied"), figure("Data", "data_bytes", bytes),
     figure("Memory", "memory_bytes", (used, node) => usage(used, node.memory_limit_bytes)),
     figure("Disk", "disk_used_bytes", (used, node) => usage(used, node.disk_bytes)),
-    actions(node => nodeButtons(view, node))]));
+    actions(node => nodeButtons(view, node))]);
+  const add = button("Add a node", addNode, "", {hidden: true});
+  const list = view.live(async () => {
+    const members = await query("nodes");
+    add.hidden = !server.isSuperuser || members[0].role == "standalone";
+    return [memberTable(members), server.isSuperuser && members.length == 3 &&
+      h("div.legend", "A cluster cannot shrink below three nodes. To replace one of them, add the new node first.")];
+  });
   const operations = view.live(async () => jobTable(view, (await query("jobs")).filter(job => kOperations.test(job.kind)),
     empty("No recent operations", "Nodes that join, drain or are removed appear here with their progress.")));
   return [!server.isSuperuser && note("Only superusers can drain and remove nodes in the console."),
-    card("Members", list), card("Cluster operations", operations)];
+    card("Members", list, add), card("Cluster operations", operations)];
 }

@@ -3,7 +3,7 @@ import {plot, seriesColor} from "./charts.js";
 import {query} from "./client.js";
 import {fill, h} from "./dom.js";
 import {age, bytes, count, groupBy, number, seconds, sum} from "./format.js";
-import {chooseRange, paced, rangePicker} from "./pickers.js";
+import {chooseRange, isRecentRange, paced, rangePicker} from "./pickers.js";
 import {empty, tiles} from "./widgets.js";
 
 const total = values => values.reduce((a, b) => a + b, 0), worst = values => Math.max(...values);
@@ -21,7 +21,7 @@ const kMetrics = {
   errors_per_second: ["Errors per second", number, total],
   disk_free_bytes: ["Disk space free", bytes, total],
 };
-const kPoints = 240;
+const kPoints = 240, kMinSeconds = 60;
 
 async function summary() {
   const [nodes, groups] = await Promise.all([query("nodes"), query("groups")]);
@@ -42,8 +42,13 @@ async function summary() {
 
 function history(view) {
   const grid = h("div.plots"), legend = h("div.legend"), plots = {};
+  const samples = (from, to) =>
+    query("metric_history", from, to, Math.ceil((to - from) / kPoints), Object.keys(kMetrics).join());
   const load = paced(async (from, to) => {
-    const rows = await query("metric_history", from, to, Math.ceil((to - from) / kPoints), Object.keys(kMetrics).join());
+    let rows = await samples(from, to);
+    // The history of a young cluster would be a sliver at the end of the range.
+    const start = rows.reduce((first, {x}) => Math.min(first, x), to - kMinSeconds);
+    if (rows.length && isRecentRange() && start > (from + to) / 2) rows = await samples(from = start, to);
     if (!rows.length) return empty("No samples in this time range", "A node records its first sample shortly after it starts.");
     const nodes = [...groupBy(rows, "node").keys()].sort((a, b) => a - b), byMetric = groupBy(rows, "metric");
     fill(legend, nodes.map((node, i) => h("span", h("i", {style: {background: seriesColor(i)}}), `node ${node}`)),

@@ -7,12 +7,14 @@ import {confirm} from "./widgets.js";
 const kRanges = {900: "Last 15 minutes", 3600: "Last hour", 21600: "Last 6 hours", 86400: "Last 24 hours",
                  604800: "Last 7 days", 2592000: "Last 30 days", yesterday: "Yesterday"};
 const chosenRange = () => tab.range ?? "3600";
+// Returns whether the chosen range ends now.
+export const isRecentRange = () => chosenRange() > 0;
 
 // Returns the start and the end of the chosen range. Days are those of the browser's time zone.
 export function timeRange() {
   const range = chosenRange();
   if (Array.isArray(range)) return range;
-  if (range != "yesterday") return [now() - range, now()];
+  if (isRecentRange()) return [now() - range, now()];
   const today = new Date(now() * 1000);
   return [-1, 0].map(days => new Date(today.getFullYear(), today.getMonth(), today.getDate() + days) / 1000);
 }
@@ -53,7 +55,7 @@ export function paced(load) {
     if (now() < due) return result;
     const [from, to] = timeRange();
     result = await load(from, to);
-    due = to < now() - 600 ? Infinity : now() + Math.max(10, (to - from) / 360);
+    due = to < now() - 600 ? Infinity : now() + Math.max(5, (to - from) / 500);
     return result;
   };
 }

@@ -1,6 +1,7 @@
 -- The statements of the console, which run with search_path = pg_catalog. Each has a line with its name and, as JSON,
 -- sample parameters for tests/api/console_checks.py, and ends with a semicolon at the end of a line.
--- The alias "console_query" marks them, so that the lists of sessions and statements can leave them out.
+-- The alias "console_query" marks them, so that the lists of sessions and statements can leave them out. The lists do so
+-- only for the current role, because any other could hide its own statements with that word.
 
 -- name: status
 SELECT now(), node, rolsuper AS is_superuser, pg_has_role('pg_read_all_stats', 'USAGE') AS sees_all,
@@ -29,6 +30,9 @@ FROM aerolith.nodes console_query LEFT JOIN (
            max(value) FILTER (WHERE name = 'last_backup_age') AS last_backup_age
     FROM aerolith.node_metrics GROUP BY node) m ON reporter = node
 ORDER BY node;
+
+-- name: join_token
+SELECT aerolith.create_join_token() AS token;
 
 -- name: drain_node [99]
 SELECT aerolith.drain_node($1::int);
@@ -95,7 +99,7 @@ SELECT * FROM (
            sum(total_time) AS total_ms, sum(total_time) / sum(calls) AS mean_ms, max(max_time) AS max_ms
     FROM aerolith.statements LEFT JOIN pg_database d ON d.oid = dbid LEFT JOIN pg_roles r ON r.oid = userid
     WHERE queryid IS NOT NULL AND calls > 0 GROUP BY 1, 2, 3) console_query
-WHERE strpos(lower(query), lower($2)) > 0 AND (query !~ 'console_query' OR $2 <> '')
+WHERE strpos(lower(query), lower($2)) > 0 AND (query !~ 'console_query' OR role <> current_user OR $2 <> '')
 ORDER BY CASE $1 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_ms' THEN max_ms ELSE total_ms END DESC
 LIMIT 100;
 
@@ -106,7 +110,7 @@ SELECT * FROM (
            (array_agg(time ORDER BY max_ms DESC))[1] AS slowest_at
     FROM aerolith.statement_history
     WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND calls > 0 GROUP BY 1, 2, 3) console_query
-WHERE strpos(lower(query), lower($4)) > 0 AND (query !~ 'console_query' OR $4 <> '')
+WHERE strpos(lower(query), lower($4)) > 0 AND (query !~ 'console_query' OR role <> current_user OR $4 <> '')
 ORDER BY CASE $3 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_ms' THEN max_ms ELSE total_ms END DESC
 LIMIT 100;
 
