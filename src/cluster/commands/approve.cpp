@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cluster/membership/node_labels.h"
 #include "security/digest.h"
 
 namespace aerolith {
@@ -21,7 +22,9 @@ static std::string words_for_change(const ClusterChange& change) {
             std::string encoded("\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00", 12);
             encoded.append(change.key.begin(), change.key.end());
             const Digest fingerprint = digest_of(encoded);
-            return fmt::format("admit node {} at {} with labels \"{}\" and key {}", node,
+            const RaftNode old = replaced_node(change.labels);
+            return fmt::format("{} node {} at {} with labels \"{}\" and key {}",
+                               old ? fmt::format("replace node {} by", old) : "admit", node,
                                change.address, change.labels, to_hex(bytes_of(fingerprint)));
         }
         case kMove:

@@ -167,6 +167,9 @@ Status ClusterAdministration::carry_out(const ClusterChange& change, CancelToken
     using Kind = ClusterChange::Kind;
     switch (change.kind) {
         case Kind::kAdmit:
+            if (const RaftNode old = replaced_node(change.labels))
+                return quarantine_node(old, cancel);
+            [[fallthrough]];
         case Kind::kMove:
             return {};  // the node repeats its request
         case Kind::kDrain:

@@ -299,7 +299,8 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             const std::string address(TRY(reader.get_string()));
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
             TRY(parse_node_address(address));
-            const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
+            NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
+            if (begins_empty) labels = TRY(governance_.labels_of_applicant(from, labels));
             if (begins_empty && !TRY(was_removed(from))) TRY(check_may_begin_empty(from));
             TRY(governance_.note_join_request(from, address, begins_empty ? labels : NodeLabels(),
                                               host_.key_of(from)));

@@ -11,6 +11,16 @@ namespace aerolith {
 namespace {
 
 constexpr std::chrono::seconds kHandOver{5}, kConfirmRelease{1};
+
+Status check_keeps_predecessor(RaftNode node, const NodeLabels& changes, MvccStore& store) {
+    const std::string_view wanted = label_of(changes, kReplacesLabel);
+    LabelsOfNodes all = TRY(read_labels(store));
+    if (wanted.empty() || wanted == label_of(all[node], kReplacesLabel)) return {};
+    return error(SqlState::kInvalidParameterValue, "only a new node can get the label \"{}\"",
+                 kReplacesLabel)
+        .hint("Pass the label to `aerolith cluster join`.");
+}
+
 }  // namespace
 
 Error ClusterMembership::another_change() {
@@ -157,6 +167,7 @@ Status ClusterMembership::label(RaftNode node, const NodeLabels& changes) {
     if (!leads()) return not_leader_error();
     if (deciding_.exchange(true)) return another_change();
     Status done = check_known(node);
+    if (done.ok()) done = check_keeps_predecessor(node, changes, store_);
     if (done.ok()) done = write_labels(node, changes);
     deciding_.store(false);
     return done;
@@ -169,10 +180,12 @@ Status ClusterMembership::request_key_change(RaftNode leader, RaftNode node, con
                    deadline, cancel);
     // A new leader must present the last quorum certificate, which the old key may have signed.
     if (replica_.replication() == ReplicationMode::kByzantine)
-        return not_supported("replacing the key of a node in byzantine mode")
-            .hint(
-                "Add a node with a new number, and then decommission the old node. Both steps need "
-                "the approval of other nodes; see aerolith.proposals.");
+        return not_supported("a new key under the same node number in byzantine mode")
+            .hint(fmt::format(
+                "Set up a successor with `aerolith cluster join --label replaces={}`, and have "
+                "the operators approve it. With fewer than four members, add a node and remove "
+                "the old one.",
+                node));
     const auto replace = [&]() -> Status {
         const AddressBook all = TRY(members());
         if (!all.contains(node))

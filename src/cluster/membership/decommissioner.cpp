@@ -1,6 +1,7 @@
 #include "cluster/membership/decommissioner.h"
 
 #include "cluster/health/cluster_health.h"
+#include "cluster/raft/raft_configuration.h"
 
 namespace aerolith {
 
@@ -25,10 +26,26 @@ Status Decommissioner::advance(RaftNode node, Removal& removal) {
     return needing == 0 ? membership_.remove(node) : Status();
 }
 
+/// Starts the removal of each member whose successor has become a voter.
+static Status remove_replaced_nodes(ClusterMembership& membership, const RaftReplica& system) {
+    if (system.replication() != ReplicationMode::kByzantine) return {};
+    for (const auto& [successor, labels] : TRY(membership.labels())) {
+        if (!labels.contains(kReplacesLabel)) continue;
+        const RaftNode old = replaced_node(to_string(labels));
+        const NodeAdminState standing = membership.standing(old);
+        if (standing.quarantined && !standing.decommissioning && membership.check_known(old).ok() &&
+            is_voter(system.status().configuration, successor))
+            TRY(membership.request_admin_state_change(
+                system.self(), old, AdminStateChange::kDecommission, Deadline::never(), nullptr));
+    }
+    return {};
+}
+
 Status Decommissioner::run() {
     const bool leads = replica_.leadership().leader == replica_.self();
     Status outcome;
     if (leads) {
+        outcome = remove_replaced_nodes(membership_, replica_);
         for (const RaftNode node : membership_.leaving_nodes()) {
             Status advanced = advance(node, removals_.try_emplace(node, node).first->second);
             if (!advanced.ok()) outcome = std::move(advanced);

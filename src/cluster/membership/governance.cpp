@@ -76,7 +76,8 @@ Status Governance::approve_configured_peers() {
     for (const Applicant& applicant : applicants(TRY(state()))) {
         const ClusterChange& change = applicant.admission;
         const auto listed = configured_peers_.find(change.node);
-        if (listed == configured_peers_.end() || to_string(listed->second) != change.address)
+        if (listed == configured_peers_.end() || to_string(listed->second) != change.address ||
+            replaced_node(change.labels) != 0)
             continue;
         const GovernedState now = TRY(state());
         const RaftNode leader = replica_.leadership().leader;
@@ -94,6 +95,19 @@ Result<std::string> Governance::approve_own_address(const std::string& address) 
     const ClusterChange move{ClusterChange::Kind::kMove, replica_.self(), {}, address};
     return encode_entry(
         TRY(state()).sign(replica_.self(), replica_.signing(), clock_.wall_micros(), move));
+}
+
+Result<NodeLabels> Governance::labels_of_applicant(RaftNode node, NodeLabels labels) const {
+    if (label_of(labels, kReplacesLabel).empty()) return labels;
+    const GovernedState state = TRY(this->state());
+    const RaftNode old = replaced_node(to_string(labels));
+    if (state.is_member(node) || (state.is_governed() && state.is_member(old)))
+        return changed(TRY(parse_labels(state.labels_of(old))), labels);
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "the label \"{}\" must name a member of a cluster in byzantine mode with at least "
+                 "four members",
+                 kReplacesLabel)
+        .hint("Correct or remove the label in node.conf, and restart the node.");
 }
 
 Status Governance::note_join_request(RaftNode node, const std::string& address,
@@ -122,8 +136,15 @@ Result<bool> Governance::authorize_join(RaftNode node, const std::string& addres
     }
     for (const Applicant& applicant : applicants(state)) {
         if (applicant.admission.node != node) continue;
-        if (state.is_approved(applicant.admission)) return true;
-        return lacks_approvals(state, applicant.admission);
+        if (!state.is_approved(applicant.admission))
+            return lacks_approvals(state, applicant.admission);
+        const RaftNode old = replaced_node(applicant.admission.labels);
+        if (old == 0 || state.standing(old).quarantined) return true;
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "the replacement of node {} is approved, but that node is not quarantined yet",
+                     old)
+            .hint(fmt::format("If this persists, have an operator approve proposal {} again.",
+                              applicant.admission.id()));
     }
     return Error(SqlState::kCannotConnectNow, "too many nodes are waiting for their admission");
 }

@@ -43,6 +43,9 @@ class Governance {
     /// Returns the entry that approves this node's new address, or an empty string outside byzantine mode.
     Result<std::string> approve_own_address(const std::string& address) const;
 
+    /// Returns the labels with which a new node joins: its own, and those of the member that it replaces. Fails with
+    /// 55000 if it cannot replace the node that kReplacesLabel names.
+    Result<NodeLabels> labels_of_applicant(RaftNode node, NodeLabels labels) const;
     /// Lists a request to join among the proposals() for a minute, unless `node` is known or needs no approval.
     Status note_join_request(RaftNode node, const std::string& address, const NodeLabels& labels,
                              const std::optional<PublicKey>& key);

@@ -1,6 +1,7 @@
 #include "cluster/membership/node_labels.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "cluster/state/state_names.h"
 #include "common/bytes.h"
@@ -68,6 +69,14 @@ std::string to_string(const NodeLabels& labels) {
 std::string_view label_of(const NodeLabels& labels, std::string_view name) {
     const auto found = labels.find(name);
     return found == labels.end() ? std::string_view() : found->second;
+}
+
+RaftNode replaced_node(std::string_view labels) {
+    const Result<NodeLabels> parsed = parse_labels(labels);
+    const std::string_view text = parsed.ok() ? label_of(*parsed, kReplacesLabel) : "";
+    RaftNode node = 0;
+    std::from_chars(text.data(), text.data() + text.size(), node);
+    return text == std::to_string(node) ? node : 0;
 }
 
 NodeLabels changed(NodeLabels labels, const NodeLabels& changes) {

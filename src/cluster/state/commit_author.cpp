@@ -39,7 +39,7 @@ Result<std::optional<CommitVerdict>> check_commit_author(
     std::optional<CommitVerdict> rejection;
     if (!key || !signing.signatures->verify(*key, bytes, commit.author.signature))
         rejection = CommitVerdict::kNotSigned;
-    else if (TRY(is_removed_member(store, commit.origin.node)))
+    else if (TRY(has_revoked_key(store, commit.origin.node)))
         rejection = CommitVerdict::kGatewayRemoved;
     return rejection;
 }

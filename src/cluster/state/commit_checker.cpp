@@ -218,8 +218,8 @@ Result<std::string> CommitChecker::find_violation_of_cut(const CommitConditions&
         return invalid;
     // Each gateway needs the same authority as for a decision of its own.
     for (const GroupCut::Author& author : cut->authors) {
-        if (TRY(is_removed_member(store_, author.gateway)))
-            return fmt::format("Node {} has been removed.", author.gateway);
+        if (TRY(has_revoked_key(store_, author.gateway)))
+            return fmt::format("Node {} has been removed or quarantined.", author.gateway);
         if (!authority_) continue;
         std::string decision;
         append_write(decision, {WriteEffect::kInsertNew,

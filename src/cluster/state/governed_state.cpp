@@ -38,6 +38,11 @@ bool concerns_only_its_node(const ClusterChange& change) {
     return change.kind == kMove || change.kind == kDrain || change.kind == kResume;
 }
 
+/// Returns the member whose place a new node takes, or 0.
+RaftNode predecessor_in(const ClusterChange& change) {
+    return change.kind == ClusterChange::Kind::kAdmit ? replaced_node(change.labels) : 0;
+}
+
 }  // namespace
 
 Result<GovernedState> GovernedState::read(MvccStore& store) {
@@ -133,7 +138,8 @@ GovernedState::Ruling GovernedState::rule_on(const Approve& command) const {
         command.changes_made == record_.changes_made ||
         (change.kind == ClusterChange::Kind::kMove && change.node == command.node);
     return {is_governed() && is_member(command.node) && keys_.contains(command.node) &&
-                    is_current && command.signed_at > last_signed_at(command.node)
+                    !standing(command.node).quarantined && is_current &&
+                    command.signed_at > last_signed_at(command.node)
                 ? kAccepted
                 : kIgnored};
 }
@@ -154,6 +160,10 @@ GovernedState::Ruling GovernedState::rule_on(const SetMember& command) const {
     const std::string address(command.address);
     if (!addresses_.contains(node)) {
         if (address.empty() || !command.key) return {kIgnored};
+        // With two keys that count, one operator could approve and endorse alone.
+        if (const RaftNode old = replaced_node(labels_of(node));
+            old != 0 && !(is_member(old) && standing(old).quarantined))
+            return {kIgnored};
         return {kAccepted, ClusterChange{ClusterChange::Kind::kAdmit, node, labels_of(node),
                                          address, command.key->bytes}};
     }
@@ -177,19 +187,36 @@ GovernedState::Ruling GovernedState::rule_on(const SetAdminState& command) const
         {AdminStateChange::kEndQuarantine, Kind::kEndQuarantine},
         {AdminStateChange::kDecommission, Kind::kDecommission}};
     for (const auto& [step, kind] : steps) {
-        if (is_member(command.node) && changed(before, step) == command.standing)
-            return {kAccepted, ClusterChange{kind, command.node}};
+        if (!is_member(command.node) || changed(before, step) != command.standing) continue;
+        if (is_step_of_replacement(command.node, step)) return {kAccepted};
+        return {kAccepted, ClusterChange{kind, command.node}};
     }
     return {kIgnored};
+}
+
+// The removal follows the admission, so that the cluster never has fewer members, and a lower f.
+bool GovernedState::is_step_of_replacement(RaftNode node, AdminStateChange step) const {
+    if (step == AdminStateChange::kQuarantine)
+        return std::ranges::any_of(record_.approvals, [&](const Approval& each) {
+            return predecessor_in(each.change) == node && is_approved(each.change);
+        });
+    return step == AdminStateChange::kDecommission && standing(node).quarantined &&
+           std::ranges::any_of(labels_, [&](const auto& each) {
+               return is_member(each.first) && replaced_node(each.second) == node;
+           });
 }
 
 GovernedState::Ruling GovernedState::rule_on(const SetLabels& command) const {
     using enum SystemEntryVerdict;
     if (!command.valid()) return {kRejected};
     if (!is_governed() || command.labels == labels_of(command.node)) return {kAccepted};
-    if (is_member(command.node))
+    if (is_member(command.node)) {
+        if (const RaftNode old = replaced_node(command.labels);
+            old != 0 && old != replaced_node(labels_of(command.node)))
+            return {kIgnored};
         return {kAccepted, ClusterChange{ClusterChange::Kind::kLabel, command.node,
                                          std::string(command.labels)}};
+    }
     // The labels of a new node precede its SetMember, which consumes the approvals.
     const bool is_admitted = std::ranges::any_of(record_.approvals, [&](const Approval& each) {
         return each.change.kind == ClusterChange::Kind::kAdmit &&
@@ -270,9 +297,11 @@ void GovernedState::consume(const ClusterChange& change) {
     using Kind = ClusterChange::Kind;
     // A faulty member must not be able to invalidate the approvals that others are sending.
     if (approvers_of(change).size() >= approvals_needed()) ++record_.changes_made;
+    const RaftNode old = predecessor_in(change);
     std::erase_if(record_.approvals, [&](const Approval& each) {
         return each.change == change || change.kind == Kind::kReplicate ||
-               (change.kind == Kind::kAdmit && each.change.node == change.node);
+               (change.kind == Kind::kAdmit && each.change.node == change.node) ||
+               (old != 0 && (each.node == old || predecessor_in(each.change) == old));
     });
 }
 

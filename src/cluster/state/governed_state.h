@@ -93,6 +93,8 @@ class GovernedState {
     Ruling rule_on(const SetLabels& command) const;
     Ruling rule_on(const SetVersion& command) const;
     Ruling rule_on(const SetReplication& command) const;
+    /// Returns whether the approval of a successor of `node` covers this change of its state.
+    bool is_step_of_replacement(RaftNode node, AdminStateChange step) const;
     /// Returns whether a change to another mode is in force. REQUIRES: is_checked().
     bool has_left_byzantine_mode() const;
     void record(const Approve& command);

@@ -38,7 +38,7 @@ Result<std::size_t> signatures_for_cut(MvccStore& store, std::uint64_t group) {
 Result<bool> is_signed_by_member(MvccStore& store, const SigningOptions& signing,
                                  std::string_view bytes, const CutSignature& signature) {
     const std::optional<PublicKey> key = TRY(read_member_key(store, signature.node));
-    return key && !TRY(is_removed_member(store, signature.node)) &&
+    return key && !TRY(has_revoked_key(store, signature.node)) &&
            signing.signatures->verify(*key, bytes, signature.bytes);
 }
 

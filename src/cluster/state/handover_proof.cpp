@@ -96,7 +96,7 @@ class HandoverVerifier {
         std::size_t signers = 0;
         for (const HandoverSignature& signature : step_.signatures) {
             const auto key = keys.extract(signature.node);
-            if (key && (may_be_old_ || nodes.contains(signature.node)) &&
+            if (key && (may_be_old_ || !TRY(has_revoked_key(store_, signature.node))) &&
                 signing_.signatures->verify(key.mapped(), signed_bytes(signature),
                                             signature.bytes) &&
                 ++signers > faults)

@@ -1,6 +1,7 @@
 #include "cluster/state/member_keys.h"
 
 #include "cluster/commands/set_member.h"
+#include "cluster/membership/node_admin_state.h"
 
 namespace aerolith {
 
@@ -45,6 +46,14 @@ Result<bool> is_removed_member(MvccStore& store, RaftNode node) {
     std::string address;
     const bool written = TRY(store.get_state(state_names::member(node), address));
     return written && address.empty();
+}
+
+Result<bool> has_revoked_key(MvccStore& store, RaftNode node) {
+    if (std::string flags; TRY(store.get_state(state_names::standing(node), flags)) &&
+                           flags.size() == 1 &&
+                           decode_admin_state(static_cast<std::uint8_t>(flags[0])).quarantined)
+        return true;
+    return is_removed_member(store, node);
 }
 
 }  // namespace aerolith

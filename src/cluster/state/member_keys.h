@@ -23,5 +23,8 @@ Result<std::optional<PublicKey>> read_member_key(MvccStore& store, RaftNode node
 Result<std::set<RaftNode>> read_member_ids(MvccStore& store);
 /// Returns whether `node` is the id of a removed node.
 Result<bool> is_removed_member(MvccStore& store, RaftNode node);
+/// Returns whether the node is removed or quarantined. Its new signatures then do not count, even if another node relays
+/// them, because its key may be stolen, or its operator may also run its successor.
+Result<bool> has_revoked_key(MvccStore& store, RaftNode node);
 
 }  // namespace aerolith

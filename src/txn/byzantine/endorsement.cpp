@@ -83,7 +83,7 @@ std::string Endorsement::signed_bytes(const EndorsedCommit& commit) const {
 Result<bool> Endorsement::is_genuine(const EndorsedCommit& commit, MvccStore& store) const {
     const std::optional<PublicKey> key = TRY(read_member_key(store, node));
     return node != commit.gateway && reads.size() <= kStamps && key &&
-           !TRY(is_removed_member(store, node)) &&
+           !TRY(has_revoked_key(store, node)) &&
            is_signed_by(*key, signed_bytes(commit), signature);
 }
 
