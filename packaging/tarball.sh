@@ -12,7 +12,8 @@ root=$work/$name
 umask 022
 
 legacy_ciphers=/usr/lib/$(uname -m)-linux-gnu/ossl-modules/legacy.so
-mapfile -t libraries < <(ldd "$program" | awk '$2 == "=>" { print $3 }' | grep -vFf <(dpkg -L libc6 | grep -o '/[^/]*\.so\..*'))
+mapfile -t libraries < <(ldd "$program" | awk '$2 == "=>" { print $3 }' \
+    | grep -vFf <(dpkg -L libc6 | grep -o '/[^/]*\.so\..*'))
 install -Ds "$program" "$root/libexec/aerolith"
 install -Dm644 -t "$root/lib" "${libraries[@]}"
 install -Dm644 -t "$root/lib/ossl-modules" "$legacy_ciphers"

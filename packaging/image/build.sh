@@ -1,5 +1,5 @@
 #!/bin/bash
-# build.sh <aerolith> <folder>: writes a container image of that program to aerolith-image.tar there, and prints its path.
+# build.sh <aerolith> <folder>: writes an image of that program to aerolith-image.tar there, and prints its path.
 # The archive is an OCI image layout, with the manifest.json that `docker load` needs. Its files are copies from this
 # machine's Debian packages, so the build needs no container runtime, no network and no root.
 set -euo pipefail
@@ -26,7 +26,8 @@ system_layer() {
     install -t "$root/usr/bin" "${programs[@]}"
     mapfile -t libraries < <(ldd "$program" "${programs[@]}" | grep -oP '\s\K/\S+(?= \()' | sort -u)
     for file in "${libraries[@]}"; do install -D "$file" "$root$file"; done
-    data=("$lib"/{gconv,ossl-modules} /usr/lib/locale/C.utf8 /usr/share/zoneinfo /usr/lib/os-release /etc/debian_version)
+    data=("$lib"/{gconv,ossl-modules} /usr/lib/locale/C.utf8 /usr/share/zoneinfo /usr/lib/os-release
+        /etc/debian_version)
     (cd / && cp -a --parents "${data[@]#/}" "$root")
     rm -rf "$root"/usr/share/zoneinfo/right
     ln -s ../usr/share/zoneinfo/Etc/UTC "$root/etc/localtime"
@@ -39,7 +40,8 @@ system_layer() {
     printf '%s\n' root:x:0: "postgres:x:$user:" >"$root/etc/group"
     echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
 
-    ../notices.sh "$root/usr/share/doc/aerolith" "${programs[@]}" "${libraries[@]}" "${data[@]}" /usr/share/ca-certificates/mozilla
+    ../notices.sh "$root/usr/share/doc/aerolith" "${programs[@]}" "${libraries[@]}" "${data[@]}" \
+        /usr/share/ca-certificates/mozilla
     cp "$root/usr/share/doc/aerolith/packages.txt" "$root/var/lib/dpkg/status" # for vulnerability scanners
     archive "$root" 0 .
 }
@@ -58,15 +60,15 @@ volume_layer() {
     archive "$work/volume" $user var/lib/postgresql
 }
 
-# archive <root> <owner> <path> [options]: prints a tar file that depends only on the names, modes and contents of the files.
+# archive <root> <owner> <path> [options]: prints a tar file that depends only on names, modes and contents.
 archive() { tar -C "$1" --sort=name --mtime=@0 --owner="$2" --group="$2" --numeric-owner "${@:4}" -c "$3"; }
 
 # add_blob <media type>: stores standard input, and prints its OCI descriptor.
 add_blob() {
     local digest
     digest=$(tee "$work/blob" | sha256sum | cut -d' ' -f1)
-    jq -nc --arg type "application/vnd.oci.image.$1" --arg digest "sha256:$digest" --argjson size "$(stat -c %s "$work/blob")" \
-        '{mediaType: $type, digest: $digest, size: $size}'
+    jq -nc --arg type "application/vnd.oci.image.$1" --arg digest "sha256:$digest" \
+        --argjson size "$(stat -c %s "$work/blob")" '{mediaType: $type, digest: $digest, size: $size}'
     mv "$work/blob" "$work/image/blobs/sha256/$digest"
 }
 
@@ -87,10 +89,13 @@ config=$(jq -sc --arg architecture "$(dpkg --print-architecture)" --arg user "$u
         Labels: {"org.opencontainers.image.title": "AerolithDB", "org.opencontainers.image.version": $version}
     }}' "$work/contents" | add_blob config.v1+json)
 manifest=$(jq -sc --argjson config "$config" \
-    '{schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", config: $config, layers: .}' "$work/layers")
+    '{schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", config: $config, layers: .}' \
+    "$work/layers")
 
-add_blob manifest.v1+json <<<"$manifest" | jq --arg version "$version" '{schemaVersion: 2, manifests: [. + {annotations: {
-    "org.opencontainers.image.ref.name": $version, "io.containerd.image.name": "docker.io/library/aerolith:\($version)"}}]}' \
+add_blob manifest.v1+json <<<"$manifest" | jq --arg version "$version" \
+    '{schemaVersion: 2, manifests: [. + {annotations: {
+    "org.opencontainers.image.ref.name": $version,
+    "io.containerd.image.name": "docker.io/library/aerolith:\($version)"}}]}' \
     >"$work/image/index.json"
 echo '{"imageLayoutVersion": "1.0.0"}' >"$work/image/oci-layout"
 jq --arg version "$version" 'def file: "blobs/" + (.digest | sub(":"; "/"));

@@ -40,17 +40,20 @@ check_new_volume() {
     [[ ! -e $PGDATA/PG_VERSION ]] || fail "$PGDATA holds the files of PostgreSQL, which AerolithDB cannot read" \
         "Use a new volume, and copy the data with pg_dump or \`aerolith migrate\`."
     mkdir -p "$PGDATA" 2>/dev/null && [[ -w $PGDATA ]] \
-        || fail "user $EUID cannot write to $PGDATA" "Give the volume to that user, or run the container as the volume's owner."
+        || fail "user $EUID cannot write to $PGDATA" \
+            "Give the volume to that user, or run the container as the volume's owner."
     [[ -n ${POSTGRES_PASSWORD:-} || $method == trust ]] || fail "a new database needs a password" \
         "Set POSTGRES_PASSWORD or POSTGRES_PASSWORD_FILE. POSTGRES_HOST_AUTH_METHOD=trust admits everybody without one."
-    [[ -z ${POSTGRES_INITDB_WALDIR:-} ]] || fail "POSTGRES_INITDB_WALDIR is not supported; the log is in the data directory"
+    [[ -z ${POSTGRES_INITDB_WALDIR:-} ]] || fail "POSTGRES_INITDB_WALDIR is not supported; the log is in PGDATA"
     for word in ${POSTGRES_INITDB_ARGS:-}; do
         # These describe what AerolithDB does anyway.
         [[ ${word,,} =~ ^(--data-checksums|-k|--no-locale|--(locale|lc-collate)=c|-e|(--encoding=)?utf-?8)$ ]] \
-            || fail "POSTGRES_INITDB_ARGS: $word is not supported" "Create the database with these options in an initialization script."
+            || fail "POSTGRES_INITDB_ARGS: $word is not supported" \
+                "Create the database with these options in an initialization script."
     done
     if [[ -n ${AEROLITH_JOIN:-} ]] || has_option --join; then
-        ! needs_sql || fail "POSTGRES_USER, POSTGRES_DB and /docker-entrypoint-initdb.d cannot initialize a node of a cluster" \
+        ! needs_sql || fail \
+            "POSTGRES_USER, POSTGRES_DB and /docker-entrypoint-initdb.d cannot initialize a node of a cluster" \
             "Create roles and databases with psql when the cluster is ready."
     fi
 }
@@ -92,7 +95,8 @@ initialize() (
 \getenv database POSTGRES_DB
 \set password ''
 \getenv password POSTGRES_PASSWORD
-SELECT format('CREATE ROLE %I SUPERUSER LOGIN PASSWORD %L', :'user', nullif(:'password', '')) WHERE :'user' <> 'postgres' \gexec
+SELECT format('CREATE ROLE %I SUPERUSER LOGIN PASSWORD %L', :'user', nullif(:'password', ''))
+    WHERE :'user' <> 'postgres' \gexec
 SELECT format('CREATE DATABASE %I OWNER %I', :'database', :'user') WHERE :'database' <> 'postgres' \gexec
 SQL
     unset PGDATABASE

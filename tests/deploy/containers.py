@@ -112,8 +112,8 @@ class Network:
     def __init__(self):
         number = next(_numbers)
         self.name, self.address = f"net{number}", f"10.89.{number // 250}.{number % 250 + 2}"
-        run("ip", "-batch", "-", input=f"netns add {self.name}\nlink add {self.name} type veth peer eth0 netns {self.name}\n"
-            f"link set {self.name} master bridge up\n")
+        run("ip", "-batch", "-", input=f"netns add {self.name}\n"
+            f"link add {self.name} type veth peer eth0 netns {self.name}\nlink set {self.name} master bridge up\n")
         self.ip(f"link set lo up\nlink set eth0 up\naddress add {self.address}/16 dev eth0\n")
 
     def ip(self, commands):
@@ -130,9 +130,12 @@ class NatNetwork(Network):
         self.router = Network()
         self.name, self.address = f"{self.router.name}-lan", "192.168.7.2"
         run("ip", "netns", "add", self.name)
-        self.router.ip(f"link add lan type veth peer eth0 netns {self.name}\nlink set lan up\naddress add 192.168.7.1/24 dev lan\n")
-        self.ip(f"link set lo up\nlink set eth0 up\naddress add {self.address}/24 dev eth0\nroute add default via 192.168.7.1\n")
-        run("ip", "netns", "exec", self.router.name, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward && nft -f -", input="""
+        self.router.ip(f"link add lan type veth peer eth0 netns {self.name}\nlink set lan up\n"
+                       "address add 192.168.7.1/24 dev lan\n")
+        self.ip(f"link set lo up\nlink set eth0 up\naddress add {self.address}/24 dev eth0\n"
+                "route add default via 192.168.7.1\n")
+        forward = "echo 1 >/proc/sys/net/ipv4/ip_forward && nft -f -"
+        run("ip", "netns", "exec", self.router.name, "sh", "-c", forward, input="""
             table ip router {
                 chain leaving { type nat hook postrouting priority srcnat; oifname eth0 masquerade; }
                 chain entering { type filter hook forward priority filter; iifname eth0 ct state new drop; }
@@ -146,7 +149,8 @@ class NatNetwork(Network):
 class Container:
     """Starts the image at once. `mounts` maps paths in the container to those of the machine."""
 
-    def __init__(self, *arguments, env={}, mounts={}, network=None, entrypoint=None, user=None, read_only=False, root=None):
+    def __init__(self, *arguments, env={}, mounts={}, network=None, entrypoint=None, user=None,
+                 read_only=False, root=None):
         self.owns_network = network is None
         self.network = network or Network()
         self.address = self.network.address
@@ -160,15 +164,17 @@ class Container:
             f"lowerdir={root or Image.root},upperdir={self.bundle}/upper,workdir={self.bundle}/overlay")
 
         spec = copy.deepcopy(Image.spec)
-        command = (entrypoint or Image.config["Entrypoint"]) + (list(arguments) or ([] if entrypoint else Image.config["Cmd"]))
+        default_arguments = [] if entrypoint else Image.config["Cmd"]
+        command = (entrypoint or Image.config["Entrypoint"]) + (list(arguments) or default_arguments)
         variables = dict(entry.split("=", 1) for entry in spec["process"]["env"]) | SCALE | env
-        spec["process"].update(args=command, env=[f"{name}={value}" for name, value in variables.items()], terminal=False,
-                               capabilities={}, rlimits=[])
+        spec["process"].update(args=command, env=[f"{name}={value}" for name, value in variables.items()],
+                               terminal=False, capabilities={}, rlimits=[])
         if user is not None:
             spec["process"]["user"] = {"uid": user, "gid": user}
         spec["root"]["readonly"] = read_only
         spec["mounts"] = [mount for mount in spec["mounts"] if mount["destination"] not in (DATA, "/sys/fs/cgroup")] + [
-            {"destination": inside, "source": str(outside), "options": ["bind"]} for inside, outside in self.mounts.items()]
+            {"destination": inside, "source": str(outside), "options": ["bind"]}
+            for inside, outside in self.mounts.items()]
         spec["linux"].pop("resources", None)
         spec["linux"]["namespaces"] = [{"type": kind} for kind in ("pid", "ipc", "uts", "mount")] + [
             {"type": "network", "path": f"/run/netns/{self.network.name}"}]
@@ -270,7 +276,8 @@ class Load:
         self.await_progress()
         self.ends = True
         self.thread.join()
-        print(f"\n{len(self.acknowledged)} commits, {len(self.failures)} interrupted runs of pgbench", *self.failures, sep="\n  ")
+        print(f"\n{len(self.acknowledged)} commits, {len(self.failures)} interrupted runs of pgbench",
+              *self.failures, sep="\n  ")
         self.verify(hosts)
 
     def verify(self, hosts):

@@ -1,11 +1,12 @@
 #!/usr/bin/python3 -B
-"""deploy_test.py FOLDER [tests]: tests the image and the archive in FOLDER, the Compose file and the chart. See README.md."""
+"""deploy_test.py FOLDER [tests]: tests the image and the archive in FOLDER, the Compose file and the chart."""
 import os
 import sys
 
 # In these namespaces the test cannot disturb the machine's network or mounts, and all its processes end with it.
 if __name__ == "__main__" and os.getpid() != 1:
-    os.execvp("unshare", ["unshare", "--net", "--mount", "--pid", "--kill-child", "--mount-proc", sys.executable, "-Bu", *sys.argv])
+    os.execvp("unshare", ["unshare", "--net", "--mount", "--pid", "--kill-child", "--mount-proc",
+                          sys.executable, "-Bu", *sys.argv])
 
 import gzip
 import http.server
@@ -30,7 +31,8 @@ MEMBERS = "SELECT count(*) FILTER (WHERE connected) || '/' || count(*) FROM aero
 # Each query needs a file besides the program and its libraries, or a library with large tables.
 RUNTIME_FILES = {
     "SELECT timestamptz '2026-07-01 12:00Z' AT TIME ZONE 'Europe/Berlin'": "2026-07-01 14:00:00",
-    "SELECT 'ä' < 'b' COLLATE \"de-x-icu\", 'ä' < 'b' COLLATE \"sv-x-icu\", upper('é' COLLATE \"fr-x-icu\")": "t|f|É",
+    "SELECT 'ä' < 'b' COLLATE \"de-x-icu\", 'ä' < 'b' COLLATE \"sv-x-icu\", upper('é' COLLATE \"fr-x-icu\")":
+        "t|f|É",
     "SELECT convert_to('日本', 'EUC_JP')": r"\xc6fccbdc",
     "CREATE EXTENSION pgcrypto; SELECT decrypt(encrypt('abc', 'key', 'bf'), 'key', 'bf')": r"\x616263",
     "SELECT to_tsvector('english', 'the cats')": "'cat':2",
@@ -43,14 +45,15 @@ def await_members(host, count):
 
 def new_certificate(name):
     files = folder()
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "key", "-out", "crt", "-subj", "/CN=test",
-        "-addext", f"subjectAltName={name}", cwd=files)
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "key", "-out", "crt",
+        "-subj", "/CN=test", "-addext", f"subjectAltName={name}", cwd=files)
     return files
 
 
 class Test(unittest.TestCase):
     def tearDown(self):
-        if not self._outcome.success or any(test is self for test, _ in self._outcome.result.failures + self._outcome.result.errors):
+        result = self._outcome.result
+        if not self._outcome.success or any(test is self for test, _ in result.failures + result.errors):
             for container in running:
                 print(f"--- {container.address}\n{container.log()[-3000:]}")
         for container in list(running):
@@ -99,25 +102,30 @@ class Standalone(Test):
         scripts = folder(**{"1.sql": "CREATE TABLE log (step text); INSERT INTO log VALUES (current_user)",
                             "2.sql.gz": gzip.compress(b"INSERT INTO log VALUES ('gz')"),
                             "3.sh": """psql -U "$POSTGRES_USER" -d "$POSTGRES_DB" -c "INSERT INTO log VALUES ('sh')"
-                                       ! pg_isready -h /var/run/postgresql -p 5432 && ! pg_isready -h 127.0.0.1 -p 5432 || exit 1""",
+                                       ! pg_isready -h /var/run/postgresql -p 5432 || exit 1
+                                       ! pg_isready -h 127.0.0.1 -p 5432 || exit 1""",
                             "README": ""})
         env = {"POSTGRES_PASSWORD_FILE": "/run/secrets/password", "POSTGRES_USER": "the app", "POSTGRES_DB": "Shop",
                "POSTGRES_INITDB_ARGS": "--data-checksums -E UTF8"}
         mounts = {SCRIPTS: scripts, "/run/secrets": folder(password=PASSWORD + "\n"), DATA: Image.new_volume()}
         for _ in "first start", "restart":
-            server = self.start("postgres", "-c", "work_mem=7MB", "-c", "max_connections=123", "-c", "shared_buffers=256MB",
-                                "-c", "wal_level=logical", "-c", "listen_addresses=*", env=env, mounts=mounts)
-            self.assertEqual(sql(server.address, "SELECT string_agg(step, ',' ORDER BY step), current_setting('work_mem'), "
-                                 "current_setting('max_connections') FROM log", "the app", "Shop"), "gz,sh,the app|7MB|123")
+            server = self.start("postgres", "-c", "work_mem=7MB", "-c", "max_connections=123",
+                                "-c", "shared_buffers=256MB", "-c", "wal_level=logical", "-c", "listen_addresses=*",
+                                env=env, mounts=mounts)
+            query = ("SELECT string_agg(step, ',' ORDER BY step), current_setting('work_mem'), "
+                     "current_setting('max_connections') FROM log")
+            self.assertEqual(sql(server.address, query, "the app", "Shop"), "gz,sh,the app|7MB|123")
             self.assertEqual(server.exec("psql", "-AtU", "the app", "-d", "Shop", "-c", "SHOW is_superuser"), "on")
-            self.assertIn("password authentication failed", sql(server.address, "", database="password=wrong", check=False))
+            self.assertIn("password authentication failed",
+                          sql(server.address, "", database="password=wrong", check=False))
             self.assertEqual(server.remove("TERM"), 0)
 
     def test_failed_script_is_repeated(self):
         scripts = folder(**{"1.sql": "CREATE TABLE t (); SELECT 1 / 0"})
         volume = self.refuses("division by zero", env=LOGIN, mounts={SCRIPTS: scripts}).volume
         (scripts / "1.sql").write_text("CREATE TABLE t (); INSERT INTO t SELECT")
-        self.assertEqual(sql(self.start(env=LOGIN, mounts={SCRIPTS: scripts, DATA: volume}).address, "SELECT count(*) FROM t"), "1")
+        server = self.start(env=LOGIN, mounts={SCRIPTS: scripts, DATA: volume})
+        self.assertEqual(sql(server.address, "SELECT count(*) FROM t"), "1")
 
     def test_other_user_without_password(self):
         server = self.start(env={"POSTGRES_HOST_AUTH_METHOD": "trust", "POSTGRES_USER": "app"}, user=12345)
@@ -154,7 +162,8 @@ class Archive(Test):
             "do_GET": lambda self: self.send_error(403), "log_message": lambda *_: None}))
         https.socket = context.wrap_socket(https.socket, server_side=True)
         threading.Thread(target=https.serve_forever, daemon=True).start()
-        mounts = {"/opt/some where": moved, "/etc/pki/tls/certs": folder(**{"ca-bundle.crt": (tls / "crt").read_text()})}
+        mounts = {"/opt/some where": moved,
+                  "/etc/pki/tls/certs": folder(**{"ca-bundle.crt": (tls / "crt").read_text()})}
         options = dict(entrypoint=["aerolith"], root=root, mounts=mounts)
         server = Container("start", "--data-dir", f"{DATA}/db", "--socket-dir", DATA, "--port", "5432", **options, env={
             "AWS_ENDPOINT_URL": f"https://{GATEWAY}:8443", "AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "key"})
@@ -177,13 +186,15 @@ class Compose(Test):
     """Runs the services of packaging/compose.yaml, as Docker Compose reads them."""
 
     def setUp(self):
-        env = os.environ | {"POSTGRES_PASSWORD": PASSWORD, "AEROLITH_TOKEN": os.urandom(16).hex(), "AEROLITH_MEMORY": "512MB"}
+        env = os.environ | {"POSTGRES_PASSWORD": PASSWORD, "AEROLITH_TOKEN": os.urandom(16).hex(),
+                            "AEROLITH_MEMORY": "512MB"}
         text = run("docker-compose", "-f", SOURCE / "packaging/compose.yaml", "config", "--format=json", env=env)
         self.services, self.nodes = json.loads(text.replace("$$", "$"))["services"], {}
-        self.assertEqual(self.services["db1"]["image"], "aerolith:" + Image.config["Labels"]["org.opencontainers.image.version"])
+        self.assertEqual(self.services["db1"]["image"],
+                         "aerolith:" + Image.config["Labels"]["org.opencontainers.image.version"])
 
     def options(self, name, **changes):
-        """Returns the arguments of Container for a service. Services after db3 are copies of db1 with their own name."""
+        """Returns the arguments of Container for a service. Services after db3 are renamed copies of db1."""
         service = self.services.get(name, self.services["db1"])
         env = service["environment"] | ({} if name in self.services else {"AEROLITH_ADVERTISE": name}) | changes
         return service["command"], {key: value for key, value in env.items() if value is not None}
@@ -257,7 +268,8 @@ class Compose(Test):
         self.assertNotEqual(socket.socket().connect_ex((hidden.address, 7433)), 0)
         await_members("db1", 4)
         number = self.number("db4")
-        wait_until(lambda: sql("db1", f"SELECT role FROM aerolith.nodes WHERE node = {number}") == "voter", "the promotion")
+        wait_until(lambda: sql("db1", f"SELECT role FROM aerolith.nodes WHERE node = {number}") == "voter",
+                   "the promotion")
         # Three of four nodes are a quorum only with the hidden one, which then also leads.
         self.stop("db3", "KILL")
         leader = "SELECT node FROM aerolith.nodes WHERE is_leader"
@@ -265,7 +277,8 @@ class Compose(Test):
                    and sql("db2", leader, check=False) == number, "the transfer of leadership", 1)
         hidden.exec("psql", "-c", "INSERT INTO t VALUES ('inside')")
         sql("db2", "INSERT INTO t VALUES ('again')")
-        self.assertEqual(hidden.exec("psql", "-Atc", "SELECT string_agg(v, ',' ORDER BY v) FROM t"), "again,inside,outside")
+        self.assertEqual(hidden.exec("psql", "-Atc", "SELECT string_agg(v, ',' ORDER BY v) FROM t"),
+                         "again,inside,outside")
 
     def test_refused_tokens(self):
         self.start(*self.services)
@@ -299,7 +312,8 @@ class Chart(Test):
         for kind in "PodMonitor", "PrometheusRule":
             self.api.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
                 "metadata": {"name": f"{kind.lower()}s.monitoring.coreos.com"},
-                "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced", "names": {"kind": kind, "plural": f"{kind.lower()}s"},
+                "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced",
+                         "names": {"kind": kind, "plural": f"{kind.lower()}s"},
                          "versions": [{"name": "v1", "served": True, "storage": True, "schema": {
                              "openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}})
 
@@ -315,8 +329,8 @@ class Chart(Test):
     def helm(self, check=True, **changes):
         self.values |= changes
         print(f"\nhelm upgrade: {changes}", end=" ")
-        output = run("helm", "upgrade", "--install", "db", SOURCE / "packaging/helm", f"--timeout={TIMEOUT}s", "--values=-",
-                     f"--set-file=monitoring.rules={SOURCE}/packaging/prometheus-alerts.yml",
+        output = run("helm", "upgrade", "--install", "db", SOURCE / "packaging/helm", f"--timeout={TIMEOUT}s",
+                     "--values=-", f"--set-file=monitoring.rules={SOURCE}/packaging/prometheus-alerts.yml",
                      f"--set-file=monitoring.dashboard={SOURCE}/packaging/grafana-dashboard.json",
                      input=json.dumps(self.values), check=False)
         self.assertEqual("STATUS: deployed" in output, check, output)
@@ -326,7 +340,8 @@ class Chart(Test):
 
     def await_rollout(self, replicas):
         run("kubectl", "rollout", "status", "statefulset/db-aerolith", f"--timeout={TIMEOUT}s")
-        wait_until(lambda: len(self.api.get("pods?labelSelector=app.kubernetes.io/name")["items"]) == replicas, "the pods", 1)
+        wait_until(lambda: len(self.api.get("pods?labelSelector=app.kubernetes.io/name")["items"]) == replicas,
+                   "the pods", 1)
         await_members(self.host(0), replicas)
 
     def evict(self, ordinal):
@@ -337,33 +352,42 @@ class Chart(Test):
     def test_life_of_a_release(self):
         tls = new_certificate(f"DNS:{self.SERVICE}")
         run("kubectl", "create", "secret", "tls", "tls", f"--cert={tls}/crt", f"--key={tls}/key")
-        run("kubectl", "create", "secret", "generic", "backup", "--from-literal=passphrase=a long passphrase", "--from-literal=AWS_REGION=x")
-        self.api.call("POST", f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims", {"metadata": {"name": "backups"}, "spec": {
-            "accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}})
-        self.values = {"extraArgs": ["--memory-limit=512MB"], "monitoring": {"podMonitor": True}, "tls": {"secretName": "tls"}}
+        run("kubectl", "create", "secret", "generic", "backup", "--from-literal=passphrase=a long passphrase",
+            "--from-literal=AWS_REGION=x")
+        self.api.call("POST", f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims", {
+            "metadata": {"name": "backups"},
+            "spec": {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}})
+        self.values = {"extraArgs": ["--memory-limit=512MB"], "monitoring": {"podMonitor": True},
+                       "tls": {"secretName": "tls"}}
         self.assertIn("minimum", self.helm(replicas=2, check=False))
         password = "kubectl get secret db-aerolith -o go-template='{{.data.password | base64decode}}'"
-        run("helm", "install", "db", SOURCE / "packaging/helm", "--values=-", input=json.dumps(self.values | {"replicas": 3}))
+        run("helm", "install", "db", SOURCE / "packaging/helm", "--values=-",
+            input=json.dumps(self.values | {"replicas": 3}))
         os.environ["PGPASSWORD"] = run("sh", "-c", password)
         self.await_rollout(3)
-        self.assertEqual(sql(self.SERVICE, "SELECT count(DISTINCT labels) FROM aerolith.nodes WHERE labels ~ 'region=eu.*zone=[abc]'",
-                             database=f"dbname=postgres sslmode=verify-full sslrootcert={tls}/crt"), "3")
-        self.assertIn("no pg_hba.conf entry", sql(self.SERVICE, "", database="dbname=postgres sslmode=disable", check=False))
+        zones = "SELECT count(DISTINCT labels) FROM aerolith.nodes WHERE labels ~ 'region=eu.*zone=[abc]'"
+        verified = f"dbname=postgres sslmode=verify-full sslrootcert={tls}/crt"
+        self.assertEqual(sql(self.SERVICE, zones, database=verified), "3")
+        self.assertIn("no pg_hba.conf entry",
+                      sql(self.SERVICE, "", database="dbname=postgres sslmode=disable", check=False))
         self.assertTrue(self.kubelet.pod("db-aerolith-0").probe("livenessProbe"))
         load = Load(lambda: self.SERVICE)
 
         self.helm(replicas=6)
         self.helm(replicas=3)
-        wait_until(lambda: len(self.api.get("persistentvolumeclaims")["items"]) == 4, "the deletion of three volumes", 1)
+        wait_until(lambda: len(self.api.get("persistentvolumeclaims")["items"]) == 4,
+                   "the deletion of three volumes", 1)
         self.helm(replicas=4)
         run("helm", "rollback", "db", f"--timeout={TIMEOUT}s")
         self.await_rollout(3)
 
         self.helm(replicas=3, settings={"statement_timeout": 14000000},
-                  backup={"to": "file:///backups", "claimName": "backups", "passphraseSecret": "backup", "credentialsSecret": "backup"})
+                  backup={"to": "file:///backups", "claimName": "backups", "passphraseSecret": "backup",
+                          "credentialsSecret": "backup"})
         for ordinal in range(3):
             self.assertEqual(sql(self.host(ordinal), "SHOW statement_timeout"), "14000s")
-        wait_until(lambda: sql(self.SERVICE, "SHOW BACKUPS IN 'file:///backups'", check=False)[:1].isdigit(), "a backup", 1)
+        wait_until(lambda: sql(self.SERVICE, "SHOW BACKUPS IN 'file:///backups'", check=False)[:1].isdigit(),
+                   "a backup", 1)
 
         self.check_guards()
         self.replace_volume()
@@ -372,7 +396,8 @@ class Chart(Test):
         self.assertEqual(sum(pod.restarts for pod in self.kubelet.pods.values()), 1)
 
         run("helm", "uninstall", "db")
-        wait_until(lambda: not self.api.get("pods?labelSelector=app.kubernetes.io/name")["items"], "the end of the pods", 1)
+        wait_until(lambda: not self.api.get("pods?labelSelector=app.kubernetes.io/name")["items"],
+                   "the end of the pods", 1)
         self.helm()
         load.verify([self.SERVICE])
 
@@ -405,8 +430,8 @@ class Chart(Test):
 if __name__ == "__main__":
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         del os.environ[name]
-    os.environ.update(PGPASSWORD=PASSWORD, PGUSER="postgres", PGDATABASE="postgres", PGPORT="5432", PGCONNECT_TIMEOUT="10",
-                      PATH=f"/usr/lib/postgresql/15/bin:{os.environ['PATH']}:/usr/sbin")
+    os.environ.update(PGPASSWORD=PASSWORD, PGUSER="postgres", PGDATABASE="postgres", PGPORT="5432",
+                      PGCONNECT_TIMEOUT="10", PATH=f"/usr/lib/postgresql/15/bin:{os.environ['PATH']}:/usr/sbin")
     work.chmod(0o755)
     try:
         Image.unpack(ARTIFACTS / "aerolith-image.tar")

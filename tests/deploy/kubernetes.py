@@ -29,14 +29,17 @@ class ControlPlane:
         self.tls = ssl._create_unverified_context()
         run("openssl", "genrsa", "-out", files / "accounts.key")
         self._start("etcd", f"--data-dir={files}/etcd")
-        self._start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--cert-dir={files}", "--secure-port=443",
-                    f"--advertise-address={GATEWAY}", "--service-cluster-ip-range=10.96.0.0/24", "--authorization-mode=RBAC",
+        self._start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--cert-dir={files}",
+                    "--secure-port=443", f"--advertise-address={GATEWAY}", "--service-cluster-ip-range=10.96.0.0/24",
+                    "--authorization-mode=RBAC",
                     f"--token-auth-file={files}/tokens", "--service-account-issuer=https://kubernetes.default.svc",
-                    f"--service-account-key-file={files}/accounts.key", f"--service-account-signing-key-file={files}/accounts.key")
+                    f"--service-account-key-file={files}/accounts.key",
+                    f"--service-account-signing-key-file={files}/accounts.key")
         os.environ.update(KUBECONFIG=f"{files}/config", HOME=str(files))
         (files / "config").write_text(json.dumps({
             "apiVersion": "v1", "kind": "Config", "current-context": "test",
-            "clusters": [{"name": "test", "cluster": {"server": f"https://{GATEWAY}", "insecure-skip-tls-verify": True}}],
+            "clusters": [{"name": "test",
+                          "cluster": {"server": f"https://{GATEWAY}", "insecure-skip-tls-verify": True}}],
             "users": [{"name": "admin", "user": {"token": "admin"}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "admin", "namespace": NAMESPACE}}]}))
         wait_until(lambda: run("kubectl", "get", "--raw=/readyz", check=False) == "ok", "the API server", 1)
@@ -78,7 +81,7 @@ class ControlPlane:
 
 
 class Kubelet:
-    """Runs each pod as its specification says, as far as the chart uses it. A Service resolves to its pods' addresses."""
+    """Runs each pod from the fields that the chart uses. A Service resolves to the addresses of its pods."""
 
     def __init__(self, api):
         self.api, self.pods, self.volumes, self.ends, self.failure = api, {}, {}, False, None
@@ -140,7 +143,8 @@ class Pod:
     def _live(self):
         ordinal = re.search(r"-(\d+)$", self.name)
         self.api.call("POST", f"{PODS}/{self.name}/binding", {
-            "metadata": {"name": self.name}, "target": {"name": f"machine-{ZONES[int(ordinal[1]) % 3 if ordinal else 0]}"}})
+            "metadata": {"name": self.name},
+            "target": {"name": f"machine-{ZONES[int(ordinal[1]) % 3 if ordinal else 0]}"}})
         self.object = self.api.get(f"pods/{self.name}")
         self.spec = spec = self.object["spec"]
         self.network = Network()
@@ -182,7 +186,8 @@ class Pod:
         request = main[kind]["httpGet"]
         (port,) = [port["containerPort"] for port in main["ports"] if port["name"] == request["port"]]
         try:
-            with urllib.request.urlopen(f"http://{self.network.address}:{port}{request['path']}", timeout=main[kind]["timeoutSeconds"]):
+            url = f"http://{self.network.address}:{port}{request['path']}"
+            with urllib.request.urlopen(url, timeout=main[kind]["timeoutSeconds"]):
                 return True
         except OSError:
             return False
@@ -190,7 +195,8 @@ class Pod:
     def _report(self, phase, is_ready=False):
         if self.reported != (phase, is_ready):
             self.reported = phase, is_ready
-            ready = {"type": "Ready", "status": str(is_ready), "lastTransitionTime": time.strftime("%FT%TZ", time.gmtime())}
+            ready = {"type": "Ready", "status": str(is_ready),
+                     "lastTransitionTime": time.strftime("%FT%TZ", time.gmtime())}
             self.api.call("PATCH", f"{PODS}/{self.name}/status", may_fail=(404, 409), body={
                 "metadata": {"uid": self.object["metadata"]["uid"]},
                 "status": {"phase": phase, "podIP": self.network.address, "conditions": [ready]}})
@@ -224,7 +230,8 @@ class Pod:
             env |= {key: value.decode() for key, value in self._secret(source["secretRef"]["name"]).items()}
 
         def expand(text):
-            return re.sub(r"\$\$|\$\(([^)]*)\)", lambda match: "$" if match[0] == "$$" else env.get(match[1], match[0]), text)
+            return re.sub(r"\$\$|\$\(([^)]*)\)",
+                          lambda match: "$" if match[0] == "$$" else env.get(match[1], match[0]), text)
 
         for variable in container.get("env", []):
             source = variable.get("valueFrom", {})
@@ -232,10 +239,13 @@ class Pod:
                 part, field = source["fieldRef"]["fieldPath"].split(".")
                 env[variable["name"]] = self.object[part][field]
             elif "secretKeyRef" in source:
-                env[variable["name"]] = self._secret(source["secretKeyRef"]["name"])[source["secretKeyRef"]["key"]].decode()
+                reference = source["secretKeyRef"]
+                env[variable["name"]] = self._secret(reference["name"])[reference["key"]].decode()
             else:
                 env[variable["name"]] = expand(variable.get("value", ""))
-        return Container(*map(expand, container.get("args", [])), entrypoint=list(map(expand, container.get("command", []))),
+        return Container(*map(expand, container.get("args", [])),
+                         entrypoint=list(map(expand, container.get("command", []))),
                          env=env, network=self.network, user=self.spec["securityContext"]["runAsUser"],
                          read_only=container["securityContext"]["readOnlyRootFilesystem"],
-                         mounts={mount["mountPath"]: self.volumes[mount["name"]] for mount in container.get("volumeMounts", [])})
+                         mounts={mount["mountPath"]: self.volumes[mount["name"]]
+                                 for mount in container.get("volumeMounts", [])})

@@ -1,4 +1,4 @@
-"""`./dev soak join`: clusters whose nodes find each other by DNS names. Needs user namespaces, for a private /etc/hosts."""
+"""`./dev soak join`: nodes that find each other by name. Needs user namespaces, for a private /etc/hosts."""
 
 import itertools
 import os
@@ -80,7 +80,8 @@ class Pgbench:
         output = self.process.communicate()[0]
         assert self.process.returncode == 0, output
         equal(self._commits() - self.before, int(output.split("actually processed: ")[1].split()[0]))
-        equal(self.pod.value("SELECT sum(abalance) - (SELECT sum(delta) FROM pgbench_history) FROM pgbench_accounts"), 0)
+        difference = "SELECT sum(abalance) - (SELECT sum(delta) FROM pgbench_history) FROM pgbench_accounts"
+        equal(self.pod.value(difference), 0)
 
 
 def cluster_command(pod, *words):

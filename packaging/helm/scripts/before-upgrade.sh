@@ -11,7 +11,8 @@ for node in $leaving; do aerolith cluster decommission --node "$node"; done
 account=/var/run/secrets/kubernetes.io/serviceaccount
 for ((pod = REPLICAS; pod <= 64; pod++)); do
     echo "url = https://kubernetes.default.svc/api/v1/namespaces/$NAMESPACE/persistentvolumeclaims/data-$NAME-$pod"
-done | curl -sS --fail-early -X DELETE --config - --cacert $account/ca.crt -H @<(echo "Authorization: Bearer $(<$account/token)") \
+done | curl -sS --fail-early -X DELETE --config - --cacert $account/ca.crt \
+    -H @<(echo "Authorization: Bearer $(<$account/token)") \
     | jq -rs 'map(select(.code != 404))[]
               | if .kind == "Status" then error(.message) else "deleting the volume \(.metadata.name)" end'
 
