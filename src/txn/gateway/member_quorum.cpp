@@ -77,8 +77,12 @@ Status MemberQuorum::choose_members(Poll& poll) {
                 std::max(poll.needed, tolerated_member_faults(TRY(planned_members(each))) + 1);
     for (const RaftMember& member : replica->status().configuration)
         if (member.role == RaftRole::kVoter) poll.later.insert(member.id);
+    poll.leader = replica->leadership().leader;
     std::unique_lock lock(mutex_);
-    poll.next = last_agreed_[poll.group];
+    // If one of the nodes has become the leader, one request goes to all members and chooses again.
+    Agreement& last = last_agreed_[poll.group];
+    if (std::exchange(last.leader, poll.leader) == poll.leader || !last.nodes.contains(poll.leader))
+        poll.next = last.nodes;
     lock.unlock();
     std::erase_if(poll.later, [&, trusted = trusted_node(poll.group)](RaftNode node) {
         return node == trusted || poll.next.contains(node) || !host.network.connected(node);
@@ -86,16 +90,31 @@ Status MemberQuorum::choose_members(Poll& poll) {
     return {};
 }
 
+// Each gateway prefers other followers, so that the requests from outside a group spare its leader and spread evenly.
+static std::vector<RaftNode> by_preference(const std::map<RaftNode, std::string>& replies,
+                                           RaftNode leader, RaftNode gateway) {
+    std::vector<RaftNode> nodes;
+    for (const auto& [node, reply] : replies)
+        if (node != leader) nodes.push_back(node);
+    if (!nodes.empty())
+        std::ranges::rotate(nodes,
+                            nodes.begin() + static_cast<std::ptrdiff_t>(gateway % nodes.size()));
+    if (replies.contains(leader)) nodes.push_back(leader);
+    return nodes;
+}
+
 void MemberQuorum::count_replies(Poll& poll, const Align& align) {
     if (align) align(poll.replies);
     std::map<std::string_view, std::set<RaftNode>> senders;
-    for (const auto& [node, reply] : poll.replies) {
+    for (const RaftNode node :
+         by_preference(poll.replies, poll.leader, groups_.host().system.self())) {
+        const std::string& reply = poll.replies.at(node);
         std::set<RaftNode>& agreeing = senders[reply];
         agreeing.insert(node);
         if (agreeing.size() < poll.needed) continue;
         poll.answer = reply;
         const std::lock_guard lock(mutex_);
-        last_agreed_[poll.group] = agreeing;
+        last_agreed_[poll.group].nodes = agreeing;
         return;
     }
     poll.next = std::exchange(poll.later, {});

@@ -83,6 +83,7 @@ class MemberQuorum {
         const AssignedGroups* assigned = nullptr;
         std::set<RaftNode> next{}, later{};  ///< the nodes to ask in the next two rounds
         std::size_t needed = 0;              ///< the number of matching replies
+        RaftNode leader = 0;
         std::map<RaftNode, std::string> replies{};
         std::optional<std::string> answer{};
     };
@@ -103,8 +104,12 @@ class MemberQuorum {
 
     CommitGroups& groups_;
     std::mutex mutex_;
-    std::map<GroupId, std::set<RaftNode>>
-        last_agreed_;  // asked first, so that a silent node delays only one request
+    /// The nodes whose replies have last matched. They are asked first, so that a silent node delays only one request.
+    struct Agreement {
+        std::set<RaftNode> nodes;
+        RaftNode leader = 0;  ///< of the group, when the nodes were chosen
+    };
+    std::map<GroupId, Agreement> last_agreed_;
 };
 
 }  // namespace aerolith
