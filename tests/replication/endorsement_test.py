@@ -167,6 +167,18 @@ def test_definitions_and_copies(cluster):
     copied.fails("0A000", "UPDATE account SET balance = random()")
 
 
+def test_a_cut_cannot_commit_endorsed_writes(cluster):
+    faulty, change = cluster.nodes[3], "UPDATE tally SET n = n + 1"
+    faulty.sql("CREATE TABLE tally (id int PRIMARY KEY, n int)", "INSERT INTO tally VALUES (1, 0)")
+    with armed(faulty, "lie.ordinary_commit"):
+        wait_until(lambda: faulty.sql(change, "SELECT aerolith.last_commit()") == [(None,)], "a commit by a cut")
+        faulty.sql("UPDATE tally SET n = 0", "ALTER TABLE tally SET (endorsed)")
+        for _ in range(3):
+            assert "only 1 of the required 2 nodes" in faulty.fails("42501", change)
+    equal([node.value("SELECT n FROM tally") for node in cluster.nodes], [0] * 4)
+    equal(faulty.value(f"{change} RETURNING n"), 1)
+
+
 def test_a_faulty_gateway_cannot_break_the_rules(cluster):
     operator, faulty = cluster.nodes[0], cluster.nodes[3]
     for number, organization in (1, "operator"), (4, "acme"):

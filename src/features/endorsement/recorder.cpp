@@ -196,7 +196,7 @@ Status TransactionRecorder::before_commit(bool prepares) {
     Transaction& transaction = session_.transaction();
     if (!transaction.has_writes() || !TRY(needs_endorsements())) return {};
     std::set<Stamp> stamps = TRY(EndorsedTransaction(transaction, indexes_).written_stamps());
-    if (stamps.empty()) return {};
+    if (stamps.empty() || is_failpoint_armed("lie.ordinary_commit")) return {};
     // Deferred triggers may have chosen values.
     if (log_.running && !log_.running->recorded.choices.empty()) log_.running->has_effects = true;
     end_statement();
