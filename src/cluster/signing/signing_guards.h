@@ -49,6 +49,9 @@ class SigningGuards {
         kDecisionAuthor,  ///< only the gateway of a `Prepare` can commit it
         kCutSignatures,   ///< a cut needs the signatures of f + 1 nodes
         kCutOrders,  ///< a member signs a cut only if the gateway of each `Prepare` has ordered its commit
+        kCutRowLocks,    ///< a cut has no two transactions with conflicting row locks
+        kCutTableLocks,  ///< the system group's leader holds the table locks of a cut that it commits
+        kCutUpdates,  ///< no cut commits an update whose lock conflicts with the trace of another holder
         kCount
     };
 

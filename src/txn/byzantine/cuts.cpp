@@ -79,8 +79,9 @@ bool CutBuilder::add(const CutOrder& order) {
     // The replicas check all locks of a commit before they record its traces.
     for (const LockCondition& lock : order.rows) {
         const auto found = rows_.find({lock.name.high, lock.name.low});
-        if (found != rows_.end() && ((found->second.left & lock.conflicts) != 0 ||
-                                     (found->second.excluded & lock_bit(lock.mode)) != 0))
+        if (found == rows_.end() || !guards_.on(SigningGuards::kCutRowLocks)) continue;
+        if ((found->second.left & lock.conflicts) != 0 ||
+            (found->second.excluded & lock_bit(lock.mode)) != 0)
             return false;
     }
     for (const LockCondition& lock : order.rows) {
@@ -128,12 +129,12 @@ Result<CutSignature> confirm_cut(CommitGroups& groups, GroupId group, const Conf
     if (state.applied_before < last) return GroupClient::unavailable(group);
     std::map<RaftIndex, const CheckedShare*> pending;
     for (const auto& [name, share] : state.shares) pending[share.index] = &share;
-    CutBuilder builder;
+    const std::shared_ptr<RaftReplica> system = groups.host().find(kSystemGroup);
+    CutBuilder builder(system->guards());
     for (const CutOrder& order : request.orders)
         if (!TRY(is_valid_order(groups.host(), group, order, pending[order.index])) ||
             !builder.add(order))
             return FieldReader::corrupt();
-    const std::shared_ptr<RaftReplica> system = groups.host().find(kSystemGroup);
     const SigningOptions& signing = system->signing();
     return CutSignature{system->self(),
                         signing.signatures->sign_and_cache(builder.cut().signed_bytes(
@@ -190,7 +191,7 @@ void CutMaker::await_cut(GroupLeader& leader, const CutOrder& order, CancelToken
 
 void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
                         CancelToken& cancel) {
-    CutBuilder builder;
+    CutBuilder builder(groups_.host().find(kSystemGroup)->guards());
     ConfirmCut request;
     Waiters batch;
     for (std::shared_ptr<Waiter>& waiter : std::exchange(queue_, {})) {

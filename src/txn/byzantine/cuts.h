@@ -22,6 +22,8 @@ std::string signed_order(std::string_view cluster, GroupId group, CutOrder order
 /// Merges orders into a cut. The result depends only on the sequence of orders. Not thread-safe.
 class CutBuilder {
   public:
+    explicit CutBuilder(SigningGuards guards) : guards_(guards) {}
+
     /// Adds the order, unless its locks conflict with those of an earlier one, or their entries are too far apart.
     bool add(const CutOrder& order);
     /// Returns the cut_key(). REQUIRES: an order was added.
@@ -35,6 +37,7 @@ class CutBuilder {
         std::uint16_t left = 0, excluded = 0;  ///< as in LockCondition::conflicts
     };
 
+    const SigningGuards guards_;
     std::set<RaftIndex> entries_;
     std::map<std::pair<RaftNode, std::uint32_t>, ShareScope> authors_;
     std::map<std::pair<std::uint32_t, std::uint64_t>, LockModes> rows_;

@@ -46,8 +46,10 @@ Result<bool> CheckedAttempt::prepare_all(const std::map<GroupId, RequestGroupVot
     for (const auto& [group, share] : shares) TRY(add_share(group, share));
     if (may_use_cut(shares)) {
         CheckShare& check = open_.begin()->second.check;
+        const bool checks_updates =
+            host_.find(kSystemGroup)->guards().on(SigningGuards::kCutUpdates);
         for (const LockCondition& lock : request_.conditions->held_locks)
-            if (lock.mode == 0) check.updated_rows.push_back(lock);
+            if (lock.mode == 0 && checks_updates) check.updated_rows.push_back(lock);
         cut_check_ = check;
     }
     for (Deadline deadline = host_.system.next_leader_deadline();; host_.system.pause()) {

@@ -197,7 +197,8 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     BOOST_SCOPE_EXIT_ALL(&) {
         if (session.owner.position() > own_locks) locks_.release_after(session.owner, own_locks);
     };
-    if (request.conditions && inserts_cut(request.entry)) {
+    if (request.conditions && inserts_cut(request.entry) &&
+        parts_.byzantine->guards().on(SigningGuards::kCutTableLocks)) {
         const Status locked =
             lock_tables_of_cut(locks_, session.owner, *request.conditions, cancel);
         if (!locked.ok()) return failure(locked.error());

@@ -81,15 +81,8 @@ class CutScripts {
         return 1;
     }
 
-    /// Increments a row as an UPDATE does that keeps the keys, and commits.
     Status update(Transaction& transaction, std::uint64_t row) {
-        const std::string key = cluster_.key_in(kGroup, row);
-        const Transaction::RelationToLock table{Cluster::kTable, RelationLockMode::kRowExclusive};
-        const Snapshot snapshot =
-            TRY(transaction.begin_statement(TRY(transaction.lock_relations({&table, 1}))));
-        const int value = TRY(Cluster::get(transaction, snapshot, key));
-        TRY(transaction.lock_row(key, RowLockMode::kNoKeyUpdate));
-        TRY(transaction.put(key, std::to_string(value + 1), PutKind::kReplace));
+        TRY(Cluster::update_in_place(transaction, cluster_.key_in(kGroup, row)));
         return transaction.commit();
     }
 

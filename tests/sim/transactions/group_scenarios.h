@@ -19,6 +19,11 @@ bool run_lock_scenarios();
 bool run_parallel_scenarios();
 /// Returns whether concurrent commits in one group share the entries of the system group in byzantine mode.
 bool run_cut_scenarios();
+/// Checks that each scripted attack on a cut succeeds without its guard, and fails with it.
+bool are_cut_guards_needed();
+/// Gives each node of two clusters in byzantine mode the same load. Returns whether the busiest node of the larger one
+/// has at most half as many messages and signatures for each update.
+bool compare_cut_load(std::uint64_t few_nodes, std::uint64_t many_nodes);
 /// Repairs a group that has lost two of its three nodes. In even seeds, the survivor has missed the last changes.
 bool run_repair_scenarios(std::uint64_t seeds);
 /// Gives each node of two clusters the same load, and compares their busiest nodes apart from the oracle.

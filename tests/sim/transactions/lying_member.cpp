@@ -144,7 +144,7 @@ Status LyingMember::forge_cut(GroupId group, const CommitId& id, CancelToken& ca
         TRY(honest_.called(self, encode_fields(JoinCut::kKind, group, JoinCut{order}), cancel));
         return {};
     }
-    CutBuilder builder;
+    CutBuilder builder(signing.guards);
     builder.add(order);
     GroupCut cut = builder.cut();
     const Ed25519Signature own =

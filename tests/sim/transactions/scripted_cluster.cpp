@@ -5,10 +5,12 @@
 namespace aerolith::sim {
 
 ScriptedCluster::ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32_t groups,
-                                 GroupGuard disabled, ReplicationMode mode)
+                                 GroupGuard disabled, ReplicationMode mode,
+                                 std::function<void(TransactionNode&)> customize)
     : ReplicaStory(seed),
       layout_{groups},
       disabled_(disabled),
+      customize_(std::move(customize)),
       peers_(scheduler_, random_, network_, nodes) {
     set_count(nodes);
     set_replication({mode});
@@ -46,6 +48,7 @@ std::unique_ptr<ReplicaNode> ScriptedCluster::make_node(RaftNode id) {
     made->commit_groups = layout_.count;
     made->disabled_guard = disabled_;
     made->shard_writes = 0;  // the shards stay in their groups
+    if (customize_) customize_(*made);
     return made;
 }
 
@@ -197,6 +200,15 @@ ScriptedCluster::Body ScriptedCluster::update(std::vector<std::string> keys) {
         for (const std::string& key : keys) TRY(increment(transaction, key));
         return transaction.commit();
     };
+}
+
+Status ScriptedCluster::update_in_place(Transaction& transaction, const std::string& key) {
+    const Transaction::RelationToLock table{kTable, RelationLockMode::kRowExclusive};
+    const Snapshot snapshot =
+        TRY(transaction.begin_statement(TRY(transaction.lock_relations({&table, 1}))));
+    const int value = TRY(get(transaction, snapshot, key));
+    TRY(transaction.lock_row(key, RowLockMode::kNoKeyUpdate));
+    return transaction.put(key, std::to_string(value + 1), PutKind::kReplace);
 }
 
 void ScriptedCluster::pass_simulated_time(std::chrono::milliseconds duration) {

@@ -18,10 +18,12 @@ class ScriptedCluster final : public ReplicaStory {
     /// The result of a transaction's body, once it has returned.
     using Task = std::shared_ptr<std::optional<Status>>;
 
-    /// Starts the nodes, and gives each commit group a shard of kTable. Node 1 leads the system group.
+    /// Starts the nodes, and gives each commit group a shard of kTable. Node 1 leads the system group. If set,
+    /// `customize` changes the options of each node before its first start.
     ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32_t groups,
                     GroupGuard disabled = GroupGuard::kNone,
-                    ReplicationMode mode = ReplicationMode::kCrash);
+                    ReplicationMode mode = ReplicationMode::kCrash,
+                    std::function<void(TransactionNode&)> customize = {});
     ~ScriptedCluster() override;
 
     using ReplicaStory::fail, ReplicaStory::failure, ReplicaStory::leader, ReplicaStory::run_for;
@@ -76,6 +78,8 @@ class ScriptedCluster final : public ReplicaStory {
     static Status increment(Transaction& transaction, std::string_view key);
     /// Returns a body that increments the rows and commits.
     static Body update(std::vector<std::string> keys);
+    /// Increments an existing row as an UPDATE does that keeps the keys.
+    static Status update_in_place(Transaction& transaction, const std::string& key);
     static void pass_simulated_time(std::chrono::milliseconds duration);
 
   private:
@@ -88,6 +92,7 @@ class ScriptedCluster final : public ReplicaStory {
 
     const GroupLayout layout_;
     const GroupGuard disabled_;
+    const std::function<void(TransactionNode&)> customize_;
     SimPeers peers_;
     std::map<GroupId, std::string> shards_;  // the first keys
     Filter holds_;

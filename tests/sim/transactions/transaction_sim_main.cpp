@@ -8,6 +8,8 @@
 // transaction_sim --group-repair <count>: only the repair of a lost quorum, with so many seeds.
 // transaction_sim --group-parallel: only the rounds and the deadlocks of commits in byzantine mode.
 // transaction_sim --group-cuts: only the cost of commits in one group for the system group in byzantine mode.
+// transaction_sim --group-cut-guards: only the scripted part of --group-liar-guards.
+// transaction_sim --group-cut-load <nodes> <nodes>: compares the busiest nodes of two clusters in byzantine mode.
 // transaction_sim --group-scale: only the message counts and the loss of one quorum.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
@@ -182,6 +184,13 @@ int run_transaction_sim(int argc, char** argv) {
     if (argc == 2 && std::strcmp(argv[1], "--group-parallel") == 0)
         return run_parallel_scenarios() ? 0 : 1;
     if (argc == 2 && std::strcmp(argv[1], "--group-cuts") == 0) return run_cut_scenarios() ? 0 : 1;
+    if (argc == 2 && std::strcmp(argv[1], "--group-cut-guards") == 0)
+        return are_cut_guards_needed() ? 0 : 1;
+    if (argc == 4 && std::strcmp(argv[1], "--group-cut-load") == 0)
+        return compare_cut_load(std::strtoull(argv[2], nullptr, 10),
+                                std::strtoull(argv[3], nullptr, 10))
+                   ? 0
+                   : 1;
     if (argc == 2 && std::strcmp(argv[1], "--group-scale") == 0)
         return run_scale_scenarios() ? 0 : 1;
     if (argc == 4 && std::strcmp(argv[1], "--group-load") == 0)
@@ -198,7 +207,10 @@ int run_transaction_sim(int argc, char** argv) {
     if (argc > 1 && std::strcmp(argv[1], "--group-liar") == 0)
         return run_seeds<LyingGroupsStory>(argc - 1, argv + 1);
     if (argc == 3 && std::strcmp(argv[1], "--group-liar-guards") == 0)
-        return are_byzantine_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
+        return are_byzantine_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) &&
+                       are_cut_guards_needed()
+                   ? 0
+                   : 1;
     if (argc == 3 && std::strcmp(argv[1], "--ssi-guards") == 0)
         return are_ssi_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc > 1 && std::strcmp(argv[1], "--ssi") == 0)
