@@ -31,6 +31,8 @@ Status write_peer_keys(Disk& disk, const NodeIdentity& identity,
 }
 
 Result<bool> PeerDirectory::refresh() {
+    // Only a faulty member's snapshot can have a record then. It must not keep approved nodes out.
+    if (host_.system.replication() == ReplicationMode::kByzantine) return false;
     if (!has_read_file_) {
         Disk& disk = host_.runtime.disk;
         if (const std::string file = peer_keys_file(host_.identity); TRY(disk.exists(file))) {

@@ -97,6 +97,45 @@ TEST_CASE("governance: only the approved key joins, and no key changes") {
     CHECK(log.apply(GovernedLog::admission(1, 4)) == "ignored");
 }
 
+TEST_CASE("governance: a successor's key counts only after that of its predecessor has ceased to") {
+    GovernedLog log;
+    const auto approve = [&](RaftNode node, RaftNode successor) {
+        const SigningOptions signing = GovernedLog::signing_of(successor);
+        const ClusterChange change{ClusterChange::Kind::kAdmit, successor, "replaces=4", "host:1",
+                                   signing.signatures->own_key()};
+        return log.apply(
+            encode_entry(log.state().sign(node, GovernedLog::signing_of(node), 0, change)));
+    };
+    const std::string quarantine = encode_entry(SetAdminState{4, {.quarantined = true}}),
+                      removal = encode_entry(SetAdminState{4, {false, true, true}}),
+                      admission = GovernedLog::admission(5, 5),
+                      upgrade = encode_entry(SetVersion{2});
+    REQUIRE(log.apply(log.approval(4, upgrade)) == "applied");
+    REQUIRE(approve(4, 6) == "applied");
+    REQUIRE(approve(4, 5) == "applied");
+    CHECK(log.apply(quarantine) == "ignored");
+    REQUIRE(approve(1, 5) == "applied");
+    CHECK(log.apply(encode_entry(SetAdminState{3, {.quarantined = true}})) == "ignored");
+    CHECK(log.apply(encode_entry(SetLabels{5, "replaces=4"})) == "applied");
+    CHECK(log.apply(admission) == "ignored");
+    CHECK(!has_revoked_key(log.store, 4).value());
+    CHECK(log.apply(quarantine) == "applied");
+    CHECK(has_revoked_key(log.store, 4).value());
+    CHECK(log.apply(removal) == "ignored");  // three members would need no approvals
+    CHECK(log.apply(admission) == "applied");
+
+    CHECK(log.state().approvals().empty());
+    CHECK(log.apply(log.approval(4, upgrade)) == "ignored");
+    CHECK(log.apply_approved({5}, upgrade) == "ignored");
+    CHECK(!log.state().change_of(encode_entry(SetLabels{5, "replaces=3"})));
+    CHECK(log.apply(encode_entry(SetLabels{5, "replaces=3"})) == "ignored");
+    CHECK(log.apply(removal) == "applied");
+}
+
+TEST_CASE("governance: no leader can introduce join tokens") {
+    CHECK(GovernedLog().apply(encode_entry(SetEnrolment{"record"})) == "rejected");
+}
+
 TEST_CASE("governance: an approval is neither forged nor replayed") {
     GovernedLog log;
     const std::string change = encode_entry(SetLabels{4, "zone=a"});

@@ -81,7 +81,7 @@ void TransactionRecorder::end_savepoint(std::size_t position, bool keeps) {
 }
 
 Status TransactionRecorder::refuse(Error reason) {
-    if (!log_.running) return {};
+    if (!log_.running || is_failpoint_armed("lie.repeatable_statement")) return {};
     Statement& statement = *log_.running;
     if (!statement.refusal) statement.refusal = std::move(reason);
     statement.recorded = {};
