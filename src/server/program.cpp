@@ -71,7 +71,8 @@ int run_program(int argc, char** argv) {
         std::vector<std::string> arguments = arguments_to_parse(argc, argv);
         app.parse(arguments);
     } catch (const CLI::ParseError& error) {
-        if (error.get_exit_code() == 0) return app.exit(error);  // --help and --version
+        // --help and --version, unless they follow an unknown command
+        if (error.get_exit_code() == 0 && app.remaining_size() == 0) return app.exit(error);
         report_usage_error(app, error.what());
         return kUsageExitCode;
     }

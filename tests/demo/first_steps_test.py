@@ -177,6 +177,7 @@ def test_usage_errors_and_help(_):
     for arguments, message in [("strat", "`aerolith start`?"), ("cluster stauts", "`aerolith cluster status`?"),
                                ("drain", "`aerolith cluster drain`?"), ("start --prot 1", "`--port`?"),
                                ("start --data=secret", "`--data-dir`?"), ("migrate --form=secret", "`--from`?"),
+                               ("help strat", "`aerolith start`?"),
                                ("xyzzy", 'unknown command "xyzzy"'), ("cluster", "needs a command"),
                                ("start -p many", "--port"), ("backup", "repository is required")]:
         output = tool(*arguments.split(), status=2)

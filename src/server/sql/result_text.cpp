@@ -40,10 +40,12 @@ void append_aligned_row(TextRow row, const std::vector<std::size_t>& widths, con
             const std::size_t end = row[column].find('\n');
             const bool has_more = end != std::string_view::npos;
             const std::string_view line = row[column].substr(0, end);
-            row[column].remove_prefix(line.size() + has_more);
+            // psql does not pad the last column below the end of its value.
+            const bool has_ended = row[column].data() == nullptr;
+            row[column] = has_more ? row[column].substr(end + 1) : std::string_view();
             const std::size_t space = widths[column] - terminal_width(line);
             const bool is_number = is_number_type(PQftype(result, static_cast<int>(column)));
-            const std::size_t left = is_header ? space / 2 : is_number ? space : 0;
+            const std::size_t left = is_header ? space / 2 : is_number && !has_ended ? space : 0;
             out.append(column == 0 ? " " : "| ").append(left, ' ').append(line);
             if (has_more || is_header || column + 1 < row.size())
                 out.append(space - left, ' ').append(has_more ? "+" : " ");
