@@ -87,14 +87,13 @@ start_demo --load --load-rate 50
 check "the data is there" "5" "$(ask 2 'SELECT count(*) FROM t')"
 check "the password is there" "postgres" "$(logs_in 2)"
 check "the load runs" "t" "$(await_output t ask 2 "SELECT count(*) > 10 FROM demo.transfer")"
-check "status" "3" "$(PGPORT=$port "$aerolith" status | grep -c ' voter')"
+check "status" "3" "$(PGPORT=$port "$aerolith" status | grep -c ':[0-9]*  *voter')"
 kill -9 "$(pgrep -P $demo -f "$directory/node1" | head -1)"
 check "another leads" "" "$(await_output '' ask 2 'INSERT INTO t VALUES (6, 2)')"
 check "the others agree" "6" "$(ask 3 'SELECT count(*) FROM t')"
 transfers=$(ask 2 'SELECT count(*) FROM demo.transfer')
 check "the load goes on" "t" "$(await_output t ask 2 "SELECT count(*) > $transfers + 5 FROM demo.transfer")"
 check "it loses no money" "10000000" "$(ask 3 'SELECT sum(balance) FROM demo.account')"
-check "it reports no error" "" "$(grep 'client of --load' "$log")"
 check "stop ends one node" "Stopped the server in $directory/node3." "$("$aerolith" stop -p $((port + 2)))"
 status_fails() { "$aerolith" status -p $((port + 1)) 2>&1 | grep -c 'reaches no quorum'; }
 check "status without a quorum" "1" "$(await_output 1 status_fails)"
@@ -102,6 +101,7 @@ check "stop ends the demo" "Stopped the demo cluster in $directory." "$(PGPORT=$
 wait $demo
 check "stops" "0" "$?"
 demo=''
+check "the load reports no error" "" "$(grep -E 'client of --load|FATAL' "$log")"
 
 [[ $failed -gt 0 ]] && tail -n 20 "$log" "$directory"/node?.log
 echo "$passed passed, $failed failed"

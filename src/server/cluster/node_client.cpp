@@ -93,8 +93,12 @@ Result<PgConnection> open_connection(
     names.push_back(nullptr);
     PgConnection connection(
         PQconnectdbParams(names.data(), values.data(), options.expands_database), PQfinish);
-    if (PQstatus(connection.get()) == CONNECTION_OK) return connection;
-    return connect_failure(options, connection.get());
+    if (PQstatus(connection.get()) != CONNECTION_OK)
+        return connect_failure(options, connection.get());
+    if (!options.prints_notices)
+        PQsetNoticeProcessor(
+            connection.get(), [](void*, const char*) {}, nullptr);
+    return connection;
 }
 
 Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {

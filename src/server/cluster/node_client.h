@@ -25,6 +25,8 @@ struct NodeClientOptions {
     std::string application = "aerolith cluster";
     /// Connects with read_from=local, so that queries work even when the cluster has no leader.
     bool reads_locally = false;
+    /// Whether notices go to standard error. They include an error that ends an idle session.
+    bool prints_notices = true;
 };
 
 /// Applies PGHOST, PGPORT, PGUSER, AEROLITH_DATA_DIR and AEROLITH_PASSWORD. Without a host, role postgres uses the Unix

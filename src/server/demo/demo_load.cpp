@@ -81,7 +81,8 @@ void DemoLoad::run_client(const DemoNode& node, unsigned seed) {
         NodeClient client = TRY(NodeClient::connect({.host = cluster_.socket_directory,
                                                      .port = node.port,
                                                      .user = "postgres",
-                                                     .application = "demo load"}));
+                                                     .application = "demo load",
+                                                     .prints_notices = false}));
         TRY(client.query("SET statement_timeout = '20s'"));
         if (!has_tables_) {
             TRY(client.query("SELECT pg_advisory_lock(hashtext('demo load'))"));
