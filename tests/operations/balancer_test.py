@@ -15,6 +15,14 @@ from servers import (HANG_TIMEOUT, PG_BIN, WORK, Cluster, Database, Node, equal,
                      wait_until)
 
 MANUAL = (Path(__file__).parents[2] / "docs/operations/load-balancing.md").read_text()
+# The pause keeps every pooled connection busy, and holds a row lock while the leadership moves.
+SCRIPT = r"""BEGIN;
+INSERT INTO event VALUES (:client_id, 1);
+UPDATE counter SET n = n + 1 WHERE id = :client_id;
+\sleep 400 ms
+INSERT INTO event VALUES (:client_id, 2);
+END;
+"""
 
 
 class BalancedNode(Node):
@@ -46,7 +54,8 @@ def through(port):
 def test_a_rolling_restart_disturbs_no_client(cluster):
     cluster.sql("CREATE ROLE app LOGIN PASSWORD 'secret'", "CREATE DATABASE shop OWNER app",
                 re.search(r"SELECT aerolith.set_cluster_setting.*?;", MANUAL)[0])
-    cluster.database("shop").sql("SET ROLE app", "CREATE TABLE event (client int, part int)")
+    cluster.database("shop").sql("SET ROLE app", "CREATE TABLE event (client int, part int)",
+                                 "CREATE TABLE counter AS SELECT g AS id, 0 AS n FROM generate_series(0, 29) g")
     balancer, pooler = free_port(), free_port()
     servers = {f"10.0.0.{number}:5433 check port 9433": f"127.0.0.1:{node.port} check port {node.http_port}"
                for number, node in enumerate(cluster.nodes, 1)}
@@ -54,15 +63,15 @@ def test_a_rolling_restart_disturbs_no_client(cluster):
     (WORK / "userlist.txt").write_text('"app" "secret"\n')
     spawn("pgbouncer", "-q", from_manual("pgbouncer.ini", {"5432": balancer, "6432": pooler, "/etc/pgbouncer": WORK}),
           **({"user": "nobody"} if os.geteuid() == 0 else {}))
-    (WORK / "script").write_text("BEGIN;\nINSERT INTO event VALUES (:client_id, 1);\nINSERT INTO event VALUES (:client_id, 2);\nEND;\n")
+    (WORK / "script").write_text(SCRIPT)
     for port in balancer, pooler:
         wait_until(lambda: subprocess.run([PG_BIN / "pg_isready", "-qd", through(port).conninfo]).returncode == 0, "a proxy")
         through(port).wait_for("SELECT true")
 
     # Clients keep their connections to PgBouncer. Those of HAProxy connect for each transaction.
-    loads = [spawn(PG_BIN / "pgbench", "-nf", WORK / "script", "-T", 3600, "-R", 20, *options, through(port).conninfo,
+    loads = [spawn(PG_BIN / "pgbench", "-nf", WORK / "script", "-T", 3600, *options, through(port).conninfo,
                    stderr=subprocess.PIPE)
-             for port, options in ((pooler, ("-c", 8, "-M", "extended")), (balancer, ("-c", 2, "-C")))]
+             for port, options in ((pooler, ("-c", 30, "-M", "extended")), (balancer, ("-c", 2, "-C")))]
 
     def await_progress():
         count = "SELECT count(*) FROM event"
@@ -81,7 +90,8 @@ def test_a_rolling_restart_disturbs_no_client(cluster):
         equal(load.poll(), None)
         load.terminate()
         equal(load.stderr.read(), "")
-    equal(cluster.database("shop").value("SELECT sum(2 * part - 3) FROM event"), 0)
+    equal(cluster.database("shop").sql("SELECT sum(2 * part - 3), count(*) - 2 * (SELECT sum(n) FROM counter) FROM event"),
+          [(0, 0)])
 
 
 run_tests(BalancedCluster(3, "-c", "aerolith.drain_timeout=10s"))

@@ -3,6 +3,7 @@
 import collections
 import contextlib
 import http.client
+import os
 import select
 import signal
 import sys
@@ -41,12 +42,9 @@ class WatchedCluster(TrustingCluster):
 
 def assert_ended_between_transactions(connection):
     assert select.select([connection], [], [], HANG_TIMEOUT)[0], "the session was not ended"
-    try:
-        connection.cursor().execute("INSERT INTO t VALUES (-1)")
-    except psycopg2.OperationalError as error:
-        assert "no open transaction" in f"{error}{connection.notices}", error
-    else:
-        raise AssertionError("the session continues")
+    # libpq would report only that it cannot write to the Unix socket.
+    message = os.read(connection.fileno(), 4096)
+    assert b"C57P01" in message and b"no open transaction" in message, message
 
 
 def rejection(database):
