@@ -1,5 +1,6 @@
 #include "executor/rows/table_writer.h"
 
+#include "catalog/endorsed_tables.h"
 #include "catalog/key_equality.h"
 #include "common/clip_text.h"
 #include "executor/counts/transaction_counts.h"
@@ -163,10 +164,11 @@ Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
     key_bytes_.clear();
     std::vector<std::size_t> ends;
     std::int64_t row_id = 0;
+    // An endorser must get the same ids, although its batches can have other sizes.
+    const std::size_t batch = is_endorsed(format_->table()) ? 1 : kVectorSize;
     for (std::size_t row = 0; row < rows.size; ++row) {
-        if (format_->has_hidden_key() && row % kVectorSize == 0)
-            row_id =
-                TRY(context_.node.row_ids.next_row_ids(std::min(rows.size - row, kVectorSize)));
+        if (format_->has_hidden_key() && (batch == 1 || row % kVectorSize == 0))
+            row_id = TRY(context_.node.row_ids.next_row_ids(std::min(rows.size - row, batch)));
         format_->encode_key(rows, row, row_id++, key_);
         TRY(check_key_size(key_));
         key_bytes_ += key_;

@@ -114,14 +114,10 @@ Status TransactionRecorder::before_utility(const ast::Statement& statement) {
     return {};
 }
 
+// The sizes of the pieces determine the batches of rows, and so the order in which they get their ids.
 Status TransactionRecorder::add_copy_data(std::string_view data) {
-    if (TRY(reserve(sizeof(std::uint32_t) + data.size()))) {
-        // A client can send each row separately.
-        constexpr std::size_t kPieceBytes = 64u << 10;
-        std::vector<std::string>& pieces = log_.running->recorded.copy_data;
-        if (pieces.empty() || pieces.back().size() >= kPieceBytes) pieces.emplace_back();
-        pieces.back() += data;
-    }
+    if (TRY(reserve(sizeof(std::string) + data.size())))
+        log_.running->recorded.copy_data.emplace_back(data);
     return {};
 }
 
@@ -159,6 +155,17 @@ Result<std::int64_t> TransactionRecorder::next_row_ids(std::size_t count) {
     return first;
 }
 
+Result<bool> TransactionRecorder::is_new_index(IndexId index) {
+    if (!session_.catalog_state().has_own_changes()) return false;
+    if (!log_.committed_indexes) {
+        const CatalogPtr catalog = TRY(session_.parts().catalog(session_.database()));
+        log_.committed_indexes.emplace();
+        for (const auto& [oid, table] : catalog->relations())
+            for (const IndexId each : table->storages()) log_.committed_indexes->insert(each);
+    }
+    return !indexes_.contains(index) && !log_.committed_indexes->contains(index);
+}
+
 Status TransactionRecorder::before_write(std::string_view key) {
     if (!GroupLayout::is_data(key)) return {};
     if (!log_.running) {
@@ -166,7 +173,7 @@ Status TransactionRecorder::before_write(std::string_view key) {
         return {};
     }
     Statement& statement = *log_.running;
-    statement.has_effects = true;
+    if (!statement.has_effects) statement.has_effects = !TRY(is_new_index(index_of_key(key)));
     if (!indexes_.contains(index_of_key(key))) return {};
     if (statement.refusal) return statement.refusal->clone();
     statement.writes_endorsed = true;

@@ -47,12 +47,15 @@ class TransactionRecorder final : public RepeatableWork, public WriteObserver {
         std::size_t bytes = 0;  // of `earlier` and `settings`
         Timestamp began;
         std::int64_t began_nanos = 0;
-        std::set<Stamp> stamps;  // set by before_commit()
+        std::optional<std::set<IndexId>> committed_indexes;  // a cache of is_new_index()
+        std::set<Stamp> stamps;                              // set by before_commit()
     };
 
     Status refuse(Error reason) override;
     /// Updates `indexes_`, and returns whether writes to any of them need endorsements.
     Result<bool> needs_endorsements();
+    /// Returns whether this transaction has created the index, which the endorsers therefore lack.
+    Result<bool> is_new_index(IndexId index);
     /// Counts the bytes for the running statement. Returns false if it is not recorded, or no longer.
     Result<bool> reserve(std::size_t bytes);
     Status add_choice(RecordedChoice choice);

@@ -192,10 +192,15 @@ class Repetition final : public RepeatableWork {
             TRY(parser_.parse(text, session_.settings().hot().strings_have_escapes));
         if (parsed.size() != 1) return FieldReader::corrupt();
         Portal portal;
-        for (const RecordedParameter& parameter : statement.parameters)
-            portal.parameters.push_back(TRY(parameter.decode()));
-        RecordedClient client(statement.copy_data);
         TRY(session_.refresh_catalog());
+        for (const RecordedParameter& parameter : statement.parameters) {
+            portal.parameters.push_back(TRY(parameter.decode()));
+            // The statement takes a value of a domain to be valid.
+            if (parameter.type >= kFirstCatalogType)
+                TRY(session_.eval().check_domain(parameter.type,
+                                                 Vector::constant(portal.parameters.back()), 1));
+        }
+        RecordedClient client(statement.copy_data);
         if (!is_query_kind(parsed.front().kind)) {
             const ScopedValue<std::span<const Value>> given(session_.frame().parameters,
                                                             portal.parameters);
@@ -247,7 +252,8 @@ Result<std::unique_ptr<Backend>> open_repeating_session(const EndorsementRequest
             plain_database.settings.clear();
             plain_role.settings.clear();
             TRY(session->settings().start(plain_database, plain_role));
-            TRY(session->settings().set_initial("session_replication_role", "origin"));
+            TRY(session->settings().set_initial("session_replication_role", "origin",
+                                                SettingSource::kRoleInDatabase));
             node.enter(session->process(), 0);
             return session;
         }

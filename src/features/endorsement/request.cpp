@@ -19,6 +19,8 @@ RecordedParameter RecordedParameter::of(const Value& value) {
 Result<Value> RecordedParameter::decode() const {
     const TypeInfo* info = find_type(type);
     if (!info) return error(SqlState::kUndefinedObject, "type with OID {} does not exist", type);
+    // The binder would deduce another type, and read the bytes as a value of that.
+    if (type == type_oid::kUnknown) return not_supported("a parameter of type unknown");
     if (!bytes) return Value::null({type});
     if (!info->send || !info->receive) return parse_typed(*bytes, {type}, FormatSettings());
     std::string buffer;
@@ -41,6 +43,7 @@ constexpr std::string_view kAlwaysRecordedSettings[] = {
     "lc_monetary",
     "lc_numeric",
     "lc_time",
+    "max_parallel_maintenance_workers",
     "quote_all_identifiers",
     "row_security",
     "search_path",

@@ -383,6 +383,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     if (from == type_oid::kUnknown && expr->kind == ExprKind::kParameter) {
         TRY(parameters_.deduce(expr->get<ParameterRef>().index, to.oid, expr->location));
         expr->type = {to.oid};
+        if (holds_domains(to.oid)) return as_domain(std::move(expr), to, is_explicit);
         return apply_typmod(std::move(expr), to, is_explicit);
     }
     CoercionPathway pathway =
