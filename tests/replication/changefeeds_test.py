@@ -139,9 +139,8 @@ def test_names_and_shared_files(node):
     node.fails("42704", "DROP CHANGEFEED other")
     node.sql("PAUSE JOB named")
     equal(node.value(status("state", job)), "paused")
-    second = node.value(create % "all")
-    node.fails("42P09", "RESUME JOB named")
-    node.sql(f"CANCEL JOB {second}", "DROP CHANGEFEED named")
+    node.fails("42710", create % "all")
+    node.sql("RESUME JOB named", "DROP CHANGEFEED named")
     node.wait_for(status("state", job), "cancelled")
     node.fails("42704", "DROP CHANGEFEED named")
 

@@ -7,7 +7,7 @@
 namespace aerolith {
 
 /// Returns the job number of the changefeed of `database` that has this name, has not ended, and runs as a role that
-/// `may_control` accepts. Fails with 42704 if there is none, and with 42P09 if there are several.
+/// `may_control` accepts. Fails with 42704 if there is none.
 Result<std::uint64_t> find_changefeed(std::string_view name, Oid database,
                                       const std::function<bool(Oid role)>& may_control,
                                       TransactionManager& transactions, CancelToken& cancel);
