@@ -3,7 +3,7 @@
 # there to be inherited, asks for one without an arena and never destroys it. For a scan it passes an arena and only runs the destructor.
 # One would think that an iterator made without an arena is deleted, or that one could override Get() and allocate from the arena; but
 # LookupKey and Arena are only declared in these headers.
-# Seen with librocksdb-dev 7.8.3-2, g++ 12.2:
+# Seen with librocksdb-dev 7.8.3-2 and g++ 12.2, and with the same program on Debian 13's 9.10.0-1:
 #   1000 calls of Get: 1000 iterators made, 0 destroyed, 0 freed
 #   1000 iterators of the database: 1000 iterators made, 1000 destroyed, 0 freed
 set -euo pipefail

@@ -23,7 +23,8 @@
 namespace aerolith {
 namespace {
 
-static_assert(ROCKSDB_MAJOR == 7,
+// The versions of Debian 12 and 13.
+static_assert(ROCKSDB_MAJOR == 7 || ROCKSDB_MAJOR == 9,
               "check how this RocksDB version frees iterators: "
               "findings/rocksdb-memtable-iterators-are-not-freed.sh");
 

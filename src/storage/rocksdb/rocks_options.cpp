@@ -7,6 +7,9 @@
 #include <rocksdb/statistics.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_buffer_manager.h>
+#if __has_include(<rocksdb/advanced_cache.h>)
+#include <rocksdb/advanced_cache.h>  // defines Cache since RocksDB 8
+#endif
 
 #include <algorithm>
 #include <utility>
