@@ -12,7 +12,25 @@ case "${1:-} ${2:-}" in
     -* | " ") ;;
     *) exec "$@" ;;
 esac
-options=("$@")
+
+# The server has options in place of the startup parameters that Compose files commonly set.
+options=()
+while [[ $# -gt 0 ]]; do
+    case $1 in
+        -c | --set) [[ $# -gt 1 ]] || fail "$1 needs name=value"; setting=$2; shift 2 ;;
+        -c* | --set=*) setting=${1#-c}; setting=${setting#--set=}; shift ;;
+        *) options+=("$1"); shift; continue ;;
+    esac
+    value=${setting#*=}
+    case $setting in
+        listen_addresses=*) options+=(--listen "${value/localhost/127.0.0.1}") ;;
+        port=*) options+=(--port "$value") ;;
+        max_connections=*) options+=(--max-connections "$value") ;;
+        shared_buffers=*) [[ ! $value =~ ^[1-9][0-9]*$ ]] || value=$((value * 8))kB; options+=(--cache-size "$value") ;;
+        wal_level=logical | wal_level=replica) ;; # The level is always logical, which includes replica.
+        *) options+=(--set "$setting") ;;
+    esac
+done
 has_option() { [[ " ${options[*]} " == *" $1"[\ =]* ]]; }
 ! has_option --help || exec aerolith start --help
 ! has_option --data-dir && ! has_option -D || fail "--data-dir cannot be used in the image; set PGDATA instead"

@@ -113,8 +113,8 @@ class Standalone(Test):
                                 "-c", "shared_buffers=256MB", "-c", "wal_level=logical", "-c", "listen_addresses=*",
                                 env=env, mounts=mounts)
             query = ("SELECT string_agg(step, ',' ORDER BY step), current_setting('work_mem'), "
-                     "current_setting('max_connections') FROM log")
-            self.assertEqual(sql(server.address, query, "the app", "Shop"), "gz,sh,the app|7MB|123")
+                     "current_setting('max_connections'), current_setting('shared_buffers') FROM log")
+            self.assertEqual(sql(server.address, query, "the app", "Shop"), "gz,sh,the app|7MB|123|256MB")
             self.assertEqual(server.exec("psql", "-AtU", "the app", "-d", "Shop", "-c", "SHOW is_superuser"), "on")
             self.assertIn("password authentication failed",
                           sql(server.address, "", database="password=wrong", check=False))
@@ -133,6 +133,7 @@ class Standalone(Test):
 
     def test_refusals(self):
         self.refuses("needs a password")
+        self.refuses('parameter "fsync"', "postgres", "-c", "fsync=off", env=LOGIN)
         self.refuses("holds the files of PostgreSQL", env=LOGIN, mounts={DATA: folder(PG_VERSION="15")})
         self.refuses("user 999 cannot write", env=LOGIN, mounts={DATA: folder()})
         self.refuses("--locale=de_DE is not supported", env=LOGIN | {"POSTGRES_INITDB_ARGS": "--locale=de_DE"})
