@@ -171,6 +171,7 @@ class Container:
                                terminal=False, capabilities={}, rlimits=[])
         if user is not None:
             spec["process"]["user"] = {"uid": user, "gid": user}
+        self.user = spec["process"]["user"]
         spec["root"]["readonly"] = read_only
         spec["mounts"] = [mount for mount in spec["mounts"] if mount["destination"] not in (DATA, "/sys/fs/cgroup")] + [
             {"destination": inside, "source": str(outside), "options": ["bind"]}
@@ -192,8 +193,12 @@ class Container:
     def crun(*arguments):
         return ["crun", f"--root={work}/crun", "--cgroup-manager=disabled", *map(str, arguments)]
 
+    def _inside(self, command):
+        # Docker and the kubelet use the container's user, and crun would use root.
+        return self.crun("exec", "--user={uid}:{gid}".format(**self.user), self.name, *command)
+
     def exec(self, *command, **options):
-        return run(*self.crun("exec", self.name, *command), **options)
+        return run(*self._inside(command), **options)
 
     def log(self):
         return (self.bundle / "log").read_text()
@@ -213,7 +218,7 @@ class Container:
         """Repeats a health check inside the container until it succeeds."""
         def passes():
             assert self.status() is None, f"the container ended with status {self.status()}"
-            return subprocess.run(self.crun("exec", self.name, *command), capture_output=True).returncode == 0
+            return subprocess.run(self._inside(command), capture_output=True).returncode == 0
         wait_until(passes, command, pause)
         return self
 
