@@ -99,10 +99,13 @@ def check_login(node):
 
 
 def check_statements(node):
-    """Runs every statement as a superuser and as an ordinary role. The samples name a node that does not exist."""
+    """Runs every statement as a superuser and as an ordinary role.
+
+    The samples name a node that does not exist, and the cluster does not use join tokens.
+    """
     node.sql(f"CREATE USER ordinary PASSWORD '{PASSWORD}'")
     changes = {"drain_node", "resume_node", "remove_node"}
-    for user, expected in [("postgres", dict.fromkeys(changes, "42704")),
+    for user, expected in [("postgres", dict.fromkeys(changes, "22023") | {"join_token": "55000"}),
                            ("ordinary", dict.fromkeys(changes | {"metric_history", "join_token"}, "42501"))]:
         tab = Console(node, user)
         responses = {name: tab.sql(*statement, fixed="") for name, statement in statements(node).items()}

@@ -14,7 +14,7 @@ const sql = (text) => execFileSync("psql", ["-XqAtc", text], { encoding: "utf8" 
 const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-proxy-server"] });
 const page = await browser.newPage({ viewport: { width: 1360, height: 850 } });
 const problems = [];
-page.setDefaultTimeout(120_000);
+page.setDefaultTimeout((process.env.AEROLITH_HANG_TIMEOUT ?? 300) * 1000 / 5);
 page.on("pageerror", (error) => problems.push(error));
 page.on("console", (message) => /Content Security|Trusted/.test(message.text()) && problems.push(message.text()));
 page.on("request", (request) => request.url().includes(CONSOLE_URL) || problems.push(request.url()));

@@ -51,6 +51,9 @@ export function icon(name) {
 }
 
 const scripts = new Map();
+// The content security policy accepts the address of a script only from a Trusted Types policy.
+const rules = {createScriptURL: name => `console/${name}`};
+const libraries = globalThis.trustedTypes?.createPolicy("libraries", rules) ?? rules;
 
 // Loads libraries that are not modules, once and in order.
 export async function loadScripts(...names) {
@@ -58,7 +61,7 @@ export async function loadScripts(...names) {
     if (!scripts.has(name)) {
       scripts.set(name, new Promise((onload, reject) => {
         const onerror = () => (scripts.delete(name), reject(new Error(`Could not load ${name}.`)));
-        document.head.append(h("script", {src: `console/${name}`, onload, onerror}));
+        document.head.append(h("script", {src: libraries.createScriptURL(name), onload, onerror}));
       }));
     }
     await scripts.get(name);
