@@ -21,7 +21,7 @@ struct Coarsening {
 constexpr Coarsening kCoarsenings[] = {
     {Level::kOfMinute, Level::kOfHour, kHour, kKeptInMemory + 5 * kMinute, 5 * kMinute},
     {Level::kOfHour, Level::kOfDay, kDay, 2 * kDay, 2 * kHour}};
-constexpr std::size_t kStatementsOfMergedRecord = 10;
+constexpr std::size_t kStatementsOfMergedRecord = 20;
 
 template <class Item>
 std::vector<Item> decode_all(const std::vector<std::string>& records) {

@@ -74,7 +74,7 @@ TEST_CASE("old history becomes coarser, keeps its peaks, and expires") {
     CHECK(samples[1].values[kLatencyP99] == 9);
     const auto statements =
         decode_fields<std::vector<TopStatement>>(of_peak_day(RecordKind::kStatements)).value();
-    CHECK(statements.size() <= 20);
+    CHECK(statements.size() <= 40);
     CHECK(statements.front().period.calls == 48);
     const auto slowest = std::ranges::max_element(
         statements, {}, [](const auto& each) { return each.period.max_nanos; });

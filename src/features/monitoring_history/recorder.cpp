@@ -76,7 +76,7 @@ void Recorder::add_statements() {
 }
 
 void Recorder::sample() {
-    constexpr std::size_t kStatementsOfMinute = 5;
+    constexpr std::size_t kStatementsOfMinute = 10;
     const std::int64_t now = system_clock().wall_micros();
     // A record starts with its first sample, so a restarted node does not overwrite the record of the same minute.
     if (now / kMinute != start_ / kMinute) {

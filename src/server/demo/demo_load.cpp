@@ -12,6 +12,7 @@ namespace {
 constexpr unsigned kLoadClientsPerNode = 2;
 constexpr int kLoadAccounts = 10'000, kLoadKeptTransfers = 100'000;
 
+/// The tables have several shards, so that the console's heat map shows how the load is spread.
 Status create_load_tables(NodeClient& client) {
     if (!TRY(client.query("SELECT WHERE to_regclass('demo.transfer') IS NOT NULL")).empty())
         return {};
@@ -20,6 +21,8 @@ Status create_load_tables(NodeClient& client) {
     CREATE TABLE demo.account (id int PRIMARY KEY, branch int NOT NULL, balance bigint NOT NULL);
     INSERT INTO demo.account SELECT i, i % 20, 1000 FROM generate_series(1, {}) AS i;
     CREATE TABLE demo.transfer (id int PRIMARY KEY, payer int, payee int, amount int, at timestamptz);
+    ALTER TABLE demo.account SPLIT AT VALUES (1250), (2500), (3750), (5000), (6250), (7500), (8750);
+    ALTER TABLE demo.transfer SPLIT AT VALUES (25000), (50000), (75000);
 END $$)",
                                  kLoadAccounts)));
     return {};

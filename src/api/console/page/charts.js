@@ -64,7 +64,7 @@ export async function plot({label, format, signal, onSelect, type = "line"}) {
       x: {type: "linear", offset: false, grid: {display: false, drawBorder: false},
           afterBuildTicks: axis => axis.ticks = timeTicks(axis.min, axis.max, axis.chart.width || 300),
           ticks: {...ticks, maxRotation: 0, callback: tickLabel}},
-      y: {min: 0, grid: {color: () => themeColor("--line"), drawBorder: false, drawTicks: false},
+      y: {min: 0, grace: "5%", grid: {color: () => themeColor("--line"), drawBorder: false, drawTicks: false},
           afterFit: axis => axis.width = 60, ticks: {...ticks, padding: 8, callback: value => format(value)}},
     },
     plugins: {legend: {display: false}, tooltip: {boxPadding: 4, callbacks: {
@@ -79,7 +79,8 @@ export async function plot({label, format, signal, onSelect, type = "line"}) {
     chart.data.datasets = series.map(({label, color, points}) => {
       const data = type == "line" ? withGaps(points) : points;
       const isAlone = ({dataIndex: i}) => data[i - 1]?.y == null && data[i + 1]?.y == null;
-      return {label, data, borderColor: color, borderWidth: 1.5, barThickness: 3, fill: true,
+      return {label, data, borderColor: color, borderWidth: 1.75, barThickness: 4, fill: series.length == 1,
+              cubicInterpolationMode: "monotone",
               backgroundColor: type == "line" ? `${color}12` : color, pointBackgroundColor: color,
               pointRadius: context => isAlone(context) ? 2 : 0, pointHoverRadius: 3};
     });

@@ -77,6 +77,14 @@ async function loadCompletions(mirror) {
   mirror.getOption("hintOptions").tables = tables;
 }
 
+// With parameters the server accepts only one statement, so EXPLAIN cannot be followed by one that runs. A generic plan
+// ignores their values, but the protocol requires one for each.
+const explain = (sql, options) => run(sql, {...options, parameters: []}).catch(error => {
+  const required = error.code == "08P01" && sql.startsWith("EXPLAIN (GENERIC_PLAN") && /requires (\d+)/.exec(error.message);
+  if (!required) throw error;
+  return run(sql, {...options, parameters: Array(Number(required[1])).fill(null)});
+});
+
 async function workbench(view) {
   await loadScripts("codemirror.js", "sql.js", "matchbrackets.js", "show-hint.js", "sql-hint.js");
   const host = h("div.editor"), outcome = h("span.faint", {role: "status"});
@@ -98,8 +106,7 @@ async function workbench(view) {
     fill(outcome, "Running…");
     remember(text);
     try {
-      // With parameters the server accepts only one statement, so EXPLAIN cannot be followed by one that runs.
-      const answer = await run(prefix + text, {maxRows: kMaxRows, signal: controller.signal, parameters: prefix ? [] : undefined});
+      const answer = await (prefix ? explain : run)(prefix + text, {maxRows: kMaxRows, signal: controller.signal});
       fill(outcome, `Finished in ${millis(performance.now() - began)}`);
       fill(results, answer.notices.length > 0 && card("Messages", h("pre", answer.notices.map(each => `${each.severity}: ${each.message}\n`))),
         prefix ? JSON.parse(answer.results[0].rows[0][0]).map(planCard) : answer.results.map(resultCard));

@@ -11,7 +11,14 @@ const scaled = steps => orDash(value => {
 });
 
 export const bytes = scaled([[1, "B"], [2 ** 10, "kB"], [2 ** 20, "MB"], [2 ** 30, "GB"], [2 ** 40, "TB"]]);
-export const seconds = scaled([[1e-6, "µs"], [1e-3, "ms"], [1, "s"], [60, "min"], [3600, "h"], [86400, "d"]]);
+const kLongUnits = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
+const shortDuration = scaled([[1e-6, "µs"], [1e-3, "ms"], [1, "s"]]);
+export const seconds = orDash(value => {
+  if (value < 60) return shortDuration(value);
+  const [[size, unit], [smallSize, smallUnit]] = kLongUnits.filter(([size]) => value >= size);
+  const rest = Math.floor(value % size / smallSize);
+  return `${Math.floor(value / size)} ${unit}${rest ? ` ${rest} ${smallUnit}` : ""}`;
+});
 export const millis = orDash(value => seconds(value / 1000));
 export const age = orDash(value => value < 1 ? "just now" : `${seconds(Math.round(value))} ago`);
 

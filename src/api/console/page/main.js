@@ -55,8 +55,8 @@ function showLogin() {
     field("Password", {name: "password", type: "password", autocomplete: "current-password"}),
     field("Database", {name: "database", value: tab.home ?? "postgres"}),
     problem, h("button.primary", "Log in"),
-    note("Use the password of a SQL role. The console has that role's privileges. To set a password, run ",
-         h("code", "\\password"), " in psql.")));
+    note("The console has the privileges of this SQL role. A new server prints the password of postgres when it " +
+         "starts. To set another, run ", h("code", "\\password"), " in ", h("code", "aerolith sql"), ".")));
   document.querySelector("[name=password]").focus();
 }
 

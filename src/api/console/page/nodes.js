@@ -56,7 +56,8 @@ function addNode() {
   });
 }
 
-const usage = (used, limit) => used == null ? "–" : meter(used, limit, `${bytes(used)} of ${bytes(limit)}`, true);
+const usage = (used, limit, label) =>
+  used == null ? "–" : h("div", {title: `${bytes(used)} of ${bytes(limit)} used`}, meter(used, limit, label, true));
 
 export function nodes(view) {
   const memberTable = members => table(members, [
@@ -69,8 +70,8 @@ export function nodes(view) {
     figure("Uptime", "uptime", seconds), figure("Sessions", "sessions"),
     figure("Groups led", "groups_led", (led, {groups}) => led == null ? "–" : `${number(led)} of ${number(groups)}`),
     figure("Unapplied", "entries_unapplied"), figure("Data", "data_bytes", bytes),
-    figure("Memory", "memory_bytes", (used, node) => usage(used, node.memory_limit_bytes)),
-    figure("Disk", "disk_used_bytes", (used, node) => usage(used, node.disk_bytes)),
+    figure("Memory", "memory_bytes", (used, node) => usage(used, node.memory_limit_bytes, bytes(used))),
+    figure("Disk", "disk_used_bytes", (used, {disk_bytes: size}) => usage(used, size, `${bytes(size - used)} free`)),
     actions(node => nodeButtons(view, node))]);
   const add = button("Add a node", addNode, "", {hidden: true});
   const list = view.live(async () => {

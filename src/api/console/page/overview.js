@@ -37,7 +37,7 @@ async function summary() {
      isDown ? "bad" : !tolerance && nodes.length > 1 && "warn"],
     ["Sessions", number(sum(nodes, "sessions")), link("sessions", `${number(blocked)} waiting for a lock`), blocked && "warn"],
     ["Data on disk", bytes(sum(nodes, "data_bytes")), link("databases", "all replicas and logs")],
-    ["Last backup", backup == null ? "None" : age(backup), link("backups", "backups"), backup > 2 * 86400 && "bad"]);
+    ["Last backup", backup == null ? "None" : age(backup), link("backups", "manual or scheduled"), backup > 2 * 86400 && "bad"]);
 }
 
 function history(view) {

@@ -35,7 +35,7 @@ export function backups(view) {
     location.defaultValue = target ?? "";
     return tiles(["Last backup", last == null ? "None" : age(last), "manual or scheduled", last > 2 * 86400 && "bad"],
       ["Schedule", is_scheduled ? `Every ${seconds(interval)}` : "Off", target || "set by aerolith.backup_to"],
-      ["Commit archive", archive == null ? "Off" : age(archive), "last had all commits", archive > 300 && "bad"]);
+      ["Commit archive", archive == null ? "Off" : age(archive), archive == null ? "for point-in-time recovery" : "last had all commits", archive > 300 && "bad"]);
   });
   const recent = view.live(async () => jobTable(view, (await query("jobs")).filter(job => /BACKUP|RESTORE/.test(job.kind)),
     empty("No recent backups", "Take one with BACKUP CLUSTER TO 'file:///…', or set aerolith.backup_to.")));
@@ -90,11 +90,13 @@ function showProof({node, violation, group, term, proof}) {
     card("Signed proof", proof ? h("pre", proof) : empty("Permission denied", "Only operators of the cluster see a proof.", "lock")));
 }
 
+const kTolerated = {crash: "tolerates nodes that stop", byzantine: "tolerates malicious nodes"};
+
 export function evidence(view) {
   const isGlobal = {isGlobal: true};
   const summary = view.live(async () => {
     const [row] = await query("integrity");
-    return tiles(["Replication", row.replication ?? "standalone", "mode of the cluster"],
+    return tiles(["Replication mode", row.replication ?? "standalone", kTolerated[row.replication]],
       ["Certified log position", number(row.index), row.signers ? `signed by nodes ${row.signers}` : "nothing is signed"],
       ["Rejected messages", number(row.rejected), "on this node", row.rejected && "warn"],
       ["Last scrub", row.scrub_state ?? "None", count(row.scrub_differences ?? 0, "difference"), row.scrub_differences && "bad"]);

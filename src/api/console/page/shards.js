@@ -44,12 +44,12 @@ async function heatMap(measure) {
   }
   const rows = [...groupBy(all, "relation")].map(([relation, shards]) => ({relation, shards, total: sum(shards, measure)}));
   return [table(rows.sort((a, b) => b.total - a.total), [
-    column("First table or index", "relation", name => name ?? h("span.faint", "elsewhere")),
+    column("First table or index", "relation", name => name ?? h("span.faint", "other data")),
     figure("Total", "total", format),
     column("Shards in key order, with the number of their group", null,
       (_, {shards}) => h("div.heat", shards.filter(shard => shown.has(shard)).map(cell)), "wide"),
   ]), h("div.legend", h("span", "0", h("i.ramp"), format(top)),
-    h("span.hint", "A shard can continue into other tables. \"elsewhere\" begins outside the tables of this database.")),
+    h("span.hint", "A shard can continue into further tables. Other data includes the catalog and other databases.")),
   all.length > kMaxCells && note(`The ${number(all.length - kMaxCells)} coldest shards are not drawn.`)];
 }
 

@@ -49,13 +49,15 @@ export function statements(view) {
   const list = view.live(async () => {
     const rows = await load(), top = Math.max(...rows.map(row => row[order]));
     const measure = (title, key, format) => figure(title, key, value => key == order ? meter(value, top, format(value)) : format(value));
-    return table(rows, [
+    return [table(rows, [
       column("Statement", "query", code, "wide"), column("Database", "database"), column("Role", "role"),
       measure("Calls", "calls", number), measure("Total time", "total_ms", millis), measure("Mean", "mean_ms", millis),
       measure("Slowest", "max_ms", millis), figure("Rows", "rows"),
     ], {isSortable: false, onOpen: showStatement, otherwise: empty("No statements", source == "history"
-      ? "The history has the top statements of each interval. The current interval is not recorded yet."
-      : "No recorded statement matches.")});
+      ? "The history has the top statements of each interval. A statement appears within five seconds."
+      : "No recorded statement matches.")}),
+    source == "history" && rows.length > 0 &&
+      h("div.legend", "The totals include only the intervals in which a statement was among the top ones of its node.")];
   });
   const update = () => (prepare(), list.refresh());
   view.tools(segments({history: "History", start: "Since start"}, source, value => (tab.statementSource = value, view.reload())),
