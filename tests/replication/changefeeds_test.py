@@ -141,7 +141,7 @@ def test_names_and_shared_files(node):
     equal(node.value(status("state", job)), "paused")
     node.fails("42710", create % "all")
     node.sql("RESUME JOB named", "DROP CHANGEFEED named")
-    node.wait_for(status("state", job), "cancelled")
+    node.wait_for(status("state", job), [])
     node.fails("42704", "DROP CHANGEFEED named")
 
 
