@@ -191,6 +191,13 @@ void CutMaker::await_cut(GroupLeader& leader, const CutOrder& order, CancelToken
 
 void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
                         CancelToken& cancel) {
+    is_busy_ = true;
+    if (!next_cut_at_.passed()) {
+        lock.unlock();
+        Event never;
+        (void)wait(never, next_cut_at_, &cancel);
+        lock.lock();
+    }
     CutBuilder builder(groups_.host().find(kSystemGroup)->guards());
     ConfirmCut request;
     Waiters batch;
@@ -199,13 +206,15 @@ void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
         if (fits) request.orders.push_back(waiter->order);
         (fits ? batch : queue_).push_back(std::move(waiter));
     }
-    is_busy_ = true;
     lock.unlock();
+    const std::int64_t began = current_clock().monotonic_nanos();
     // After a failure, each gateway aborts its attempt unless the cut has taken effect.
     if (commit(builder, request, cancel).ok()) {
         std::vector<CommitId> ids;
         for (const CutOrder& order : request.orders) ids.push_back(order.id);
         (void)log_decided_commits(groups_, leader, ids);
+        const std::chrono::nanoseconds duration(current_clock().monotonic_nanos() - began);
+        next_cut_at_ = Deadline::after(pause_after(batch.size(), duration));
     }
     lock.lock();
     is_busy_ = false;
@@ -213,6 +222,22 @@ void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
         waiter->is_done = true;
         if (waiter->woken) std::exchange(waiter->woken, nullptr)->set();
     }
+}
+
+// All nodes verify each cut. A busy group therefore makes cuts only for the share of the time that its members have of
+// the nodes, so that more groups do not mean more cuts for each node.
+std::chrono::nanoseconds CutMaker::pause_after(std::size_t orders,
+                                               std::chrono::nanoseconds duration) const {
+    constexpr std::size_t kMinOrders = 4;  // fewer clients would only wait for each other
+    constexpr double kMaxFactor = 3;
+    const std::shared_ptr<RaftReplica> own = groups_.host().find(group_);
+    if (orders < kMinOrders || !own) return {};
+    const auto nodes = static_cast<double>(groups_.host().members().size());
+    const auto members =
+        static_cast<double>(std::max<std::size_t>(count_voters(own->status().configuration), 1));
+    const auto pause = duration * std::clamp(nodes / members - 1, 0.0, kMaxFactor);
+    return std::min<std::chrono::nanoseconds>(
+        std::chrono::duration_cast<std::chrono::nanoseconds>(pause), kGroupWaitSlice);
 }
 
 Status CutMaker::commit(const CutBuilder& builder, const ConfirmCut& orders, CancelToken& cancel) {

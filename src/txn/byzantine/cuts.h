@@ -71,6 +71,9 @@ class CutMaker {
                    CancelToken& cancel_cut);
     /// Commits the next cut, without the mutex. REQUIRES: `lock` holds mutex_, and no cut is under way.
     void make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader, CancelToken& cancel);
+    /// Returns how long to collect orders after a cut with so many of them, which has taken `duration`.
+    std::chrono::nanoseconds pause_after(std::size_t orders,
+                                         std::chrono::nanoseconds duration) const;
     Status commit(const CutBuilder& builder, const ConfirmCut& orders, CancelToken& cancel);
     /// Returns the signatures of this node and of f others. Fails with 57P03 if too few sign.
     Result<std::vector<CutSignature>> collect_signatures(const std::string& bytes,
@@ -82,7 +85,9 @@ class CutMaker {
     std::mutex mutex_;
     Waiters queue_;  // the orders that are in no cut yet
     bool is_busy_ = false;
-    std::size_t first_signer_ = 0;  // used only by the caller that has set `is_busy_`
+    // Used only by the caller that has set `is_busy_`
+    std::size_t first_signer_ = 0;
+    Deadline next_cut_at_{0};
 };
 
 }  // namespace aerolith

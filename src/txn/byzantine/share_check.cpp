@@ -17,6 +17,9 @@ class ShareCheck {
         : groups_(groups), store_(groups.host().store), group_(group), request_(request) {}
 
     Result<CheckShare::Answer> run(bool& awaits_large_commit, bool reports_younger) {
+        // A follower often waits for the entry, and need not decode the other shares meanwhile.
+        if (!TRY(read_checked_share(store_, group_, request_.id.name())))
+            return GroupClient::unavailable(group_);
         const MemberState state = TRY(MemberState::read(groups_, group_));
         const auto found = state.shares.find(request_.id.name());
         if (found == state.shares.end() || found->second.index > state.applied_before)
