@@ -97,18 +97,13 @@ class CutLoad {
         std::vector<ScriptedCluster::Task> tasks;
         for (std::uint64_t client = 0; client < nodes_ * kClientsPerNode; ++client) {
             const RaftNode gateway = 1 + client / kClientsPerNode;
-            tasks.push_back(cluster_.spawn(gateway, [=, this](Transaction& first) -> Status {
-                first.rollback();
-                for (std::uint64_t done = 0; done < updates; ++done) {
-                    const auto transaction =
-                        cluster_.at(gateway).transactions().begin(first.session());
+            tasks.push_back(cluster_.spawn_repeated(
+                gateway, updates, [=, this](Transaction& transaction) -> Status {
                     const GroupId group = kFirstCommitGroup + random_() % groups_;
-                    TRY(ScriptedCluster::update_in_place(*transaction,
+                    TRY(ScriptedCluster::update_in_place(transaction,
                                                          cluster_.key_in(group, client)));
-                    TRY(transaction->commit());
-                }
-                return {};
-            }));
+                    return transaction.commit();
+                }));
         }
         for (const ScriptedCluster::Task& task : tasks)
             if (!cluster_.join(task)) cluster_.fail("a client has failed");

@@ -14,15 +14,17 @@ class CutScripts {
     /// The control is the same load with a decision for each transaction.
     void count_system_work() {
         cluster_.move_leader(kGroup, leader_);
-        for (std::uint64_t row = 0; row < kClients;
-             ++row)  // also writes each node's handover marks
+        for (std::uint64_t row = 0; row < kClients; ++row)
             cluster_.must(gateway_of(row), Cluster::update({cluster_.key_in(kGroup, row)}));
+        // The new rows make a shard move, after which each gateway has to write its handover marks.
+        cluster_.run_for(5000);
+        run_clients("after a handover", false);
         const Cost shared = run_clients("with cuts", false);
         const Cost own = run_clients("with advisory locks", true);
         if (shared.entries > 0.15 || shared.requests > 0.5 || shared.bytes > own.bytes / 3)
             cluster_.fail("the transactions of one group load the system group");
         if (own.entries < 1) cluster_.fail("the count misses decisions");
-        for (std::uint64_t row = 0; row < kClients; ++row) expect_row(row, 1 + 2 * kUpdates);
+        for (std::uint64_t row = 0; row < kClients; ++row) expect_row(row, 1 + 3 * kUpdates);
     }
 
     /// The gateway gives up on a cut, which takes effect after the next attempt has committed.
@@ -97,27 +99,17 @@ class CutScripts {
         cluster_.observe = [&](const Message& each) {
             requests += each.service == PeerService::kLeader && each.kind != Message::Kind::kReply;
         };
-        std::vector<Cluster::Task> tasks(kClients);
-        std::vector<int> started(kClients);
-        const auto advance = [&](std::uint64_t row) {
-            if (tasks[row] && !*tasks[row]) return false;
-            if (tasks[row] && !(*tasks[row])->ok())
-                cluster_.fail(std::string((*tasks[row])->error().message()));
-            if (started[row] == kUpdates) return true;
-            ++started[row];
-            tasks[row] = cluster_.spawn(gateway_of(row), [=, this](Transaction& each) -> Status {
-                if (takes_advisory_locks)
-                    TRY(each.lock_object(LockClass::kAdvisory, 0, row, RelationLockMode::kExclusive,
-                                         WaitPolicy::kBlock));
-                return update(each, row);
-            });
-            return false;
-        };
-        cluster_.run_until("the clients", [&] {
-            std::uint64_t finished = 0;
-            for (std::uint64_t row = 0; row < kClients; ++row) finished += advance(row);
-            return finished == kClients;
-        });
+        std::vector<Cluster::Task> tasks;
+        for (std::uint64_t row = 0; row < kClients; ++row)
+            tasks.push_back(cluster_.spawn_repeated(
+                gateway_of(row), kUpdates, [=, this](Transaction& each) -> Status {
+                    if (takes_advisory_locks)
+                        TRY(each.lock_object(LockClass::kAdvisory, 0, row,
+                                             RelationLockMode::kExclusive, WaitPolicy::kBlock));
+                    return update(each, row);
+                }));
+        for (const Cluster::Task& task : tasks)
+            if (!cluster_.join(task)) cluster_.fail("a client has failed");
         cluster_.observe = nullptr;
         const Cost after = counters();
         constexpr double kCount = kClients * kUpdates;

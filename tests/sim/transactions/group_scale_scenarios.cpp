@@ -10,14 +10,6 @@ bool has_script_passed(const ScriptedCluster& cluster) {
     return cluster.failure().empty();
 }
 
-/// Runs `body` repeatedly in the session of `first`, each time in a transaction of its own.
-Status repeat_in_session(TransactionNode& gateway, Transaction& first, std::uint64_t times,
-                         const ScriptedCluster::Body& body) {
-    first.rollback();
-    for (; times > 0; --times) TRY(body(*gateway.transactions().begin(first.session())));
-    return {};
-}
-
 // The client, the leader of its rows and the oracle are on three nodes. The median leaves out the periodic calls.
 bool check_system_group_calls() {
     constexpr GroupId kGroup = kSystemGroup + 1;
@@ -35,14 +27,13 @@ bool check_system_group_calls() {
     const auto expect = [&](std::string_view name, std::uint64_t expected,
                             const ScriptedCluster::Body& body) {
         std::vector<std::uint64_t> counts;
-        cluster.must(kGateway, [&](Transaction& first) {
-            return repeat_in_session(cluster.at(kGateway), first, 51,
-                                     [&](Transaction& transaction) -> Status {
-                                         TRY(body(transaction));
-                                         counts.push_back(std::exchange(calls, 0));
-                                         return {};
-                                     });
-        });
+        const auto count_calls = [&](Transaction& transaction) -> Status {
+            TRY(body(transaction));
+            counts.push_back(std::exchange(calls, 0));
+            return {};
+        };
+        if (!cluster.join(cluster.spawn_repeated(kGateway, 51, count_calls)))
+            cluster.fail("a client has failed");
         if (counts.empty()) return;
         std::ranges::sort(counts);
         fmt::print("{}: {} calls to the system group\n", name, counts[counts.size() / 2]);
@@ -145,13 +136,10 @@ std::optional<NodeWork> measure_busiest_node(RaftNode nodes) {
     add_log_bytes(-kShare);
     for (std::uint64_t client = 0; client < nodes * kClients; ++client) {
         const RaftNode gateway = 1 + client / kClients;
-        tasks.push_back(cluster.spawn(gateway, [&, client, gateway](Transaction& first) {
-            std::uint64_t turn = 0;
-            return repeat_in_session(
-                cluster.at(gateway), first, kUpdates, [&](Transaction& transaction) {
-                    return ScriptedCluster::update({key_of(client, turn++)})(transaction);
-                });
-        }));
+        tasks.push_back(cluster.spawn_repeated(
+            gateway, kUpdates, [&, client, turn = 0u](Transaction& transaction) mutable {
+                return ScriptedCluster::update({key_of(client, turn++)})(transaction);
+            }));
     }
     join_all();
     add_log_bytes(kShare);

@@ -144,6 +144,16 @@ ScriptedCluster::Task ScriptedCluster::spawn(RaftNode gateway, Body body) {
     return task;
 }
 
+ScriptedCluster::Task ScriptedCluster::spawn_repeated(RaftNode gateway, std::uint64_t times,
+                                                      Body body) {
+    return spawn(gateway, [=, this](Transaction& first) -> Status {
+        first.rollback();
+        for (std::uint64_t done = 0; done < times; ++done)
+            TRY(body(*at(gateway).transactions().begin(first.session())));
+        return {};
+    });
+}
+
 bool ScriptedCluster::join(const Task& task) {
     run_until("a transaction", [&] { return task->has_value(); });
     return task->has_value() && (*task)->ok();

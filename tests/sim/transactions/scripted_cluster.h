@@ -52,6 +52,8 @@ class ScriptedCluster final : public ReplicaStory {
     void await_leader(GroupId group);
     /// Starts `body` in a READ COMMITTED transaction, which is rolled back unless `body` commits.
     Task spawn(RaftNode gateway, Body body);
+    /// Like spawn(), but runs `body` so many times in one session, each time in a transaction of its own.
+    Task spawn_repeated(RaftNode gateway, std::uint64_t times, Body body);
     /// Waits for the task, and returns whether it has succeeded.
     bool join(const Task& task);
     /// Runs `body`, and fails the script unless it succeeds.
