@@ -5,6 +5,7 @@ import io
 
 import psycopg2
 
+from libpq_pipeline import run_pipeline
 from servers import PG_BIN, WORK, Node, TrustingCluster, equal, run, run_tests, wait_until
 
 SCHEMA = """
@@ -76,6 +77,33 @@ def test_statements_are_repeated(cluster):
              "BEGIN", "INSERT INTO late VALUES (1, 2)", "INSERT INTO late VALUES (2, 1)", "COMMIT")
 
 
+def test_bulk_loads_cascades_and_new_tables(cluster):
+    node = cluster.nodes[1]
+    node.sql("""CREATE TABLE parent (id int PRIMARY KEY) WITH (endorsed);
+                CREATE TABLE child (id int REFERENCES parent ON DELETE CASCADE ON UPDATE CASCADE) WITH (endorsed);
+                CREATE TABLE lines (n int, words text) WITH (endorsed)""")
+    with contextlib.closing(node.connect()) as connection:
+        # Several threads parse this much, and the rows need several blocks of ids.
+        connection.cursor().copy_expert("COPY lines FROM STDIN", io.StringIO(f"1\t{'x' * 200}\n" * 10000))
+    equal(cluster.nodes[3].value("SELECT count(*) FROM lines"), 10000)
+    node.sql("INSERT INTO parent SELECT generate_series(1, 100); INSERT INTO child SELECT id FROM parent ORDER BY id",
+             "DELETE FROM parent WHERE id > 2", "UPDATE parent SET id = 7 WHERE id = 1",
+             "BEGIN", "CREATE TABLE fresh (n int)", "INSERT INTO fresh VALUES (1)", "INSERT INTO child VALUES (2)", "COMMIT",
+             "BEGIN", "INSERT INTO lines VALUES (2)", "TRUNCATE lines", "INSERT INTO lines VALUES (3)", "COMMIT")
+    equal(cluster.nodes[3].sql("TABLE child UNION ALL SELECT n FROM lines ORDER BY 1"), [(2,), (2,), (3,), (7,)])
+
+
+def test_endorsers_check_parameters(cluster):
+    node = cluster.nodes[1]
+    node.sql("CREATE DOMAIN positive AS int CHECK (VALUE > 0); CREATE TABLE amount (n positive) WITH (endorsed)")
+    # The gateway checks the parameter only where it evaluates it.
+    insert = "INSERT INTO amount VALUES (CASE WHEN now() IS NULL THEN $1::positive ELSE 1 END)"
+    with contextlib.closing(node.connect()) as connection:
+        assert run_pipeline(connection, [(insert, [-1])])[-1] in ("0A000", "40001")
+        equal(run_pipeline(connection, [(insert, [1])]), [("INSERT 0 1", [])])
+    equal(node.sql("TABLE amount"), [(1,)])
+
+
 def test_unrepeatable_statements_are_refused(cluster):
     node = cluster.nodes[2]
     change = "UPDATE account SET balance = 1 WHERE id = 5"
@@ -101,6 +129,20 @@ def test_unrepeatable_statements_are_refused(cluster):
         assert reason in message, message
     node.fails("54000", f"{change} /* {'x' * (16 << 20)} */ AND true")
     equal(node.sql("SELECT balance, (SELECT count(*) FROM pg_index WHERE NOT indisvalid) FROM account WHERE id = 5"), [(100, 0)])
+
+
+def test_endorsers_refuse_what_the_gateway_lets_pass(cluster):
+    faulty, change = cluster.nodes[3], "UPDATE account SET balance = 1 WHERE id = 5"
+    with armed(faulty, "lie.repeatable_statement"):
+        for reason, step in (("runs ALTER TABLE", "ALTER TABLE account DISABLE TRIGGER noted"),
+                             ('parameter "session_replication_role"', "SET LOCAL session_replication_role = replica"),
+                             ("calls pg_terminate_backend()", "PERFORM pg_terminate_backend(0)")):
+            message = faulty.fails("0A000", f"DO $$ BEGIN {step}; {change}; END $$")
+            assert "refused to endorse" in message and reason in message, message
+        # The endorsers run the trigger that this gateway skips.
+        message = faulty.fails("0A000", "SET session_replication_role = replica", change)
+        assert "refused to endorse" in message, message
+    equal(faulty.value("SELECT balance FROM account WHERE id = 5"), 100)
 
 
 def test_concurrent_transfers(cluster):
@@ -195,7 +237,7 @@ def test_a_faulty_gateway_cannot_break_the_rules(cluster):
     equal(alice.sql("UPDATE account SET balance = 50 RETURNING id"), [(12,)])
     with armed(faulty, "privileges.skipped"):
         alice.sql("DELETE FROM plain")
-        for statement in ("DELETE FROM movement", "UPDATE account SET id = 99 WHERE id = 12"):
+        for statement in ("DELETE FROM movement", "UPDATE account SET holder = 'alice' WHERE id = 12"):
             message = alice.fails("42501", statement)
             assert "refused to endorse" in message, message
             with armed(faulty, "lie.unendorsed_commit"):
@@ -203,7 +245,7 @@ def test_a_faulty_gateway_cannot_break_the_rules(cluster):
         for statement in ("TRUNCATE movement", "ALTER TABLE movement RESET (endorsed)", "DROP TRIGGER noted ON account",
                           "ALTER FUNCTION note_change SET app.note = 'forged'"):
             assert "the replicas rejected" in alice.fails("42501", statement), statement
-    equal(operator.sql("SELECT id, balance FROM account WHERE id IN (12, 13, 99) ORDER BY 1"), [(12, 50), (13, 100)])
+    equal(operator.sql("SELECT id, balance FROM account WHERE id IN (12, 13) ORDER BY 1"), [(12, 50), (13, 100)])
 
 
 def test_other_endorsers_step_in(cluster):
