@@ -93,7 +93,7 @@ def test_a_running_leader_is_replaced(cluster):
     first.wait_for("SELECT aerolith.transfer_leadership(1, 2)")
     second.kill()
     successor.wait_for("UPDATE t SET n = 3 RETURNING n", 3)
-    equal(fifth.sql("TABLE t"), [(3,)])
+    fifth.wait_for("TABLE t", 3)
     equal(fifth.sql("SELECT node FROM aerolith.evidence"), [])
 
 
