@@ -56,6 +56,19 @@ def test_nodes_that_start_at_once_form_one_cluster():
                 pod.delete()
 
 
+def test_nodes_that_are_killed_while_they_join_form_one_cluster():
+    for _ in range(int(os.environ.get("AEROLITH_ROUNDS", 50)) // 5 + 1):
+        pods = start_pods(3)
+        for pod in random.choices(pods, k=8):
+            time.sleep(random.uniform(0, 0.35))  # The delay is an input of the test.
+            pod.kill()
+            pod.run().publish()
+        await_members(pods)
+        equal(sorted(pod.number for pod in pods), [1, 2, 3])
+        for pod in pods:
+            pod.delete()
+
+
 class Pgbench:
     """Runs pgbench on one node during a `with` block. No client may fail, and every reported commit must be stored."""
 

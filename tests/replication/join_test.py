@@ -118,6 +118,35 @@ def test_the_founder_loses_its_disk(nodes):
         node.kill()
 
 
+def test_an_encrypted_server_founds_a_cluster_after_an_attempt_that_was_given_up(_):
+    first, second = pair = [JoiningNode(), JoiningNode()]
+    key = WORK / "master.key"
+    key.touch(0o600)
+    key.write_text(secrets.token_hex(32))
+    for node in pair:
+        node.standalone_command.append(f"--master-key=file:{key}")
+
+    def has_clear_key(node):
+        return b"PRIVATE KEY" in (node.data / "cluster/node.key").read_bytes()
+
+    first.join(addresses_of(pair), "--expect=2")
+    wait_until((first.data / "cluster/node.key").exists, "the node's key")
+    first.kill()
+    first.command = first.standalone_command
+    first.start()
+    first.sql("CREATE TABLE kept AS SELECT 1")
+    wait_until(lambda: not has_clear_key(first), "the encryption of the unused key")
+    first.stop()
+    for node in pair:
+        node.join(addresses_of(pair), "--expect=2")
+    await_members(pair)
+    equal(second.value("TABLE kept"), 1)
+    wait_until(lambda: not any(map(has_clear_key, pair)), "the encryption of the keys")
+    for node in pair:
+        node.kill()
+        assert not any(b"PRIVATE KEY" in file.read_bytes() for file in node.data.rglob("*") if file.is_file())
+
+
 def set_up_by_hand(name, *options):
     node = JoiningNode()
     run(BINARY, "cluster", "init", "--data-dir", node.data, "--cluster", name, "--ca", WORK / name,

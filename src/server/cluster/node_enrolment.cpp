@@ -233,9 +233,14 @@ class NewNode final : public PeerHandler {
 /// Returns the node's key. It is stored before any request, so that a repeated request does not use the token again.
 Result<PublicKey> make_or_read_node_key(Disk& disk, const NodeIdentity& identity) {
     TRY(disk.create_directories(identity.directory()));
-    if (!TRY(disk.exists(identity.key_file())))
-        TRY(disk.replace_file(identity.key_file(), TRY(make_node_key())));
-    return public_key_of(TRY(disk.read_file(identity.key_file())));
+    // A standalone server may have encrypted the key of an attempt that was given up.
+    if (TRY(disk.exists(identity.key_file())))
+        if (Result<PublicKey> key = public_key_of(TRY(disk.read_file(identity.key_file())));
+            key.ok())
+            return key;
+    const std::string key_pem = TRY(make_node_key());
+    TRY(disk.replace_file(identity.key_file(), key_pem));
+    return public_key_of(key_pem);
 }
 
 }  // namespace
