@@ -141,14 +141,6 @@ bool Connection::open_session() {
     return true;
 }
 
-// Messages that have arrived meanwhile are not run, so the client can safely send them to another node.
-void Connection::end_if_drained() {
-    if (!shared_.draining.load() || !conversation_->is_between_transactions()) return;
-    Status stays = shared_.backend.check_may_stay(session_->process_id());
-    return_to_io_thread();
-    if (!stays.ok()) conversation_->end_with(stays.take_error().severity(Severity::kFatal));
-}
-
 void Connection::handle_messages() {
     conversation_->end_if_terminated();
     conversation_->deliver_notifications();
@@ -157,8 +149,13 @@ void Connection::handle_messages() {
             idle_timeout_error(session_->transaction_status()).severity(Severity::kFatal));
     }
     for (int handled = 1; !conversation_->ended(); ++handled) {
-        end_if_drained();
-        if (conversation_->ended()) return;
+        // Messages that have arrived meanwhile are not run, so the client can safely send them to another node.
+        if (shared_.draining.load() && conversation_->is_between_transactions()) {
+            Status stays = shared_.backend.check_may_stay(session_->process_id());
+            return_to_io_thread();
+            if (!stays.ok())
+                return conversation_->end_with(stays.take_error().severity(Severity::kFatal));
+        }
         auto frame = buffered_frame();
         if (!frame.ok()) {
             conversation_->end_with(frame.error());

@@ -87,7 +87,6 @@ class Connection final : public Channel,
     void run_fiber();
     bool open_session();
     void handle_messages();
-    void end_if_drained();
     void finish();
     Result<std::optional<Frame>> wait_for_input(CancelToken* token);
     bool merge_incoming();
