@@ -284,8 +284,10 @@ async function hostileNames() {
   await open("SQL editor");
   await submit("");
   await page.locator(".CodeMirror").click();
-  await page.keyboard.type('TABLE "<im');
+  await page.waitForFunction(() => document.querySelector(".CodeMirror").CodeMirror.getOption("hintOptions").tables);
   await page.keyboard.press("Control+Space");
+  await shown(".CodeMirror-hint", markup);
+  await page.keyboard.press("Escape");
   await visitAllPages([]);
   await open("SQL editor");
   await page.getByLabel("Database").selectOption("postgres");
@@ -295,7 +297,7 @@ async function hostileNames() {
 async function otherSite() {
   const site = createServer((_, response) => response.end("<html></html>")).listen(0, "127.0.0.1");
   await once(site, "listening");
-  const other = await page.context().newPage(), ticket = JSON.parse(await page.evaluate(() => sessionStorage.ticket));
+  const other = await browser.newPage(), ticket = JSON.parse(await page.evaluate(() => sessionStorage.ticket));
   await other.goto(`http://127.0.0.1:${site.address().port}`);
   const statuses = await other.evaluate(async ([url, ...authorizations]) => {
     const body = JSON.stringify({ sql: "CREATE TABLE forged ()" }), statuses = [];

@@ -15,15 +15,27 @@ async function post(endpoint, options, authorization, body, signal) {
     throw signal?.aborted ? error : {message: "This node is not responding.", hint: "Open the console of another node."};
   });
   const result = await response.json().catch(() => null);
+  signal?.throwIfAborted();
   if (response.ok && (result || endpoint == "logout")) return result;
   throw {message: `The request failed with HTTP status ${response.status}.`, ...result, status: response.status};
+}
+
+let reads = new AbortController();
+
+// Cancels the running calls of query() and queryIn(). A read that waits for a leader would otherwise keep one of the
+// few connections that a browser opens to a server.
+export function cancelReads() {
+  reads.abort(new DOMException("The query was interrupted. Try again.", "AbortError"));
+  reads = new AbortController();
 }
 
 // Returns why the node is not ready, or an empty string.
 export async function checkReady() {
   const response = await fetch("ready").catch(() => null);
   const reason = response?.ok === false ? (await response.text()).trim() : "";
-  server.readsLocally = /no known leader/.test(reason);
+  const hasNoLeader = /no known leader/.test(reason);
+  if (hasNoLeader && !server.readsLocally) cancelReads();
+  server.readsLocally = hasNoLeader;
   return reason;
 }
 
@@ -68,13 +80,16 @@ function decode(text, type) {
 const queries = fetch("console/queries.sql").then(response => response.text()).then(text =>
   Object.fromEntries([...text.matchAll(/^-- name: (\w+).*\n([^]*?);$/gm)].map(match => match.slice(1))));
 
-// Runs a statement of queries.sql in `database`, and returns its rows as objects.
-export async function queryIn(database, name, ...parameters) {
+async function runNamed(database, name, parameters, signal) {
   const {results: [{columns, rows, truncated}]} =
-    await run((await queries)[name], {database, parameters, isFixed: true, maxRows: 100000});
+    await run((await queries)[name], {database, parameters, isFixed: true, maxRows: 100000, signal});
   if (truncated) throw new Error("The result is too large for the console.");
   return rows.map(row => Object.fromEntries(columns.map(({name, type}, i) => [name, decode(row[i], type)])));
 }
 
+// Runs a statement of queries.sql in `database`, and returns its rows as objects.
+export const queryIn = (database, name, ...parameters) => runNamed(database, name, parameters, reads.signal);
+// Like query(), for a statement that changes something. It is never cancelled.
+export const command = (name, ...parameters) => runNamed(tab.home, name, parameters);
 // Like queryIn(), for a statement whose result is the same in all databases.
 export const query = (name, ...parameters) => queryIn(tab.home, name, ...parameters);

@@ -1,6 +1,6 @@
 // Shows the login form, or the frame with the page that the URL's fragment names. A page is a function that receives a
 // view and returns its content. The fragment never contains SQL, so a link cannot run a statement.
-import {checkReady, logIn, logOut, query, server, tab} from "./client.js";
+import {cancelReads, checkReady, logIn, logOut, query, server, tab} from "./client.js";
 import {fill, h, icon, stored} from "./dom.js";
 import {badge, button, failure, live, note} from "./widgets.js";
 import {databases} from "./databases.js";
@@ -83,10 +83,13 @@ async function showFrame() {
       iconButton("theme", "Switch between light and dark", switchTheme), iconButton("leave", "Log out", logOut))),
     h("div.page", h("header", title, health, toolbar), banner, content), h("div.toasts"));
 
+  let isWaiting = false;
   async function refreshStatus() {
     const unready = await checkReady();
     banner.hidden = !server.readsLocally;
     fill(banner, "This node has no leader. Only superusers can use the console, and they see this node's local data.");
+    if (isWaiting) return fill(health, badge(...server.readsLocally ? verdict() : ["Waiting for this node", "warn"]));
+    isWaiting = true;
     try {
       const [status] = await query("status");
       Object.assign(server, {clockOffset: status.now - Date.now() / 1000, isSuperuser: status.is_superuser,
@@ -94,19 +97,22 @@ async function showFrame() {
       fill(place, `on node ${status.node}`);
       fill(health, badge(...verdict(status, unready)));
     } catch (error) {
-      fill(health, badge(unready || error.message, "bad"));
+      if (error.name != "AbortError") fill(health, badge(unready || error.message, "bad"));
     }
+    isWaiting = false;
   }
 
   let view;
   function showPage() {
     view?.controller.abort();
+    cancelReads();
     for (const dialog of document.querySelectorAll("dialog")) dialog.close();
     const [path, search] = location.hash.slice(2).split("?"), name = kPages[path] ? path : "overview";
-    const [label, page] = kPages[name], parts = [];
+    const [label, page] = kPages[name], parts = [], controller = new AbortController();
     view = {
-      parameters: new URLSearchParams(search), controller: new AbortController(), reload: showPage,
-      tools: (...tools) => fill(toolbar, tools),
+      parameters: new URLSearchParams(search), controller, reload: showPage,
+      // A page that loads slowly must not replace the tools of the next one.
+      tools: (...tools) => controller.signal.aborted || fill(toolbar, tools),
       // Like live(), and refreshes the element periodically while the page is shown.
       live: (load, needs) => parts[parts.push(live(load, needs)) - 1],
       refresh: options => Promise.all(parts.map(part => part.refresh(options))),
@@ -118,16 +124,14 @@ async function showFrame() {
     fill(content, page(view));
   }
 
+  // The status has its own timer, because the queries of a page can hang during an outage.
+  setInterval(() => document.hidden || refreshStatus(), kRefreshMillis);
   await refreshStatus();
   onhashchange = showPage;
   showPage();
   for (;;) {
     await new Promise(resolve => setTimeout(resolve, kRefreshMillis));
-    if (document.hidden) continue;
-    await refreshStatus();
-    // A page whose query hangs must not stop the refresh of the next page.
-    const hasLeft = new Promise(resolve => view.controller.signal.onabort = resolve);
-    await Promise.race([view.refresh({isPeriodic: true}), hasLeft]);
+    if (!document.hidden) await view.refresh({isPeriodic: true});
   }
 }
 

@@ -1,5 +1,5 @@
 // The members of the cluster, with draining and removal.
-import {query, server} from "./client.js";
+import {command, query, server} from "./client.js";
 import {h} from "./dom.js";
 import {bytes, count, number, seconds} from "./format.js";
 import {jobTable} from "./jobs.js";
@@ -10,12 +10,13 @@ const kOperations = /node|drain|leader|snapshot/i;
 // Starts the removal, and returns when the server has accepted it. The statement itself runs until the node has left.
 async function startRemoval(view, node) {
   let hasEnded = false, isAccepted = false;
-  const removal = query("remove_node", node).finally(() => hasEnded = true);
+  const removal = command("remove_node", node).finally(() => hasEnded = true);
   removal.then(() => (toast(`Node ${node} has left the cluster. Stop it, and delete its data directory.`), view.refresh()),
     error => isAccepted && toast(`Stopped waiting for the removal of node ${node}: ${error.message}`, "bad"));
   while (!hasEnded) {
     await Promise.race([removal, new Promise(resolve => setTimeout(resolve, 500))]);
-    isAccepted = !hasEnded && (await query("nodes")).some(each => each.node == node && each.state == "decommissioning");
+    const members = await query("nodes").catch(() => []);
+    isAccepted = !hasEnded && members.some(each => each.node == node && each.state == "decommissioning");
     if (isAccepted) return;
   }
   await removal;
@@ -27,13 +28,13 @@ function nodeButtons(view, {node, state, role, is_self}) {
   const drain = () => confirm({title: `Drain node ${node}?`, action: "Drain", look: "primary", text: h("p",
     "The node transfers its leaderships and rejects new clients. It ends each session as soon as that session has no " +
     "open transaction. Superusers are exempt. Resume undoes this.",
-  )}, thenRefresh(() => query("drain_node", node)));
+  )}, thenRefresh(() => command("drain_node", node)));
   const remove = () => confirm({title: `Remove node ${node} permanently?`, action: "Remove", word: `node ${node}`, text: [
     h("p", "The node drains, its replicas move to other nodes, and then it leaves the cluster. It cannot rejoin, and its " +
            "number cannot be used again. Keep it running until it has left. The removal continues if you close this page."),
     is_self && note("This node serves the console, which will stop working. Use the console of another node to see the end."),
   ]}, thenRefresh(() => startRemoval(view, node)));
-  const resume = thenRefresh(() => query("resume_node", node));
+  const resume = thenRefresh(() => command("resume_node", node));
   if (state == "decommissioning") return button("Cancel the removal", resume, "small");
   return [state == "active" && button("Drain", drain, "small"), state == "draining" && button("Resume", resume, "small"),
     button("Remove", remove, "small.risky")];
@@ -43,15 +44,15 @@ function addNode() {
   confirm({title: "Add a node", action: "Create a token", look: "primary", text: h("p",
     "A new node needs a token, which admits one node within an hour. The token gives access to all data.",
   )}, async () => {
-    const members = await query("nodes"), [{token}] = await query("join_token");
+    const members = await query("nodes"), [{token}] = await command("join_token");
     const addresses = members.filter(node => node.connected && node.address).slice(0, 3).map(node => node.address);
     // Further nodes of a cluster on one machine need their own ports.
     const isLocal = addresses.every(address => /^(127\.|localhost:)/.test(address));
     const port = Math.max(...members.map(node => node.address?.split(":").at(-1) ?? 0)) + 1;
     const options = ["--data-dir NEW_DIRECTORY", `--join ${addresses}`,
       isLocal && `--port ${port + 200} --peer-listen 127.0.0.1:${port} --advertise 127.0.0.1:${port}`];
-    const command = `AEROLITH_TOKEN=${token} \\\naerolith start ${options.filter(Boolean).join(" \\\n  ")}`;
-    drawer("Add a node", card("Run this command on the new node", h("pre", command)),
+    const start = `AEROLITH_TOKEN=${token} \\\naerolith start ${options.filter(Boolean).join(" \\\n  ")}`;
+    drawer("Add a node", card("Run this command on the new node", h("pre", start)),
       note("The token cannot be shown again. The node appears in the list when it has joined."));
   });
 }

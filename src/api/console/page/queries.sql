@@ -80,9 +80,7 @@ WHERE NOT (a.usename = current_user AND application_name = 'aerolith console' AN
 ORDER BY xact_start, pid;
 
 -- name: session_locks [1]
-SELECT locktype, datname AS database, mode, granted,
-       CASE WHEN datname = current_database() THEN relation::regclass::text ELSE relation::text END AS object
-FROM pg_locks console_query LEFT JOIN pg_database d ON d.oid = database
+SELECT locktype, mode, granted, relation::regclass::text AS object FROM pg_locks console_query
 WHERE pid = $1::int AND locktype <> 'virtualxid' ORDER BY granted, locktype;
 
 -- name: cancel_statement [1, null]

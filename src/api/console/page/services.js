@@ -90,7 +90,8 @@ function showProof({node, violation, group, term, proof}) {
     card("Signed proof", proof ? h("pre", proof) : empty("Permission denied", "Only operators of the cluster see a proof.", "lock")));
 }
 
-const kTolerated = {crash: "tolerates nodes that stop", byzantine: "tolerates malicious nodes"};
+const kTolerated = {unsigned: "tolerates nodes that stop", crash: "tolerates nodes that stop",
+                    byzantine: "tolerates malicious nodes"};
 
 export function evidence(view) {
   const isGlobal = {isGlobal: true};

@@ -1,5 +1,5 @@
 // The sessions of all nodes, and the chains of sessions that wait for each other's locks.
-import {query, server} from "./client.js";
+import {command, query, queryIn, server} from "./client.js";
 import {openInEditor} from "./editor.js";
 import {h} from "./dom.js";
 import {count, number, seconds, time} from "./format.js";
@@ -33,7 +33,7 @@ function signalButtons(view, session) {
     title: `${action} ${session.pid}?`, action,
     text: [h("p", effect), facts({Role: session.role, Database: session.database, Node: session.node}), code(session.query)],
   }, async () => {
-    const [result] = await query(name, session.pid, session.identity);
+    const [result] = await command(name, session.pid, session.identity);
     toast(result?.is_sent ? done : `Session ${session.pid} has already ended.`);
     view.refresh();
   });
@@ -47,8 +47,9 @@ function signalButtons(view, session) {
 
 function showSession(session) {
   if (session.isUnknown) return;
-  const locks = async () => table(await query("session_locks", session.pid), [
-    column("Kind", "locktype"), column("Database", "database"), column("Object", "object"), column("Mode", "mode"),
+  // Only the session's own database has the names of its tables.
+  const locks = async () => table(await queryIn(session.database, "session_locks", session.pid), [
+    column("Kind", "locktype"), column("Object", "object"), column("Mode", "mode"),
     column("State", "granted", granted => badge(granted ? "held" : "waiting"))], {otherwise: empty("No locks")});
   drawer(`Session ${session.pid}`,
     facts({State: badge(stateOf(session)), Node: session.node, Role: session.role, Database: session.database,

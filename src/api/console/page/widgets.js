@@ -37,7 +37,7 @@ export function failure(error, needs) {
   const isDenied = error.code == "42501";
   const lines = [error.message, error.details, error.hint, isDenied && needs].filter(Boolean);
   return h(`div.state.${isDenied ? "denied" : "failed"}`, {role: "alert"}, icon(isDenied ? "lock" : "alert"),
-    h("strong", isDenied ? "Permission denied" : error.code ? `Error ${error.code}` : "Error"),
+    h("strong", isDenied ? "Permission denied" : /^\w{5}$/.test(error.code) ? `Error ${error.code}` : "Error"),
     lines.map(line => h("p", line)));
 }
 
