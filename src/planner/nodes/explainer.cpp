@@ -37,10 +37,11 @@ void add_list(ExplainedNode& out, std::string label, const std::vector<std::stri
     for (const std::string& text : texts) list.items.push_back(JsonTree::string(text));
 }
 
-void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys, const SlotNames& names) {
+void Explainer::add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys,
+                              const SlotNames& names) const {
     std::vector<std::string> texts;
     for (const SortKey& key : keys) {
-        texts.push_back(print_expr(*key.expr, names) + (key.descending ? " DESC" : ""));
+        texts.push_back(print_(*key.expr, names) + (key.descending ? " DESC" : ""));
         if (key.nulls_first != key.descending)
             texts.back() += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
     }
@@ -105,7 +106,7 @@ std::vector<std::string> Explainer::printed(const std::vector<ExprPtr>& exprs,
                                             const SlotNames& names) {
     std::vector<std::string> texts;
     for (const ExprPtr& expr : exprs) {
-        texts.push_back(print_expr(*expr, names));
+        texts.push_back(print_(*expr, names));
         walk(*expr, [&](const Expr& part) {
             if (part.kind == ExprKind::kSubquery)
                 subqueries_.push_back(part.get<std::shared_ptr<const PhysicalSubquery>>().get());
@@ -131,9 +132,10 @@ void Explainer::divide(const PhysicalNode& pipeline) {
     for (const PhysicalPtr& side : source->children) divide(side->child());
 }
 
-ExplainedNode explain_plan(const PhysicalPlan& plan, bool verbose, const Measure& measure) {
+ExplainedNode explain_plan(const PhysicalPlan& plan, bool verbose, const Measure& measure,
+                           PrintExpr print) {
     ExplainedNode above;
-    Explainer(verbose, measure).add(*plan.root, above);
+    Explainer(verbose, measure, print).add(*plan.root, above);
     return std::move(above.children.front());
 }
 

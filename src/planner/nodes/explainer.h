@@ -10,13 +10,20 @@ namespace aerolith {
 /// The state with which the nodes of one plan build their EXPLAIN output; see PhysicalNode::describe().
 class Explainer {
   public:
-    Explainer(bool verbose, const Measure& measure) : verbose_(verbose), measure_(measure) {}
+    Explainer(bool verbose, const Measure& measure, PrintExpr print)
+        : verbose_(verbose), measure_(measure), print_(print) {}
 
     bool is_verbose() const { return verbose_; }
     /// Describes `plan`, appends the result to the children of `parent`, and returns the names of its output slots.
     SlotNames add(const PhysicalNode& plan, ExplainedNode& parent);
+    /// Returns the expression as SQL. Nodes print expressions only through this class, which may have to hide constants.
+    std::string print(const Expr& expr, const SlotNames& names) const {
+        return print_(expr, names);
+    }
     /// Returns the expressions as SQL. Their subqueries are added as subplans of the current node.
     std::vector<std::string> printed(const std::vector<ExprPtr>& exprs, const SlotNames& names);
+    void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys,
+                       const SlotNames& names) const;
     std::optional<Measured> measured(const PhysicalNode& plan) const;
     void add_notes(const PhysicalNode& plan, ExplainedNode& out) const;
     /// Makes EXPLAIN label the source nodes of `pipeline` as parallel-aware. Call it before adding the pipeline's
@@ -27,6 +34,7 @@ class Explainer {
   private:
     const bool verbose_;
     const Measure& measure_;
+    const PrintExpr print_;
     std::set<const PhysicalNode*> divided_;
     std::vector<const PhysicalSubquery*> subqueries_;
     std::set<const PhysicalSubquery*> shown_subqueries_;
@@ -42,7 +50,6 @@ void name_target(ExplainedNode& out, std::string kind, std::string_view name,
 void name_aggregate(ExplainedNode& out, bool has_groups, std::string_view mode = {});
 void identify(ExplainedNode& out, std::string name, std::string_view value);
 void add_list(ExplainedNode& out, std::string label, const std::vector<std::string>& texts);
-void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys, const SlotNames& names);
 void add_conditions(ExplainedNode& out, std::string label,
                     const std::vector<std::string>& conditions);
 void add_division(ExplainedNode& out, const Parallelism& division);

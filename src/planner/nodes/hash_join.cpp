@@ -37,8 +37,8 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
     std::vector<std::string> keys;
     keys.reserve(left_keys.size());
     for (std::size_t i = 0; i < left_keys.size(); ++i)
-        keys.push_back(fmt::format("({} = {})", print_expr(*left_keys[i], qualified(0, left)),
-                                   print_expr(*right_keys[i], qualified(1, right))));
+        keys.push_back(fmt::format("({} = {})", explainer.print(*left_keys[i], qualified(0, left)),
+                                   explainer.print(*right_keys[i], qualified(1, right))));
     name_node(out, "Hash Join", {}, explainer.is_divided(*this));
     add_conditions(out, "Hash Cond", keys);
     if (is_colocated) out.details.emplace_back("Colocated", JsonTree::boolean(true));

@@ -19,7 +19,8 @@ SlotNames PhysicalNestedLoopJoin::describe(Explainer& explainer, ExplainedNode& 
         inner->measured = explainer.measured(child(1));
         name_node(*inner, "Memoize");
         std::vector<std::string> keys;
-        for (const Correlation& key : correlations) keys.push_back(print_expr(*key.outer, left));
+        for (const Correlation& key : correlations)
+            keys.push_back(explainer.print(*key.outer, left));
         add_list(*inner, "Cache Key", keys);
     }
     const SlotNames right = explainer.add(child(1), *inner);

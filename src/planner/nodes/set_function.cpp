@@ -25,7 +25,7 @@ SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out
         calls.push_back(item.function
                             ? fmt::format("{}({})", item.function->signature.name,
                                           fmt::join(explainer.printed(item.arguments, names), ", "))
-                            : print_expr(*item.scalar, names));
+                            : explainer.print(*item.scalar, names));
     }
     if (is_scan && explainer.is_verbose())
         out.details.emplace_back("Function Call",

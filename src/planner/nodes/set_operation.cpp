@@ -16,7 +16,7 @@ SlotNames PhysicalSetOperation::describe(Explainer& explainer, ExplainedNode& ou
         name_node(out, "Merge Append");
         SlotNames own;
         for (const std::uint32_t slot : inputs.back()) own.push_back(names[slot]);
-        add_sort_keys(out, merge_keys, own);
+        explainer.add_sort_keys(out, merge_keys, own);
     } else if (op == Op::kUnion) {
         name_node(out, "Append");
     } else {

@@ -25,10 +25,10 @@ SlotNames PhysicalSort::describe(Explainer& explainer, ExplainedNode& out) const
     }
     SlotNames names = explainer.add(child(), *sorting);
     name_node(*sorting, presorted_keys > 0 ? "Incremental Sort" : "Sort");
-    add_sort_keys(*sorting, keys, names);
+    explainer.add_sort_keys(*sorting, keys, names);
     std::vector<std::string> texts;
     for (const SortKey& key : std::span(keys).first(presorted_keys))
-        texts.push_back(print_expr(*key.expr, names));
+        texts.push_back(explainer.print(*key.expr, names));
     add_list(*sorting, "Presorted Key", texts);
     return names;
 }

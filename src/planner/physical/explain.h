@@ -34,12 +34,16 @@ struct ExplainedNode {
     std::vector<ExplainedNode> children;
 };
 
+/// Returns a physical expression as SQL. `names` are the names of its input slots.
+std::string print_expr(const Expr& expr, const std::vector<std::string>& names);
+/// Like print_expr(), but prints `?` for each constant, and shortens a long expression.
+std::string summarize_expr(const Expr& expr, const std::vector<std::string>& names);
+using PrintExpr = decltype(&print_expr);
+
 /// Returns the measurements of a plan node, or nullopt if there are none.
 using Measure = std::function<std::optional<Measured>(const PhysicalNode&)>;
 /// Returns the EXPLAIN tree of a plan.
-ExplainedNode explain_plan(const PhysicalPlan& plan, bool verbose, const Measure& measure);
-
-/// Returns a physical expression as SQL. `names` are the names of its input slots.
-std::string print_expr(const Expr& expr, const std::vector<std::string>& names);
+ExplainedNode explain_plan(const PhysicalPlan& plan, bool verbose, const Measure& measure,
+                           PrintExpr print = print_expr);
 
 }  // namespace aerolith

@@ -1,22 +1,14 @@
 #include "planner/physical/plan_summary.h"
 
 #include "common/clip_text.h"
-#include "common/scoped_value.h"
 #include "common/statement_boundary.h"
-#include "common/unmetered.h"
+#include "common/statement_meter.h"
 #include "planner/physical/explain_format.h"
 
 namespace aerolith {
 
-[[gnu::noinline]] bool& summarizes_expressions() {
-    thread_local bool is_set = false;
-    return is_set;
-}
-
 std::string summarize_plan(const PhysicalPlan& plan) {
     constexpr std::size_t kMaxNodes = 200, kMaxBytes = 8192;
-    const Unmetered unmetered;
-    const ScopedValue<bool> summary(summarizes_expressions(), true);
     std::set<const PhysicalNode*> nodes;
     const auto count = [&](const PhysicalNode& node) -> std::optional<Measured> {
         nodes.insert(&node);
@@ -25,7 +17,14 @@ std::string summarize_plan(const PhysicalPlan& plan) {
     };
     bool threw = false;
     const Result<std::string> text = guarded(threw, [&]() -> Result<std::string> {
-        return fmt::to_string(fmt::join(format_plan(explain_plan(plan, false, count), {}), "\n"));
+        // A failure disarms the meter, so the statement's own must not be used. Without any meter, the types that are
+        // printed would never be freed.
+        std::optional<StatementMeter> meter;
+        std::optional<StatementMeter::Scope> scope;
+        if (const StatementMeter* running = StatementMeter::running())
+            scope.emplace(meter.emplace(running->use()));
+        return fmt::to_string(
+            fmt::join(format_plan(explain_plan(plan, false, count, summarize_expr), {}), "\n"));
     });
     return text.ok() ? std::string(clip_text(*text, kMaxBytes)) : std::string();
 }

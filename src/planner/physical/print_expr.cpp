@@ -3,7 +3,6 @@
 #include "planner/deparse/node_simplicity.h"
 #include "planner/deparse/xml_syntax.h"
 #include "planner/physical/explain.h"
-#include "planner/physical/plan_summary.h"
 #include "types/type_info.h"
 #include "types/type_parts.h"
 
@@ -176,9 +175,13 @@ class ExprPrinter {
 }  // namespace
 
 std::string print_expr(const Expr& expr, const std::vector<std::string>& names) {
+    return ExprPrinter(names, nullptr).print(expr);
+}
+
+std::string summarize_expr(const Expr& expr, const std::vector<std::string>& names) {
     constexpr int kMaxSummaryNodes = 60;
     int nodes_left = kMaxSummaryNodes;
-    return ExprPrinter(names, summarizes_expressions() ? &nodes_left : nullptr).print(expr);
+    return ExprPrinter(names, &nodes_left).print(expr);
 }
 
 }  // namespace aerolith
