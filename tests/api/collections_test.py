@@ -8,7 +8,7 @@ import urllib.parse
 from pathlib import Path
 
 import document_model as model
-from api import ApiCluster, ApiNode, equal, run, run_tests
+from api import PASSWORD, ApiCluster, ApiNode, equal, run, run_tests
 from servers import PG_BIN
 
 C = "/api/v1/collections"
@@ -55,7 +55,7 @@ def test_masks(node, client):
 
 def test_readme(node, client):
     readme = (Path(__file__).resolve().parents[2] / "README.md").read_text().replace("localhost:8080", node.url)
-    stored, found = [json.loads(run("bash", "-c", f"{line} --silent --noproxy '*'"))
+    stored, found = [json.loads(run("bash", "-c", f"login=postgres:{PASSWORD}; {line} --silent --noproxy '*'"))
                      for line in re.findall(r"^curl .*/collections/.*", readme, re.M)]
     equal([(entry["etag"], entry["document"]["name"]) for entry in found["documents"]], [(stored["etag"], "Ada")])
 

@@ -75,12 +75,12 @@ def test_malformed_json(node):
 def test_pipelining_and_continue(node):
     ignored_body = "POST /missing HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n"
     responses = read_all(send(node, ignored_body + request("1" + " " * 3000) * 50 + request("2", "Connection: close")))
-    equal((responses.count(b"200 OK"), responses[-3:]), (51, b'"2"'))
+    equal((responses.count(b"200 OK"), responses[-4:]), (51, b'"2"\n'))
     start, separator, body = request("3", "Expect: 100-continue", "Connection: close").partition("\r\n\r\n")
     connection = send(node, start + separator)
     equal(connection.recv(100), b"HTTP/1.1 100 Continue\r\n\r\n")
     connection.sendall(body.encode())
-    equal(read_all(connection)[-3:], b'"3"')
+    equal(read_all(connection)[-4:], b'"3"\n')
 
 
 def test_browser_policy(node):
