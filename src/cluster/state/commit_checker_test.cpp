@@ -213,7 +213,12 @@ TEST_CASE("checked commits: a change of mode or the gateway's removal rejects a 
     log.entries.push_back(encode_entry(SetReplication{}));
     log.add(kTicketUsed, 10, WriteEffect::kInsertNew, "a", 0);
     log.add(kCommitted, 11, WriteEffect::kInsertNew, "a", 0, {.ticket = {1, 2}});
-    log.entries.push_back(encode_entry(SetMember{2, {}}));
+    SUBCASE("removed") {
+        log.entries.push_back(encode_entry(SetMember{2, {}}));
+    }
+    SUBCASE("quarantined") {
+        log.entries.push_back(encode_entry(SetAdminState{2, {.quarantined = true}}));
+    }
     log.add(kGatewayRemoved, 12, WriteEffect::kInsertNew, "b", 0, {.ticket = {2, 2}});
     CHECK(log.verdicts(log.entries.size(), false) == log.rejected);
 }

@@ -1,7 +1,7 @@
 #include "cluster/state/member_keys.h"
 
+#include "cluster/commands/set_admin_state.h"
 #include "cluster/commands/set_member.h"
-#include "cluster/membership/node_admin_state.h"
 
 namespace aerolith {
 

@@ -352,6 +352,10 @@ TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: only another member's signa
     CHECK(!allows(1, commit));
     endorse(3, 3);
     CHECK(allows(1, commit));
+    ApplyBatch quarantine(store, false);
+    quarantine.put_state(state_names::standing(3), "\x02");
+    REQUIRE(quarantine.commit().ok());
+    CHECK(!allows(1, commit));
 }
 
 TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: seven members need two different signers") {

@@ -1,7 +1,7 @@
 #include "txn/byzantine/endorsement.h"
 
+#include "cluster/signing/hash_chain.h"
 #include "cluster/state/group_decisions.h"
-#include "security/digest.h"
 
 namespace aerolith {
 namespace {
