@@ -13,7 +13,7 @@ endforeach()
 
 aerolith_library(features DEPENDS aerolith_session
   PCH session
-  SPLIT_AT cl l
+  SPLIT_AT cl l q
   COLD ${cold}
   HOT support/databases/data_copier)
 # For dblink and postgres_fdw, for the subcommands that query a running node, and for tests.
