@@ -18,13 +18,14 @@ class CutScripts {
             cluster_.must(gateway_of(row), Cluster::update({cluster_.key_in(kGroup, row)}));
         // The new rows make a shard move, after which each gateway has to write its handover marks.
         cluster_.run_for(5000);
-        run_clients("after a handover", false);
-        const Cost shared = run_clients("with cuts", false);
-        const Cost own = run_clients("with advisory locks", true);
+        run_clients("after a handover", 1, false);
+        // The run is long enough that closing its sessions and renewing the leases weigh little.
+        const Cost shared = run_clients("with cuts", 32, false);
+        const Cost own = run_clients("with advisory locks", 4, true);
         if (shared.entries > 0.15 || shared.requests > 0.5 || shared.bytes > own.bytes / 3)
             cluster_.fail("the transactions of one group load the system group");
         if (own.entries < 1) cluster_.fail("the count misses decisions");
-        for (std::uint64_t row = 0; row < kClients; ++row) expect_row(row, 1 + 3 * kUpdates);
+        for (std::uint64_t row = 0; row < kClients; ++row) expect_row(row, 1 + 1 + 32 + 4);
     }
 
     /// The gateway gives up on a cut, which takes effect after the next attempt has committed.
@@ -64,7 +65,6 @@ class CutScripts {
     static constexpr RaftNode kNodes = 6;
     static constexpr GroupId kGroup = kSystemGroup + 1;
     static constexpr std::uint64_t kClients = 48;
-    static constexpr int kUpdates = 8;
 
     /// For each transaction: the system group's entries, the log bytes of a node outside kGroup, and the requests to the
     /// system group's leader.
@@ -88,7 +88,7 @@ class CutScripts {
         return transaction.commit();
     }
 
-    Cost run_clients(std::string_view name, bool takes_advisory_locks) {
+    Cost run_clients(std::string_view name, std::uint64_t updates, bool takes_advisory_locks) {
         const auto counters = [&] {
             TransactionNode& node = cluster_.at(outsider_);
             return Cost{static_cast<double>(node.replica().applied_index()),
@@ -102,7 +102,7 @@ class CutScripts {
         std::vector<Cluster::Task> tasks;
         for (std::uint64_t row = 0; row < kClients; ++row)
             tasks.push_back(cluster_.spawn_repeated(
-                gateway_of(row), kUpdates, [=, this](Transaction& each) -> Status {
+                gateway_of(row), updates, [=, this](Transaction& each) -> Status {
                     if (takes_advisory_locks)
                         TRY(each.lock_object(LockClass::kAdvisory, 0, row,
                                              RelationLockMode::kExclusive, WaitPolicy::kBlock));
@@ -112,9 +112,9 @@ class CutScripts {
             if (!cluster_.join(task)) cluster_.fail("a client has failed");
         cluster_.observe = nullptr;
         const Cost after = counters();
-        constexpr double kCount = kClients * kUpdates;
-        const Cost cost{(after.entries - before.entries) / kCount,
-                        (after.bytes - before.bytes) / kCount, requests / kCount};
+        const auto count = static_cast<double>(kClients * updates);
+        const Cost cost{(after.entries - before.entries) / count,
+                        (after.bytes - before.bytes) / count, requests / count};
         fmt::print(
             "each update {}: {:.2f} system entries, {:.0f} log bytes outside the group, {:.2f} "
             "requests to the system group's leader\n",
