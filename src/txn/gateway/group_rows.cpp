@@ -282,9 +282,14 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
     std::map<GroupId, ReadGroupRows> requests, CancelToken& cancel) {
     std::map<GroupId, RowReadResponse> results;
     if (byzantine_) {
-        for (const auto& [group, request] : requests)
-            if (auto rows = TRY(byzantine_->read(group, request.read, cancel)))
-                results[group] = std::move(*rows);
+        for (const auto& [group, request] : requests) {
+            // A member that has resolved the snapshot need not send itself a request.
+            std::optional<RowReadResponse> rows;
+            if (request.read.kind != RowReadKind::kChanges)
+                rows = TRY(read_here(group, request.read));
+            if (!rows) rows = TRY(byzantine_->read(group, request.read, cancel));
+            if (rows) results[group] = std::move(*rows);
+        }
         return results;
     }
     for (auto& [group, request] : requests) {
