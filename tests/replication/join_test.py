@@ -1,6 +1,8 @@
 """Joining by token: founding, refusals, changed addresses, NAT and the renewal of certificates."""
 
+import contextlib
 import datetime
+import os
 import secrets
 import shutil
 import socket
@@ -17,6 +19,16 @@ def token_command(node, *options, status=0):
     return run(BINARY, "cluster", "token", "--host", WORK, "--port", node.port, *options, status=status).strip()
 
 
+def files_with(node, text):
+    found = []
+    for folder, _, names in os.walk(node.data):
+        for name in names:
+            # A running node deletes files.
+            with contextlib.suppress(FileNotFoundError), open(f"{folder}/{name}", "rb") as file:
+                found += [name] if text in file.read() else []
+    return found
+
+
 def test_nodes_that_start_together_found_one_cluster_with_the_data_of_a_standalone_node(nodes):
     nodes[1].start()
     nodes[1].sql("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "CREATE ROLE plain")
@@ -28,8 +40,9 @@ def test_nodes_that_start_together_found_one_cluster_with_the_data_of_a_standalo
     equal(nodes[0].sql("SELECT * FROM t"), [(1,)])
     equal(nodes[0].sql("SELECT DISTINCT labels FROM aerolith.nodes"), [("zone=a",)])
     equal(nodes[2].sql("SELECT expires_at, uses_left, nodes FROM aerolith.join_tokens"), [(None, None, "2,3")])
-    for file in (file for node in nodes for file in node.data.rglob("*") if file.is_file()):
-        assert file.name not in ("founding", "vote") and SECRET.encode() not in file.read_bytes(), file
+    for node in nodes:
+        assert not (node.data / "cluster/founding").exists() and not (node.data / "cluster/vote").exists()
+        equal(files_with(node, SECRET.encode()), [])
 
 
 def test_only_superusers_manage_tokens(nodes):
@@ -144,7 +157,7 @@ def test_an_encrypted_server_founds_a_cluster_after_an_attempt_that_was_given_up
     wait_until(lambda: not any(map(has_clear_key, pair)), "the encryption of the keys")
     for node in pair:
         node.kill()
-        assert not any(b"PRIVATE KEY" in file.read_bytes() for file in node.data.rglob("*") if file.is_file())
+        equal(files_with(node, b"PRIVATE KEY"), [])
 
 
 def set_up_by_hand(name, *options):
