@@ -1,4 +1,3 @@
-#include "cluster/enrolment/enrolment_service.h"
 #include "ddl/access/disclose.h"
 #include "ddl/sharding/operator_statement.h"
 #include "executor/rows/table_format.h"
@@ -6,7 +5,7 @@
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "txn/group_service/receipts.h"
-#include "txn/node/cluster_node.h"
+#include "txn/node/cluster_enrolment.h"
 #include "txn/node/repair_groups.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
