@@ -80,16 +80,18 @@ function decode(text, type) {
 const queries = fetch("console/queries.sql").then(response => response.text()).then(text =>
   Object.fromEntries([...text.matchAll(/^-- name: (\w+).*\n([^]*?);$/gm)].map(match => match.slice(1))));
 
-async function runNamed(database, name, parameters, signal) {
+// Runs one statement with the console's fixed settings, and returns its rows as objects.
+export async function rowsOf(database, sql, parameters, signal) {
   const {results: [{columns, rows, truncated}]} =
-    await run((await queries)[name], {database, parameters, isFixed: true, maxRows: 100000, signal});
+    await run(sql, {database, parameters, isFixed: true, maxRows: 100000, signal});
   if (truncated) throw new Error("The result is too large for the console.");
   return rows.map(row => Object.fromEntries(columns.map(({name, type}, i) => [name, decode(row[i], type)])));
 }
 
-// Runs a statement of queries.sql in `database`, and returns its rows as objects.
-export const queryIn = (database, name, ...parameters) => runNamed(database, name, parameters, reads.signal);
+// Runs a statement of queries.sql in `database`.
+export const queryIn = async (database, name, ...parameters) =>
+  rowsOf(database, (await queries)[name], parameters, reads.signal);
 // Like query(), for a statement that changes something. It is never cancelled.
-export const command = (name, ...parameters) => runNamed(tab.home, name, parameters);
+export const command = async (name, ...parameters) => rowsOf(tab.home, (await queries)[name], parameters);
 // Like queryIn(), for a statement whose result is the same in all databases.
 export const query = (name, ...parameters) => queryIn(tab.home, name, ...parameters);

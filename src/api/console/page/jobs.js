@@ -6,7 +6,7 @@ import {actions, badge, button, card, code, column, confirm, empty, errorText, f
   from "./widgets.js";
 
 export const progress = ({done, total, finished}) =>
-  !total ? number(done) : finished ? `${number(done)} of ${number(total)}` : meter(done, total, `${number(done)} of ${number(total)}`);
+  !total ? number(done || null) : finished ? `${number(done)} of ${number(total)}` : meter(done, total, `${number(done)} of ${number(total)}`);
 
 // Returns the buttons that control a job. The server rejects those that its kind does not support.
 export function jobButtons(view, {job, state, kind}) {

@@ -1,5 +1,5 @@
 // The pages that only list the state of a service: backups, feeds, tenants and evidence.
-import {query, queryIn, run, server, tab} from "./client.js";
+import {query, queryIn, rowsOf, server, tab} from "./client.js";
 import {fill, h} from "./dom.js";
 import {age, bytes, count, millis, number, seconds, time} from "./format.js";
 import {jobButtons, jobTable} from "./jobs.js";
@@ -16,12 +16,10 @@ const listing = (view, title, name, columns, otherwise, options) => card(title, 
 
 async function storedBackups(location) {
   // SHOW BACKUPS takes no parameters. The session has standard_conforming_strings.
-  const {results: [{columns, rows}]} =
-    await run(`SHOW BACKUPS IN '${location.replaceAll("'", "''")}'`, {database: tab.home, isFixed: true, parameters: []});
-  const size = text => bytes(Number(text));
-  return table(rows.map(row => Object.fromEntries(columns.map(({name}, i) => [name, row[i]]))).reverse(), [
-    column("Backup", "backup", code, "wide"), column("Scope", "scope"), column("Taken at", "taken_at"),
-    column("Restorable until", "until"), figure("Size", "bytes", size), figure("Added", "own_bytes", size),
+  const rows = await rowsOf(tab.home, `SHOW BACKUPS IN '${location.replaceAll("'", "''")}'`, []);
+  return table(rows.reverse(), [
+    column("Backup", "backup", code, "wide"), column("Scope", "scope"), column("Taken at", "taken_at", time),
+    column("Restorable until", "until", time), figure("Size", "bytes", bytes), figure("Added", "own_bytes", bytes),
   ], {isSortable: false, otherwise: empty("No backups in this location")});
 }
 
