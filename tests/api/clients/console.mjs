@@ -1,5 +1,4 @@
-// Drives the console in Chromium. A cluster has four nodes, and loses all but one. SCREENSHOTS names a folder for
-// pictures. If PAGES_FROM_SOURCE is set, the browser gets the files of the source tree instead of the server's.
+// Drives the console in Chromium. A cluster loses all nodes but one. See ../README.md for the variables.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -7,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { chromium } from "playwright-core";
 
-const { CONSOLE_URL, API_USER, API_PASSWORD, SCREENSHOTS } = process.env;
+const { AEROLITH, CONSOLE_URL, API_USER, API_PASSWORD, PGHOST, SCREENSHOTS } = process.env;
 const [ports, pids] = ["NODE_PORTS", "NODE_PIDS"].map((name) => process.env[name].split(","));
 const isCluster = ports.length > 1;
 const sql = (text) => execFileSync("psql", ["-XqAtc", text], { encoding: "utf8" }).trim();
@@ -178,7 +177,7 @@ async function data() {
   assert.equal(sql("SELECT count(*) FROM sensors"), "25");
 }
 
-// The holder and the waiters are on different nodes than each other, and than the console.
+// In a cluster, the holder is on another node than the console, and the waiters are on different nodes.
 async function blocking() {
   const psql = (port, name) => spawn("psql", ["-Xq", "-p", port, "-vON_ERROR_STOP=1"], { env: { ...process.env, PGAPPNAME: name } });
   const holder = psql(ports.at(-1), "holder");
@@ -317,6 +316,31 @@ async function otherSite() {
   site.close();
 }
 
+async function services() {
+  sql(`BACKUP CLUSTER TO 'file://${PGHOST}/backups-${ports[0]}'`);
+  sql(`CREATE CHANGEFEED "${markup}" FOR TABLE shops INTO 'file://${PGHOST}/feed-${ports[0]}'`);
+  await open("Backups");
+  await shown(".tile", /Last backup.*(ago|now)/);
+  await page.getByLabel("Location").fill(`file://${PGHOST}/backups-${ports[0]}`);
+  await click("List");
+  await shown("td", /^CLUSTER$/);
+  await open("Feeds");
+  await click("Pause", find("tr", markup));
+  await click("Cancel", find("tr", "paused"));
+  await click("Cancel the job");
+  await closed();
+  await eventually(() => sql("SELECT count(*) FROM aerolith.changefeeds WHERE state IN ('running', 'paused')") == "0");
+  if (!isCluster) return;
+  sql("ALTER TABLE shops SPLIT AT VALUES (50), (100)");
+  await open("Groups and shards");
+  await shown("tr", /1 \(system\).*healthy.*1 failure/);
+  await find("tr", "shops").locator(".heat button").nth(2).click();
+  await shown("dialog dd", "shops");
+  sql("SELECT aerolith.take_digests()");
+  await open("Evidence");
+  await shown("td", "agrees");
+}
+
 async function ordinaryRole() {
   await click("Log out");
   await logIn("clerk", "of clerk");
@@ -339,9 +363,27 @@ async function ordinaryRole() {
   await logIn(API_USER, API_PASSWORD);
 }
 
+// Runs the command that the console shows, with ports that are reserved for this test. Returns the node's process.
+async function addNode() {
+  await click("Add a node");
+  await click("Create a token");
+  await shown("dialog .state", "cluster token --ca");
+  execFileSync(AEROLITH, ["cluster", "token", "--ca", process.env.CA_DIRECTORY, "--host", PGHOST, "--port", ports[0]]);
+  await click("Create a token");
+  const [client, http, peer] = process.env.SPARE_PORTS.split(",");
+  const command = (await find("dialog pre").textContent())
+    .replace("aerolith start", `exec setpriv --pdeathsig=KILL ${AEROLITH} start --socket-dir ${PGHOST}`)
+    .replace("NEW_DIRECTORY", `${PGHOST}/added`)
+    .replace(/--port \d+ --http-port \d+/, `--port ${client} --http-port ${http}`)
+    .replace(/(--peer-listen|--advertise) 127.0.0.1:\d+/g, `$1 127.0.0.1:${peer}`);
+  await page.keyboard.press("Escape");
+  return spawn("bash", ["-c", command], { stdio: "ignore" });
+}
+
+// Replaces a node, and then examines an outage.
 async function nodes() {
   await open("Nodes");
-  const others = (await page.locator("tr:not(:has-text('this one')) td:first-child > strong").allTextContents());
+  const others = await page.locator("tr:not(:has-text('this one')) td:first-child > strong").allTextContents();
   const row = (name) => find(`tr:has(strong:text-is("${name}"))`);
   async function remove(name) {
     await click("Remove", row(name));
@@ -349,6 +391,12 @@ async function nodes() {
     await dialog().getByRole("textbox").fill(name);
     await click("Remove", dialog());
   }
+  await remove(others[0]);
+  await shown("dialog .state", "the minimum is three");
+  await click("Close");
+  const added = await addNode();
+  added.unref();
+  await row("node 4").getByText("voter").waitFor();
   await click("Drain", row(others[0]));
   await click("Drain", dialog());
   await row(others[0]).getByText("draining").waitFor();
@@ -359,11 +407,8 @@ async function nodes() {
   await shown(".toast", "has left the cluster");
   await shown("tr", "node removal");
   await eventually(() => sql("SELECT count(*) FROM aerolith.nodes") == "3");
-  await remove(others[1]);
-  await shown("dialog .state", "55000");
-  await click("Close");
 
-  for (const pid of pids.slice(1)) process.kill(pid, "SIGKILL");
+  for (const pid of [added.pid, ...pids.slice(1)]) process.kill(pid, "SIGKILL");
   await shown(".health", "No leader");
   await row(others[1]).getByText("unreachable").waitFor();
   await screenshot("outage");
@@ -376,6 +421,7 @@ try {
   await data();
   await blocking();
   await failedJob();
+  await services();
   await hostileNames();
   await otherSite();
   await yesterday();

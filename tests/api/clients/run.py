@@ -8,7 +8,7 @@ from pathlib import Path
 
 SOURCES = Path(__file__).resolve().parent
 sys.path.insert(0, str(SOURCES.parent))
-from api import BINARY, HANG_TIMEOUT, PASSWORD, WORK, ApiCluster, ConsoleNode, GrpcNode, run  # noqa: E402
+from api import BINARY, HANG_TIMEOUT, PASSWORD, WORK, ApiCluster, ConsoleNode, GrpcNode, free_port, run  # noqa: E402
 
 # Node.js finds packages beside a script, so the scripts run as copies.
 FOLDER = Path(BINARY).parent / "api-clients"
@@ -35,8 +35,7 @@ def passes(script, size):
     if size == 1:
         nodes = [FullNode()]
     else:
-        # The console's test removes a node, which a cluster of three refuses.
-        cluster = FullCluster(4, "--commit-groups=2") if script.stem == "console" else FullCluster(size)
+        cluster = FullCluster(size)
         leader = cluster.leader()
         nodes = sorted(cluster.nodes, key=lambda node: node is leader)
     environment = dict(os.environ, API_URL=nodes[0].url, API_URLS=",".join(node.url for node in nodes),
@@ -44,6 +43,8 @@ def passes(script, size):
                        CONSOLE_URL=f"http://127.0.0.1:{nodes[0].http_port}",
                        NODE_PORTS=",".join(str(node.port) for node in nodes),
                        NODE_PIDS=",".join(str(node.process.pid) for node in nodes),
+                       SPARE_PORTS=",".join(str(free_port()) for _ in range(3)),
+                       CA_DIRECTORY=str(cluster.authority) if size > 1 else "",
                        API_USER="postgres", API_PASSWORD=PASSWORD, PGHOST=str(WORK), PGPORT=str(nodes[0].port),
                        PGUSER="postgres", PGDATABASE="postgres", AEROLITH=BINARY,
                        AEROLITH_SOURCE=str(SOURCES.parents[2]), no_proxy="127.0.0.1")

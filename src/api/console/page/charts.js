@@ -64,8 +64,8 @@ export async function plot({label, format, signal, onSelect, type = "line"}) {
       x: {type: "linear", offset: false, grid: {display: false, drawBorder: false},
           afterBuildTicks: axis => axis.ticks = timeTicks(axis.min, axis.max, axis.chart.width || 300),
           ticks: {...ticks, maxRotation: 0, callback: tickLabel}},
-      y: {min: 0, grace: "5%", grid: {color: () => themeColor("--line"), drawBorder: false, drawTicks: false},
-          afterFit: axis => axis.width = 60, ticks: {...ticks, padding: 8, callback: value => format(value)}},
+      y: {min: 0, grid: {color: () => themeColor("--line"), drawBorder: false, drawTicks: false},
+          afterFit: axis => axis.width = 60, ticks: {...ticks, autoSkip: false, padding: 8, callback: value => format(value)}},
     },
     plugins: {legend: {display: false}, tooltip: {boxPadding: 4, callbacks: {
       title: ([item]) => time(item.parsed.x), label: item => `${item.dataset.label}: ${format(item.parsed.y)}`}}},

@@ -46,11 +46,12 @@ function addNode() {
   )}, async () => {
     const members = await query("nodes"), [{token}] = await command("join_token");
     const addresses = members.filter(node => node.connected && node.address).slice(0, 3).map(node => node.address);
-    // Further nodes of a cluster on one machine need their own ports.
+    // In a cluster on one machine, the node needs its own ports. These continue those of `aerolith demo`.
     const isLocal = addresses.every(address => /^(127\.|localhost:)/.test(address));
     const port = Math.max(...members.map(node => node.address?.split(":").at(-1) ?? 0)) + 1;
     const options = ["--data-dir NEW_DIRECTORY", `--join ${addresses}`,
-      isLocal && `--port ${port + 200} --peer-listen 127.0.0.1:${port} --advertise 127.0.0.1:${port}`];
+      isLocal && `--port ${port - 100} --http-port ${port + 3900}`,
+      isLocal && `--peer-listen 127.0.0.1:${port} --advertise 127.0.0.1:${port}`];
     const start = `AEROLITH_TOKEN=${token} \\\naerolith start ${options.filter(Boolean).join(" \\\n  ")}`;
     drawer("Add a node", card("Run this command on the new node", h("pre", start)),
       note("The token cannot be shown again. The node appears in the list when it has joined."));
