@@ -97,7 +97,7 @@ SELECT * FROM (
            sum(total_time) AS total_ms, sum(total_time) / sum(calls) AS mean_ms, max(max_time) AS max_ms
     FROM aerolith.statements LEFT JOIN pg_database d ON d.oid = dbid LEFT JOIN pg_roles r ON r.oid = userid
     WHERE queryid IS NOT NULL AND calls > 0 GROUP BY 1, 2, 3) console_query
-WHERE strpos(lower(query), lower($2)) > 0 AND (query !~ 'console_query' OR role <> current_user OR $2 <> '')
+WHERE strpos(lower(query), lower($2)) > 0 AND (query !~ 'console_query' OR role IS DISTINCT FROM current_user OR $2 <> '')
 ORDER BY CASE $1 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_ms' THEN max_ms ELSE total_ms END DESC
 LIMIT 100;
 
@@ -108,7 +108,7 @@ SELECT * FROM (
            (array_agg(time ORDER BY max_ms DESC))[1] AS slowest_at
     FROM aerolith.statement_history
     WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND calls > 0 GROUP BY 1, 2, 3) console_query
-WHERE strpos(lower(query), lower($4)) > 0 AND (query !~ 'console_query' OR role <> current_user OR $4 <> '')
+WHERE strpos(lower(query), lower($4)) > 0 AND (query !~ 'console_query' OR role IS DISTINCT FROM current_user OR $4 <> '')
 ORDER BY CASE $3 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_ms' THEN max_ms ELSE total_ms END DESC
 LIMIT 100;
 

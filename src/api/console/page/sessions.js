@@ -38,7 +38,7 @@ function signalButtons(view, session) {
     view.refresh();
   });
   return !session.isUnknown && [
-    session.state == "active" && button("Cancel", ask("cancel_statement", "Cancel the statement of session",
+    (session.state ?? "active") == "active" && button("Cancel", ask("cancel_statement", "Cancel the statement of session",
       "The running statement fails. The client stays connected.", `Cancelled the statement of session ${session.pid}.`), "small"),
     button("Terminate", ask("terminate_session", "Terminate session",
       "The client is disconnected. Its open transaction is rolled back, which releases its locks.",

@@ -157,6 +157,8 @@ export function live(load, needs) {
   const element = h("div.live", h("div.loading", {role: "progressbar"}));
   let latest = 0;
   element.refresh = async ({isPeriodic} = {}) => {
+    // Each denied query would add an error to the server's log.
+    if (isPeriodic && element.querySelector(".denied")) return;
     const turn = ++latest;
     const content = [await Promise.resolve().then(load).catch(error => failure(error, needs))].flat(2).filter(Boolean);
     const selection = getSelection(), shown = [...element.childNodes];
