@@ -53,7 +53,8 @@ def check_files(node):
                 own_scripts += text
                 waiting.append(text)
     assert {"main.js", "chart.min.js", "codemirror.js"} <= seen, seen
-    used = re.findall(r'(?:query\(|command\(|queryIn\([\w.]+, |listing\(view, "[^"]+", |ask\()"(\w+)"', own_scripts)
+    used = re.findall(r'(?:(?:query|command|ask)\(|queryIn\([\w.]+,|listing\(\s*view,\s*"[^"]+",)\s*"(\w+)"',
+                      own_scripts)
     equal(set(used), set(statements(node)))
     get(node, "/console/missing.js").expect(404)
     equal(get(node, "/console/").expect(303).headers["Location"], "/")

@@ -55,7 +55,8 @@ def test_the_history_becomes_coarser_and_expires(_):
 
 def test_a_plan_has_no_constants_and_a_bounded_size(_):
     node = TrustingNode()
-    node.sql("CREATE TABLE t (id int PRIMARY KEY, doc jsonb, x xml, n float8)", "INSERT INTO t VALUES (1, '{}', '<a/>', 0)")
+    node.sql("CREATE TABLE t (id int PRIMARY KEY, doc jsonb, x xml, n float8)",
+             "INSERT INTO t VALUES (1, '{}', '<a/>', 0)")
     doubling = "SELECT n FROM t"
     for _ in range(60):
         doubling = f"SELECT n + n AS n FROM ({doubling} OFFSET 0) s"
@@ -65,7 +66,7 @@ def test_a_plan_has_no_constants_and_a_bounded_size(_):
              """SELECT pg_sleep(0.05) FROM t WHERE json_value(doc, '$.secret' DEFAULT 'secret' ON EMPTY) <> 'secrets'
                 AND xmlelement(name a, 'secret', x)::text <> ALL (ARRAY['secret'])""",
              f"SELECT pg_sleep(0.05) FROM ({doubling}) s WHERE n < random() + 1")
-    node.wait_for("SELECT count(*) FROM aerolith.statement_history WHERE query LIKE '%pg_sleep%' AND plan LIKE '%Filter%'", 3)
+    node.wait_for("SELECT count(*) FROM aerolith.statement_history WHERE query ~ 'pg_sleep' AND plan ~ 'Filter'", 3)
     assert "secret" not in str(node.sql("SELECT * FROM aerolith.statement_history"))
     node.kill()
 
@@ -86,10 +87,18 @@ def test_a_role_sees_its_own_statements(cluster):
     app = cluster.nodes[2].database("postgres", "app")
     app.sql("CREATE TABLE shop.sale (id int PRIMARY KEY, note text)", "INSERT INTO shop.sale VALUES (4711, '')", SLOW)
     watcher = cluster.nodes[0].database("other", "watcher")
-    watcher.wait_for(f"SELECT node, database, role, calls, rows, max_ms >= 200 {OF_SLOW}", [(3, "postgres", "app", 1, 1, True)])
+    watcher.wait_for(f"SELECT node, database, role, calls, rows, max_ms >= 200 {OF_SLOW}",
+                     [(3, "postgres", "app", 1, 1, True)])
     [(query, plan)] = app.sql(f"SELECT query, plan {OF_SLOW}")
     assert "on sale" in plan and "(id = ?)" in plan and "4711" not in query + plan and "card" not in query + plan, plan
     equal(cluster.nodes[0].database("postgres", "stranger").sql(f"SELECT * {OF_SLOW}"), [])
+    # A role must not inherit the statements of a dropped role of the same name.
+    stranger = cluster.nodes[0].database("postgres", "stranger")
+    stranger.sql("SELECT pg_sleep(0.2) AS of_predecessor")
+    of_predecessor = "SELECT role FROM aerolith.statement_history WHERE query LIKE '%AS of_predecessor'"
+    stranger.wait_for(of_predecessor, "stranger")
+    cluster.sql("DROP ROLE stranger", "CREATE ROLE stranger LOGIN")
+    equal(stranger.sql(of_predecessor), [])
     assert watcher.value("SELECT count(*) FROM aerolith.metric_history") > 0
     app.fails("42501", "SELECT * FROM aerolith.metric_history")
     app.fails("42501", "SELECT * FROM aerolith.read_metric_history()")
@@ -106,7 +115,7 @@ def test_the_history_outlives_its_node(cluster):
     survivor.start()
     survivor.wait_for(f"SELECT node, plan LIKE '%on sale%' {OF_SLOW}", [(3, True)])
     assert survivor.value("SELECT count(*) FROM aerolith.metric_history WHERE node = 3") > 0
-    equal(survivor.sql("SELECT node, metric, time FROM aerolith.metric_history GROUP BY 1, 2, 3 HAVING count(*) > 1"), [])
+    equal(survivor.sql("SELECT FROM aerolith.metric_history GROUP BY node, metric, time HAVING count(*) > 1"), [])
 
     survivor.sql("SELECT aerolith.set_cluster_setting('aerolith.monitoring_max_size', '1kB')")
     survivor.wait_for(f"SELECT count(*) {OF_SLOW}", 0)

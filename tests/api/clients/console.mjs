@@ -13,7 +13,7 @@ const sql = (text) => execFileSync("psql", ["-XqAtc", text], { encoding: "utf8" 
 const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-proxy-server"] });
 const page = await browser.newPage({ viewport: { width: 1360, height: 850 } });
 const problems = [];
-page.setDefaultTimeout((process.env.AEROLITH_HANG_TIMEOUT ?? 300) * 1000 / 5);
+page.setDefaultTimeout(((process.env.AEROLITH_HANG_TIMEOUT ?? 300) * 1000) / 5);
 page.on("pageerror", (error) => problems.push(error));
 page.on("console", (message) => /Content Security|Trusted/.test(message.text()) && problems.push(message.text()));
 page.on("request", (request) => request.url().includes(CONSOLE_URL) || problems.push(request.url()));
@@ -105,8 +105,10 @@ async function editor() {
   await eventually(() => sleepers() == "0");
 
   await submit(`SELECT 9007199254740993 AS n, 'a,"b"' AS t, NULL AS t, '' AS e`);
-  for (const [format, expected] of [["CSV", `n,t,t,e\n9007199254740993,"a,""b""",,""\n`],
-    ["JSON", `[\n  {"n": 9007199254740993, "t": "a,\\"b\\"", "t_": null, "e": ""}\n]\n`]]) {
+  for (const [format, expected] of [
+    ["CSV", `n,t,t,e\n9007199254740993,"a,""b""",,""\n`],
+    ["JSON", `[\n  {"n": 9007199254740993, "t": "a,\\"b\\"", "t_": null, "e": ""}\n]\n`],
+  ]) {
     const [download] = await Promise.all([page.waitForEvent("download"), click(`Export ${format}`)]);
     assert.equal(readFileSync(await download.path(), "utf8"), expected);
   }
@@ -119,8 +121,11 @@ async function editor() {
   await page.keyboard.press("Control+Enter");
   await shown(".results h2", "200 rows");
   await shown(".cm-keyword", "TABLE");
-  await submit("SELECT city, sum(amount)\nFROM sales JOIN shops ON shops.id = sales.shop\n" +
-    "WHERE amount > 10\nGROUP BY city\nORDER BY 2 DESC", "Run and explain");
+  await submit(
+    "SELECT city, sum(amount)\nFROM sales JOIN shops ON shops.id = sales.shop\n" +
+      "WHERE amount > 10\nGROUP BY city\nORDER BY 2 DESC",
+    "Run and explain",
+  );
   await shown(".operator", "on sales");
   await screenshot("editor");
   await click("History");
@@ -149,9 +154,14 @@ async function data() {
   await shown("td", "shops_pkey");
 
   const authorization = `Basic ${btoa(`${API_USER}:${API_PASSWORD}`)}`;
-  await fetch(`${process.env.API_URL}/api/v1/collections`,
-    { method: "POST", body: '{"name": "sensors"}', headers: { authorization, "content-type": "application/json" } });
-  sql("INSERT INTO sensors (id, doc) SELECT 's' || n, jsonb_build_object('floor', n % 5) FROM generate_series(10, 34) n");
+  await fetch(`${process.env.API_URL}/api/v1/collections`, {
+    method: "POST",
+    body: '{"name": "sensors"}',
+    headers: { authorization, "content-type": "application/json" },
+  });
+  sql(
+    "INSERT INTO sensors (id, doc) SELECT 's' || n, jsonb_build_object('floor', n % 5) FROM generate_series(10, 34) n",
+  );
   await openTable("public.sensors");
   await page.getByLabel("Filter").fill('{"floor": {"$gte": 4}}');
   await click("Apply");
@@ -179,11 +189,15 @@ async function data() {
 
 // In a cluster, the holder is on another node than the console, and the waiters are on different nodes.
 async function blocking() {
-  const psql = (port, name) => spawn("psql", ["-Xq", "-p", port, "-vON_ERROR_STOP=1"], { env: { ...process.env, PGAPPNAME: name } });
+  const psql = (port, name) =>
+    spawn("psql", ["-Xq", "-p", port, "-vON_ERROR_STOP=1"], { env: { ...process.env, PGAPPNAME: name } });
   const holder = psql(ports.at(-1), "holder");
   holder.stdin.write("BEGIN;\nUPDATE shops SET city = 'Bergen' WHERE id = 7;\n");
-  await eventually(() => sql("SELECT state FROM pg_stat_activity WHERE query LIKE '%Bergen%' AND application_name = 'holder'")
-    == "idle in transaction");
+  await eventually(
+    () =>
+      sql("SELECT state FROM pg_stat_activity WHERE query LIKE '%Bergen%' AND application_name = 'holder'") ==
+      "idle in transaction",
+  );
   const exits = ["Oslo", "Turku"].map((city, i) => {
     const waiter = psql(ports[(i + 1) % ports.length], city);
     waiter.stdin.end(`UPDATE shops SET city = '${city}' WHERE id = 7;\n`);
@@ -206,7 +220,8 @@ async function blocking() {
 
 // The page takes the time from the server, and is told that a day has passed.
 async function yesterday() {
-  const recorded = () => sql("SELECT extract(epoch FROM time) FROM aerolith.statement_history WHERE query ~ 'AS slowest'");
+  const recorded = () =>
+    sql("SELECT extract(epoch FROM time) FROM aerolith.statement_history WHERE query ~ 'AS slowest'");
   await eventually(recorded);
   const nextDay = new Date(recorded() * 1000);
   nextDay.setHours(36);
@@ -242,7 +257,9 @@ async function yesterday() {
 }
 
 async function failedJob() {
-  assert.throws(() => execFileSync("psql", ["-Xc", "CREATE UNIQUE INDEX CONCURRENTLY ON sales (shop)"], { stdio: "ignore" }));
+  assert.throws(() =>
+    execFileSync("psql", ["-Xc", "CREATE UNIQUE INDEX CONCURRENTLY ON sales (shop)"], { stdio: "ignore" }),
+  );
   await open("Jobs");
   await click("Failed");
   await shown(".error-text", "unique");
@@ -250,7 +267,8 @@ async function failedJob() {
 
 // Puts markup into every name that a page shows. The word "console_query" must not hide the statement of another role.
 async function hostileNames() {
-  const name = `"${markup}"`, database = `dbname='${markup}' user='${markup}' password=x host=127.0.0.1`;
+  const name = `"${markup}"`,
+    database = `dbname='${markup}' user='${markup}' password=x host=127.0.0.1`;
   sql(`CREATE USER ${name} PASSWORD 'x'; CREATE RESOURCE GROUP ${name}`);
   sql(`CREATE DATABASE ${name} OWNER ${name}`);
   const session = spawn("psql", ["-Xq", `${database} application_name='${markup}'`]);
@@ -260,9 +278,15 @@ async function hostileNames() {
     INSERT INTO ${name} DEFAULT VALUES;
     SELECT pg_sleep(1) AS console_query, * FROM ${name};
     BEGIN; LOCK ${name};\n`);
-  await eventually(() => sql("SELECT 1 FROM aerolith.statement_history WHERE query LIKE '%sleep%AS console_query, *%'"));
+  await eventually(() =>
+    sql("SELECT 1 FROM aerolith.statement_history WHERE query LIKE '%sleep%AS console_query, *%'"),
+  );
   await open("Sessions");
-  await page.locator("tr.opens", { hasText: `LOCK ${name}` }).getByRole("cell").first().click();
+  await page
+    .locator("tr.opens", { hasText: `LOCK ${name}` })
+    .getByRole("cell")
+    .first()
+    .click();
   await shown("dialog dd", markup);
   await shown("dialog td", markup);
   await open("Statements");
@@ -296,19 +320,37 @@ async function hostileNames() {
 async function otherSite() {
   const site = createServer((_, response) => response.end("<html></html>")).listen(0, "127.0.0.1");
   await once(site, "listening");
-  const other = await browser.newPage(), ticket = JSON.parse(await page.evaluate(() => sessionStorage.ticket));
+  const other = await browser.newPage(),
+    ticket = JSON.parse(await page.evaluate(() => sessionStorage.ticket));
   await other.goto(`http://127.0.0.1:${site.address().port}`);
-  const statuses = await other.evaluate(async ([url, ...authorizations]) => {
-    const body = JSON.stringify({ sql: "CREATE TABLE forged ()" }), statuses = [];
-    for (const [i, endpoint] of ["sql", "login"].entries()) {
-      for (const mode of ["cors", "no-cors"]) {
-        const request = { method: "POST", mode, body, credentials: "include", headers: { authorization: authorizations[i] } };
-        statuses.push(await fetch(`${url}/console/api/${endpoint}`, request).then(({ status }) => status, () => 0));
+  const statuses = await other.evaluate(
+    async ([url, ...authorizations]) => {
+      const body = JSON.stringify({ sql: "CREATE TABLE forged ()" }),
+        statuses = [];
+      for (const [i, endpoint] of ["sql", "login"].entries()) {
+        for (const mode of ["cors", "no-cors"]) {
+          const request = {
+            method: "POST",
+            mode,
+            body,
+            credentials: "include",
+            headers: { authorization: authorizations[i] },
+          };
+          statuses.push(
+            await fetch(`${url}/console/api/${endpoint}`, request).then(
+              ({ status }) => status,
+              () => 0,
+            ),
+          );
+        }
       }
-    }
-    await new Promise((onload) => document.body.append(Object.assign(document.createElement("iframe"), { src: url, onload })));
-    return statuses;
-  }, [CONSOLE_URL, `Bearer ${ticket}`, `Basic ${btoa(`${API_USER}:${API_PASSWORD}`)}`]);
+      await new Promise((onload) =>
+        document.body.append(Object.assign(document.createElement("iframe"), { src: url, onload })),
+      );
+      return statuses;
+    },
+    [CONSOLE_URL, `Bearer ${ticket}`, `Basic ${btoa(`${API_USER}:${API_PASSWORD}`)}`],
+  );
   assert.deepEqual(statuses, [0, 0, 0, 0]);
   assert.equal(sql("SELECT to_regclass('forged')"), "");
   assert(!other.frames()[1].url().startsWith(CONSOLE_URL));
@@ -352,7 +394,10 @@ async function ordinaryRole() {
     await click(source);
     await settled();
     const roles = await page.locator("tbody td:nth-child(3)").allTextContents();
-    assert.deepEqual(roles.filter((role) => role != "clerk"), []);
+    assert.deepEqual(
+      roles.filter((role) => role != "clerk"),
+      [],
+    );
   }
   await openTable("public.sales");
   await shown(".state.denied", "needs SELECT");

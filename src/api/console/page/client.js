@@ -8,11 +8,17 @@ export const server = {readsLocally: false, clockOffset: 0, isSuperuser: false, 
 export const now = () => Date.now() / 1000 + server.clockOffset;
 
 async function post(endpoint, options, authorization, body, signal) {
-  const search = new URLSearchParams({...options, ...server.readsLocally && {local: ""}});
+  const search = new URLSearchParams({...options, ...(server.readsLocally && {local: ""})});
   const response = await fetch(`console/api/${endpoint}?${search}`, {
-    method: "POST", body: JSON.stringify(body), signal, credentials: "omit", headers: {authorization},
+    method: "POST",
+    body: JSON.stringify(body),
+    signal,
+    credentials: "omit",
+    headers: {authorization},
   }).catch(error => {
-    throw signal?.aborted ? error : {message: "This node is not responding.", hint: "Open the console of another node."};
+    throw signal?.aborted
+      ? error
+      : {message: "This node is not responding.", hint: "Open the console of another node."};
   });
   const result = await response.json().catch(() => null);
   signal?.throwIfAborted();
@@ -56,7 +62,7 @@ export async function logOut() {
 export async function run(sql, {database = tab.database, isFixed, parameters, maxRows, signal} = {}) {
   try {
     const body = {sql, parameters, max_rows: maxRows};
-    return await post("sql", {database, ...isFixed && {fixed: ""}}, `Bearer ${tab.ticket}`, body, signal);
+    return await post("sql", {database, ...(isFixed && {fixed: ""})}, `Bearer ${tab.ticket}`, body, signal);
   } catch (error) {
     if (error.status == 401 && error.code == "28P01" && tab.ticket) {
       Object.assign(tab, {ticket: null, hasExpired: true});
@@ -67,7 +73,9 @@ export async function run(sql, {database = tab.database, isFixed, parameters, ma
 }
 
 export const kNumberTypes = new Set([20, 21, 23, 26, 700, 701, 1700]);
-const kBoolean = 16, kJson = 114, kTimestamp = 1184;
+const kBoolean = 16,
+  kJson = 114,
+  kTimestamp = 1184;
 
 function decode(text, type) {
   if (text == null) return null;
@@ -77,13 +85,15 @@ function decode(text, type) {
   return kNumberTypes.has(type) ? Number(text) : text;
 }
 
-const queries = fetch("console/queries.sql").then(response => response.text()).then(text =>
-  Object.fromEntries([...text.matchAll(/^-- name: (\w+).*\n([^]*?);$/gm)].map(match => match.slice(1))));
+const queries = fetch("console/queries.sql")
+  .then(response => response.text())
+  .then(text => Object.fromEntries([...text.matchAll(/^-- name: (\w+).*\n([^]*?);$/gm)].map(match => match.slice(1))));
 
 // Runs one statement with the console's fixed settings, and returns its rows as objects.
 export async function rowsOf(database, sql, parameters, signal) {
-  const {results: [{columns, rows, truncated}]} =
-    await run(sql, {database, parameters, isFixed: true, maxRows: 100000, signal});
+  const {
+    results: [{columns, rows, truncated}],
+  } = await run(sql, {database, parameters, isFixed: true, maxRows: 100000, signal});
   if (truncated) throw new Error("The result is too large for the console.");
   return rows.map(row => Object.fromEntries(columns.map(({name, type}, i) => [name, decode(row[i], type)])));
 }

@@ -21,7 +21,9 @@ export function fill(element, ...children) {
 
 const kIcons = {
   overview: "M3 12h4l3-7 4 14 3-7h4",
-  sessions: "M9 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M2.5 20a6.5 6.5 0 0 1 13 0M16 4.5a3.5 3.5 0 0 1 0 6M18 14.5a6.5 6.5 0 0 1 3.5 5.5",
+  sessions:
+    "M9 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M2.5 20a6.5 6.5 0 0 1 13 0" +
+    "M16 4.5a3.5 3.5 0 0 1 0 6M18 14.5a6.5 6.5 0 0 1 3.5 5.5",
   statements: "M4 6h16M4 12h11M4 18h6",
   jobs: "M12 21a9 9 0 1 0 0-18 9 9 0 0 0 0 18M12 7v5l3 2",
   databases: "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",
@@ -59,17 +61,24 @@ const libraries = globalThis.trustedTypes?.createPolicy("libraries", rules) ?? r
 export async function loadScripts(...names) {
   for (const name of names) {
     if (!scripts.has(name)) {
-      scripts.set(name, new Promise((onload, reject) => {
-        const onerror = () => (scripts.delete(name), reject(new Error(`Could not load ${name}.`)));
-        document.head.append(h("script", {src: libraries.createScriptURL(name), onload, onerror}));
-      }));
+      scripts.set(
+        name,
+        new Promise((onload, reject) => {
+          const onerror = () => (scripts.delete(name), reject(new Error(`Could not load ${name}.`)));
+          document.head.append(h("script", {src: libraries.createScriptURL(name), onload, onerror}));
+        }),
+      );
     }
     await scripts.get(name);
   }
 }
 
 // Returns an object whose properties are kept in sessionStorage or localStorage.
-export const stored = storage => new Proxy({}, {
-  get: (_, key) => JSON.parse(storage.getItem(key)) ?? undefined,
-  set: (_, key, value) => (storage.setItem(key, JSON.stringify(value ?? null)), true),
-});
+export const stored = storage =>
+  new Proxy(
+    {},
+    {
+      get: (_, key) => JSON.parse(storage.getItem(key)) ?? undefined,
+      set: (_, key, value) => (storage.setItem(key, JSON.stringify(value ?? null)), true),
+    },
+  );

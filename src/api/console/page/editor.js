@@ -7,10 +7,13 @@ import {planCard} from "./plan.js";
 import {exportButtons, resultGrid} from "./results.js";
 import {button, card, code, column, drawer, empty, failure, live, note, table} from "./widgets.js";
 
-const kMaxRows = 10000, kMaxHistory = 100, kMaxSavedLength = 20000;
+const kMaxRows = 10000,
+  kMaxHistory = 100,
+  kMaxSavedLength = 20000;
 // Statements that may contain a credential are not written to the browser's storage.
 const kSecret = /password|passphrase|secret|token|:\/\/[^\s/]*@/i;
-const saved = stored(localStorage), historyKey = () => `history of ${tab.role}`;
+const saved = stored(localStorage),
+  historyKey = () => `history of ${tab.role}`;
 let draft;
 
 function setDraft(text) {
@@ -31,23 +34,34 @@ function remember(sql) {
 }
 
 function showHistory(onChoose) {
-  const dialog = drawer("History", card("Kept in this browser", table(saved[historyKey()] ?? [],
-    [column("Statement", "sql", code, "wide"), column("Database", "database"), column("Run at", "time", time)],
-    {onOpen: entry => (dialog.close(), onChoose(entry.sql)), otherwise: empty("No statements yet")}),
-  button("Clear", () => (saved[historyKey()] = null, dialog.close()), "small")));
+  const dialog = drawer(
+    "History",
+    card(
+      "Kept in this browser",
+      table(
+        saved[historyKey()] ?? [],
+        [column("Statement", "sql", code, "wide"), column("Database", "database"), column("Run at", "time", time)],
+        {onOpen: entry => (dialog.close(), onChoose(entry.sql)), otherwise: empty("No statements yet")},
+      ),
+      button("Clear", () => ((saved[historyKey()] = null), dialog.close()), "small"),
+    ),
+  );
 }
 
 function resultCard(result) {
   const {columns, rows, command, truncated} = result;
   if (!columns.length) return card(command, null);
-  const title = truncated ? `${command}: only the first ${number(rows.length)} rows were fetched` : count(rows.length, "row");
+  const title = truncated
+    ? `${command}: only the first ${number(rows.length)} rows were fetched`
+    : count(rows.length, "row");
   return card(title, resultGrid(result), exportButtons(result, "result"));
 }
 
 // Underlines the word that begins `bytes` bytes after the index `start`, and returns its position.
 function markError(mirror, start, bytes) {
   const before = new TextDecoder().decode(new TextEncoder().encode(mirror.getValue().slice(start)).slice(0, bytes));
-  const from = mirror.posFromIndex(start + before.length), {end} = mirror.getTokenAt({line: from.line, ch: from.ch + 1});
+  const from = mirror.posFromIndex(start + before.length),
+    {end} = mirror.getTokenAt({line: from.line, ch: from.ch + 1});
   mirror.markText(from, {line: from.line, ch: end}, {className: "mistake"});
   return `line ${from.line + 1}, column ${from.ch + 1}`;
 }
@@ -55,11 +69,21 @@ function markError(mirror, start, bytes) {
 function createMirror(host, onRun) {
   const complete = () => mirror.showHint({hint: CodeMirror.hint.sql, completeSingle: false});
   const mirror = CodeMirror(host, {
-    value: draft ?? tab.draft ?? "", mode: "text/x-pgsql", lineNumbers: true, matchBrackets: true, screenReaderLabel: "SQL",
+    value: draft ?? tab.draft ?? "",
+    mode: "text/x-pgsql",
+    lineNumbers: true,
+    matchBrackets: true,
+    screenReaderLabel: "SQL",
     extraKeys: {"Ctrl-Enter": onRun, "Cmd-Enter": onRun, "Ctrl-Space": complete, Tab: false, "Shift-Tab": false},
     // Enter must still begin a new line while suggestions are open.
-    hintOptions: {customKeys: {Up: (_, menu) => menu.moveFocus(-1), Down: (_, menu) => menu.moveFocus(1),
-                               Tab: (_, menu) => menu.pick(), Esc: (_, menu) => menu.close()}},
+    hintOptions: {
+      customKeys: {
+        Up: (_, menu) => menu.moveFocus(-1),
+        Down: (_, menu) => menu.moveFocus(1),
+        Tab: (_, menu) => menu.pick(),
+        Esc: (_, menu) => menu.close(),
+      },
+    },
   });
   mirror.on("change", () => setDraft(mirror.getValue()));
   mirror.on("inputRead", (_, {origin, to}) => {
@@ -79,25 +103,36 @@ async function loadCompletions(mirror) {
 
 // With parameters the server accepts only one statement, so EXPLAIN cannot be followed by one that runs. A generic plan
 // ignores their values, but the protocol requires one for each.
-const explain = (sql, options) => run(sql, {...options, parameters: []}).catch(error => {
-  const required = error.code == "08P01" && sql.startsWith("EXPLAIN (GENERIC_PLAN") && /requires (\d+)/.exec(error.message);
-  if (!required) throw error;
-  return run(sql, {...options, parameters: Array(Number(required[1])).fill(null)});
-});
+const explain = (sql, options) =>
+  run(sql, {...options, parameters: []}).catch(error => {
+    const required =
+      error.code == "08P01" && sql.startsWith("EXPLAIN (GENERIC_PLAN") && /requires (\d+)/.exec(error.message);
+    if (!required) throw error;
+    return run(sql, {...options, parameters: Array(Number(required[1])).fill(null)});
+  });
 
 async function workbench(view) {
   await loadScripts("codemirror.js", "sql.js", "matchbrackets.js", "show-hint.js", "sql-hint.js");
-  const host = h("div.editor"), outcome = h("span.faint", {role: "status"});
-  const results = h("div.results", empty("Run a statement to see its result",
-    "Ctrl+Enter runs the selection, or everything. Tab accepts a suggestion. Each run has its own session.", "editor"));
+  const host = h("div.editor"),
+    outcome = h("span.faint", {role: "status"});
+  const results = h(
+    "div.results",
+    empty(
+      "Run a statement to see its result",
+      "Ctrl+Enter runs the selection, or everything. Tab accepts a suggestion. Each run has its own session.",
+      "editor",
+    ),
+  );
   let controller;
 
   async function execute(explainOptions) {
     const text = mirror.getSelection() || mirror.getValue();
     if (controller || !text.trim()) return;
-    const start = mirror.somethingSelected() ? mirror.indexFromPos(mirror.getCursor("from")) : 0, began = performance.now();
+    const start = mirror.somethingSelected() ? mirror.indexFromPos(mirror.getCursor("from")) : 0,
+      began = performance.now();
     const isGeneric = explainOptions == "" && /\$\d/.test(text);
-    const prefix = explainOptions == null ? "" : `EXPLAIN (${isGeneric ? "GENERIC_PLAN, " : explainOptions}FORMAT JSON) `;
+    const prefix =
+      explainOptions == null ? "" : `EXPLAIN (${isGeneric ? "GENERIC_PLAN, " : explainOptions}FORMAT JSON) `;
     controller = new AbortController();
     cancel.hidden = false;
     mirror.closeHint();
@@ -108,11 +143,22 @@ async function workbench(view) {
     try {
       const answer = await (prefix ? explain : run)(prefix + text, {maxRows: kMaxRows, signal: controller.signal});
       fill(outcome, `Finished in ${millis(performance.now() - began)}`);
-      fill(results, answer.notices.length > 0 && card("Messages", h("pre", answer.notices.map(each => `${each.severity}: ${each.message}\n`))),
-        prefix ? JSON.parse(answer.results[0].rows[0][0]).map(planCard) : answer.results.map(resultCard));
+      fill(
+        results,
+        answer.notices.length > 0 &&
+          card(
+            "Messages",
+            h(
+              "pre",
+              answer.notices.map(each => `${each.severity}: ${each.message}\n`),
+            ),
+          ),
+        prefix ? JSON.parse(answer.results[0].rows[0][0]).map(planCard) : answer.results.map(resultCard),
+      );
       if (answer.results.some(({command}) => /^(CREATE|ALTER|DROP)/.test(command))) loadCompletions(mirror);
     } catch (error) {
-      const offset = error.position - 1 - prefix.length, {aborted} = controller.signal;
+      const offset = error.position - 1 - prefix.length,
+        {aborted} = controller.signal;
       fill(outcome, aborted ? "Cancelled" : offset >= 0 ? `Failed at ${markError(mirror, start, offset)}` : "Failed");
       fill(results, aborted ? note("The statement was cancelled, unless it had already committed.") : failure(error));
     }
@@ -126,10 +172,22 @@ async function workbench(view) {
   view.tools(databasePicker(() => loadCompletions(mirror)));
   loadCompletions(mirror);
   requestAnimationFrame(() => mirror.focus());
-  return [h("section.card", host, h("footer.tools",
-    button("Run", () => execute(), "primary"), button("Explain", () => execute("")),
-    button("Run and explain", () => execute("ANALYZE, "), "", {title: "Runs the statement, including its writes"}), cancel, outcome,
-    button("History", () => showHistory(text => (mirror.setValue(text), mirror.focus()))))), results];
+  return [
+    h(
+      "section.card",
+      host,
+      h(
+        "footer.tools",
+        button("Run", () => execute(), "primary"),
+        button("Explain", () => execute("")),
+        button("Run and explain", () => execute("ANALYZE, "), "", {title: "Runs the statement, including its writes"}),
+        cancel,
+        outcome,
+        button("History", () => showHistory(text => (mirror.setValue(text), mirror.focus()))),
+      ),
+    ),
+    results,
+  ];
 }
 
 export const editor = view => live(() => workbench(view));

@@ -14,15 +14,26 @@ import {shards} from "./shards.js";
 import {statements} from "./statements.js";
 
 const kMenu = {
-  Monitor: {overview: ["Overview", overview], sessions: ["Sessions", sessions], statements: ["Statements", statements],
-            jobs: ["Jobs", jobs]},
+  Monitor: {
+    overview: ["Overview", overview],
+    sessions: ["Sessions", sessions],
+    statements: ["Statements", statements],
+    jobs: ["Jobs", jobs],
+  },
   Data: {databases: ["Databases", databases], editor: ["SQL editor", editor]},
-  Cluster: {nodes: ["Nodes", nodes], shards: ["Groups and shards", shards], backups: ["Backups", backups],
-            feeds: ["Feeds", feeds], tenants: ["Tenants", tenants], evidence: ["Evidence", evidence]},
+  Cluster: {
+    nodes: ["Nodes", nodes],
+    shards: ["Groups and shards", shards],
+    backups: ["Backups", backups],
+    feeds: ["Feeds", feeds],
+    tenants: ["Tenants", tenants],
+    evidence: ["Evidence", evidence],
+  },
 };
 const kPages = Object.assign(Object.create(null), ...Object.values(kMenu));
 const kRefreshMillis = 4000;
-const preferences = stored(localStorage), prefersDark = matchMedia("(prefers-color-scheme: dark)");
+const preferences = stored(localStorage),
+  prefersDark = matchMedia("(prefers-color-scheme: dark)");
 const brand = () => h("div.brand", h("img", {src: "console/logo.svg", alt: ""}), "AerolithDB");
 
 function applyTheme() {
@@ -50,13 +61,28 @@ function showLogin() {
     }
     await showFrame();
   }
-  fill(document.body, h("form.login", {onsubmit}, brand(), h("h1", "Log in to the console"),
-    field("Role", {name: "user", autocomplete: "username", value: tab.role ?? "postgres"}),
-    field("Password", {name: "password", type: "password", autocomplete: "current-password"}),
-    field("Database", {name: "database", value: tab.home ?? "postgres"}),
-    problem, h("button.primary", "Log in"),
-    note("The console has the privileges of this SQL role. A new server prints the password of postgres when it " +
-         "starts. To set another, run ", h("code", "\\password"), " in ", h("code", "aerolith sql"), ".")));
+  fill(
+    document.body,
+    h(
+      "form.login",
+      {onsubmit},
+      brand(),
+      h("h1", "Log in to the console"),
+      field("Role", {name: "user", autocomplete: "username", value: tab.role ?? "postgres"}),
+      field("Password", {name: "password", type: "password", autocomplete: "current-password"}),
+      field("Database", {name: "database", value: tab.home ?? "postgres"}),
+      problem,
+      h("button.primary", "Log in"),
+      note(
+        "The console has the privileges of this SQL role. A new server prints the password of postgres when it " +
+          "starts. To set another, run ",
+        h("code", "\\password"),
+        " in ",
+        h("code", "aerolith sql"),
+        ".",
+      ),
+    ),
+  );
   document.querySelector("[name=password]").focus();
 }
 
@@ -72,28 +98,52 @@ function verdict(status, unready) {
 }
 
 async function showFrame() {
-  const health = h("a.health", {href: "#/nodes"}), place = h("small"), banner = h("div.banner", {hidden: true});
-  const title = h("h1"), toolbar = h("div.tools"), content = h("main");
-  const links = entries => Object.entries(entries).map(([name, [label]]) =>
-    h("a", {href: `#/${name}`, title: label}, icon(name), h("span", label)));
-  const menu = h("nav", Object.entries(kMenu).map(([group, entries]) => [h("h3", group), links(entries)]));
+  const health = h("a.health", {href: "#/nodes"}),
+    place = h("small"),
+    banner = h("div.banner", {hidden: true});
+  const title = h("h1"),
+    toolbar = h("div.tools"),
+    content = h("main");
+  const links = entries =>
+    Object.entries(entries).map(([name, [label]]) =>
+      h("a", {href: `#/${name}`, title: label}, icon(name), h("span", label)),
+    );
+  const menu = h(
+    "nav",
+    Object.entries(kMenu).map(([group, entries]) => [h("h3", group), links(entries)]),
+  );
   const iconButton = (name, label, work) => button(icon(name), work, "plain", {title: label, ariaLabel: label});
-  fill(document.body,
-    h("aside", brand(), menu, h("footer", h("div", h("strong", tab.role), place),
-      iconButton("theme", "Switch between light and dark", switchTheme), iconButton("leave", "Log out", logOut))),
-    h("div.page", h("header", title, health, toolbar), banner, content), h("div.toasts"));
+  fill(
+    document.body,
+    h(
+      "aside",
+      brand(),
+      menu,
+      h(
+        "footer",
+        h("div", h("strong", tab.role), place),
+        iconButton("theme", "Switch between light and dark", switchTheme),
+        iconButton("leave", "Log out", logOut),
+      ),
+    ),
+    h("div.page", h("header", title, health, toolbar), banner, content),
+    h("div.toasts"),
+  );
 
   let isWaiting = false;
   async function refreshStatus() {
     const unready = await checkReady();
     banner.hidden = !server.readsLocally;
     fill(banner, "This node has no leader. Only superusers can use the console, and they see this node's local data.");
-    if (isWaiting) return fill(health, badge(...server.readsLocally ? verdict() : ["Waiting for this node", "warn"]));
+    if (isWaiting) return fill(health, badge(...(server.readsLocally ? verdict() : ["Waiting for this node", "warn"])));
     isWaiting = true;
     try {
       const [status] = await query("status");
-      Object.assign(server, {clockOffset: status.now - Date.now() / 1000, isSuperuser: status.is_superuser,
-                             seesAll: status.sees_all});
+      Object.assign(server, {
+        clockOffset: status.now - Date.now() / 1000,
+        isSuperuser: status.is_superuser,
+        seesAll: status.sees_all,
+      });
       fill(place, `on node ${status.node}`);
       fill(health, badge(...verdict(status, unready)));
     } catch (error) {
@@ -107,10 +157,15 @@ async function showFrame() {
     view?.controller.abort();
     cancelReads();
     for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-    const [path, search] = location.hash.slice(2).split("?"), name = kPages[path] ? path : "overview";
-    const [label, page] = kPages[name], parts = [], controller = new AbortController();
+    const [path, search] = location.hash.slice(2).split("?"),
+      name = kPages[path] ? path : "overview";
+    const [label, page] = kPages[name],
+      parts = [],
+      controller = new AbortController();
     view = {
-      parameters: new URLSearchParams(search), controller, reload: showPage,
+      parameters: new URLSearchParams(search),
+      controller,
+      reload: showPage,
       // A page that loads slowly must not replace the tools of the next one.
       tools: (...tools) => controller.signal.aborted || fill(toolbar, tools),
       // Like live(), and refreshes the element periodically while the page is shown.

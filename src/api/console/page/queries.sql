@@ -1,13 +1,15 @@
 -- The statements of the console, which run with search_path = pg_catalog. Each has a line with its name and, as JSON,
 -- sample parameters for tests/api/console_checks.py, and ends with a semicolon at the end of a line.
--- The alias "console_query" marks them, so that the lists of sessions and statements can leave them out. The lists do so
--- only for the current role, because any other could hide its own statements with that word.
+-- The alias "console_query" marks them, so that the lists of sessions and statements can leave them out. The lists do
+-- so only for the current role, because any other could hide its own statements with that word.
 
 -- name: status
 SELECT now(), node, rolsuper AS is_superuser, pg_has_role('pg_read_all_stats', 'USAGE') AS sees_all,
-       (SELECT string_agg(node::text, ', ') FROM aerolith.nodes WHERE NOT connected AND role <> 'leaving') AS unreachable,
+       (SELECT string_agg(node::text, ', ') FROM aerolith.nodes WHERE NOT connected AND role <> 'leaving')
+           AS unreachable,
        (SELECT string_agg(node::text, ', ') FROM aerolith.nodes WHERE state = 'convicted') AS convicted,
-       (SELECT string_agg(node::text, ', ') FROM aerolith.node_metrics WHERE name = 'disk_full' AND value = 1) AS full_disks,
+       (SELECT string_agg(node::text, ', ') FROM aerolith.node_metrics WHERE name = 'disk_full' AND value = 1)
+           AS full_disks,
        (SELECT count(*) FROM aerolith.group_health WHERE state = 'down') AS groups_down,
        (SELECT count(*) FROM aerolith.group_health WHERE state = 'under-replicated') AS under_replicated
 FROM aerolith.nodes console_query, pg_roles WHERE is_self AND rolname = current_user;
@@ -69,14 +71,16 @@ WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND met
 GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
 
 -- name: sessions
-SELECT pid, node, a.usename AS role, a.datname AS database, application_name AS application, state, query, backend_start,
-       backend_start::text AS identity, CASE WHEN client_port < 0 THEN 'Unix socket' ELSE host(client_addr) END AS client,
+SELECT pid, node, a.usename AS role, a.datname AS database, application_name AS application, state, query,
+       backend_start, backend_start::text AS identity,
+       CASE WHEN client_port < 0 THEN 'Unix socket' ELSE host(client_addr) END AS client,
        wait_event_type || ': ' || wait_event AS wait,
        extract(epoch FROM clock_timestamp() - state_change) AS state_age,
        extract(epoch FROM clock_timestamp() - xact_start) AS transaction_age,
        to_json(CASE WHEN wait_event_type = 'Lock' THEN pg_blocking_pids(pid) ELSE '{}' END) AS blockers
 FROM pg_stat_activity a LEFT JOIN aerolith.resource_group_sessions console_query USING (pid)
-WHERE NOT (a.usename = current_user AND application_name = 'aerolith console' AND (query = '' OR query ~ 'console_query'))
+WHERE NOT (a.usename = current_user AND application_name = 'aerolith console'
+           AND (query = '' OR query ~ 'console_query'))
 ORDER BY xact_start, pid;
 
 -- name: session_locks [1]
@@ -93,11 +97,13 @@ WHERE pid = $1::int AND backend_start IS NOT DISTINCT FROM $2::timestamptz;
 
 -- name: statements ["max_ms", ""]
 SELECT * FROM (
-    SELECT queryid::text, datname AS database, rolname AS role, min(query) AS query, sum(calls) AS calls, sum(rows) AS rows,
-           sum(total_time) AS total_ms, sum(total_time) / sum(calls) AS mean_ms, max(max_time) AS max_ms
+    SELECT queryid::text, datname AS database, rolname AS role, min(query) AS query, sum(calls) AS calls,
+           sum(rows) AS rows, sum(total_time) AS total_ms, sum(total_time) / sum(calls) AS mean_ms,
+           max(max_time) AS max_ms
     FROM aerolith.statements LEFT JOIN pg_database d ON d.oid = dbid LEFT JOIN pg_roles r ON r.oid = userid
     WHERE queryid IS NOT NULL AND calls > 0 GROUP BY 1, 2, 3) console_query
-WHERE strpos(lower(query), lower($2)) > 0 AND (query !~ 'console_query' OR role IS DISTINCT FROM current_user OR $2 <> '')
+WHERE strpos(lower(query), lower($2)) > 0
+      AND (query !~ 'console_query' OR role IS DISTINCT FROM current_user OR $2 <> '')
 ORDER BY CASE $1 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_ms' THEN max_ms ELSE total_ms END DESC
 LIMIT 100;
 
@@ -107,8 +113,10 @@ SELECT * FROM (
            sum(total_ms) AS total_ms, sum(total_ms) / sum(calls) AS mean_ms, max(max_ms) AS max_ms,
            (array_agg(time ORDER BY max_ms DESC))[1] AS slowest_at
     FROM aerolith.statement_history
-    WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND calls > 0 GROUP BY 1, 2, 3) console_query
-WHERE strpos(lower(query), lower($4)) > 0 AND (query !~ 'console_query' OR role IS DISTINCT FROM current_user OR $4 <> '')
+    WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND calls > 0
+    GROUP BY 1, 2, 3) console_query
+WHERE strpos(lower(query), lower($4)) > 0
+      AND (query !~ 'console_query' OR role IS DISTINCT FROM current_user OR $4 <> '')
 ORDER BY CASE $3 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_ms' THEN max_ms ELSE total_ms END DESC
 LIMIT 100;
 
@@ -119,7 +127,8 @@ WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND que
 GROUP BY plan ORDER BY 4 DESC LIMIT 5;
 
 -- name: statement_timeline [0, 4000000000, "1", "postgres", "postgres", 60]
-SELECT floor(extract(epoch FROM time) / $6::int) * $6::int AS x, max(max_ms) AS y FROM aerolith.statement_history console_query
+SELECT floor(extract(epoch FROM time) / $6::int) * $6::int AS x, max(max_ms) AS y
+FROM aerolith.statement_history console_query
 WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND queryid = $3::bigint
       AND database IS NOT DISTINCT FROM $4 AND role IS NOT DISTINCT FROM $5
 GROUP BY 1 ORDER BY 1;
@@ -174,7 +183,8 @@ SELECT conname AS name, pg_get_constraintdef(oid) AS definition FROM pg_constrai
 WHERE conrelid = $1::oid ORDER BY 1;
 
 -- name: completions
-SELECT quote_ident(nspname) AS schema, quote_ident(relname) AS name, json_agg(quote_ident(attname) ORDER BY attnum) AS columns
+SELECT quote_ident(nspname) AS schema, quote_ident(relname) AS name,
+       json_agg(quote_ident(attname) ORDER BY attnum) AS columns
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute console_query ON attrelid = c.oid
 WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND attnum > 0 AND NOT attisdropped AND nspname <> 'information_schema'
 GROUP BY 1, 2 ORDER BY 1, 2 LIMIT 5000;

@@ -5,30 +5,52 @@ import {number} from "./format.js";
 const kTones = {
   good: ["healthy", "active", "done", "complete", "valid", "live", "agrees"],
   info: ["running", "leader", "rebalancing", "backfilling", "joining"],
-  warn: ["under-replicated", "draining", "decommissioning", "leaving", "paused", "cancelling", "idle in transaction",
-         "idle in transaction (aborted)", "waiting"],
+  warn: [
+    "under-replicated",
+    "draining",
+    "decommissioning",
+    "leaving",
+    "paused",
+    "cancelling",
+    "idle in transaction",
+    "idle in transaction (aborted)",
+    "waiting",
+  ],
   bad: ["down", "failed", "unreachable", "quarantined", "convicted", "invalid", "lost", "differs"],
 };
 const toneOf = word => Object.keys(kTones).find(tone => kTones[tone].includes(word)) ?? "";
 
-export const badge = (word, tone = toneOf(word)) => word == null ? "–" : h(`span.badge.${tone}`, word);
-export const code = text => text == null ? "–" : h("code.line", {title: text.slice(0, 2000)}, text.slice(0, 400));
-export const errorText = text => text == null ? "" : h("span.error-text", text);
+export const badge = (word, tone = toneOf(word)) => (word == null ? "–" : h(`span.badge.${tone}`, word));
+export const code = text => (text == null ? "–" : h("code.line", {title: text.slice(0, 2000)}, text.slice(0, 400)));
+export const errorText = text => (text == null ? "" : h("span.error-text", text));
 export const note = (...text) => h("p.note", text);
 
 // Returns a bar that is filled to value / limit, below `label`. It turns red near the limit if `warns` is set.
 export function meter(value, limit, label, warns = false) {
   const share = limit ? Math.min(1, value / limit) : 0;
-  return h("div.meter", h("span", label),
-    h("div", h(`i.${warns && share > 0.9 ? "bad" : ""}`, {style: {width: `${100 * share}%`}})));
+  return h(
+    "div.meter",
+    h("span", label),
+    h("div", h(`i.${warns && share > 0.9 ? "bad" : ""}`, {style: {width: `${100 * share}%`}})),
+  );
 }
 
 // Returns a row of figures. Each is [title, value, remark, tone], or false.
-export const tiles = (...all) => h("div.tiles", all.filter(Boolean).map(([title, value, remark, tone]) =>
-  h("div.tile", h("span", title), h(`strong.${tone || ""}`, value), h("small", remark))));
+export const tiles = (...all) =>
+  h(
+    "div.tiles",
+    all
+      .filter(Boolean)
+      .map(([title, value, remark, tone]) =>
+        h("div.tile", h("span", title), h(`strong.${tone || ""}`, value), h("small", remark)),
+      ),
+  );
 
 export const facts = object =>
-  h("dl.facts", Object.entries(object).map(([name, value]) => h("div", h("dt", name), h("dd", value ?? "–"))));
+  h(
+    "dl.facts",
+    Object.entries(object).map(([name, value]) => h("div", h("dt", name), h("dd", value ?? "–"))),
+  );
 
 export const empty = (title, text, symbol = "empty") => h("div.state", icon(symbol), h("strong", title), h("p", text));
 
@@ -36,9 +58,13 @@ export const empty = (title, text, symbol = "empty") => h("div.state", icon(symb
 export function failure(error, needs) {
   const isDenied = error.code == "42501";
   const lines = [error.message, error.details, error.hint, isDenied && needs].filter(Boolean);
-  return h(`div.state.${isDenied ? "denied" : "failed"}`, {role: "alert"}, icon(isDenied ? "lock" : "alert"),
+  return h(
+    `div.state.${isDenied ? "denied" : "failed"}`,
+    {role: "alert"},
+    icon(isDenied ? "lock" : "alert"),
     h("strong", isDenied ? "Permission denied" : /^\w{5}$/.test(error.code) ? `Error ${error.code}` : "Error"),
-    lines.map(line => h("p", line)));
+    lines.map(line => h("p", line)),
+  );
 }
 
 export function toast(text, tone = "good") {
@@ -65,19 +91,29 @@ export function button(label, work, look = "", properties = {}) {
 
 // Returns a group of buttons of which one is selected. `choices` maps values to labels.
 export function segments(choices, selected, onChange) {
-  const group = h("div.segments", Object.entries(choices).map(([value, label]) => h("button", {
-    type: "button", ariaPressed: value == selected,
-    onclick({currentTarget}) {
-      for (const each of group.children) each.ariaPressed = each == currentTarget;
-      onChange(value);
-    },
-  }, label)));
+  const group = h(
+    "div.segments",
+    Object.entries(choices).map(([value, label]) =>
+      h(
+        "button",
+        {
+          type: "button",
+          ariaPressed: value == selected,
+          onclick({currentTarget}) {
+            for (const each of group.children) each.ariaPressed = each == currentTarget;
+            onChange(value);
+          },
+        },
+        label,
+      ),
+    ),
+  );
   return group;
 }
 
 export function searchBox(placeholder, onChange) {
   let timer;
-  const oninput = ({target}) => (clearTimeout(timer), timer = setTimeout(onChange, 250, target.value));
+  const oninput = ({target}) => (clearTimeout(timer), (timer = setTimeout(onChange, 250, target.value)));
   return h("input", {type: "search", placeholder, ariaLabel: placeholder, oninput});
 }
 
@@ -97,7 +133,8 @@ export function drawer(title, ...content) {
 
 // Asks before `work` runs, and stays open with the error if it fails. With `word`, the user must type that word.
 export function confirm({title, text, action, word, look = "danger"}, work) {
-  const problem = h("div"), accept = h(`button.${look}`, {disabled: Boolean(word)}, action);
+  const problem = h("div"),
+    accept = h(`button.${look}`, {disabled: Boolean(word)}, action);
   async function onsubmit(event) {
     event.preventDefault();
     accept.disabled = true;
@@ -109,10 +146,27 @@ export function confirm({title, text, action, word, look = "danger"}, work) {
       accept.disabled = false;
     }
   }
-  const dialog = showDialog("confirm", h("form", {onsubmit}, h("h2", title), text,
-    word && h("label", `Type "${word}" to confirm`,
-      h("input", {oninput: ({target}) => accept.disabled = target.value != word})),
-    problem, h("footer", button("Close", () => dialog.close()), accept)));
+  const dialog = showDialog(
+    "confirm",
+    h(
+      "form",
+      {onsubmit},
+      h("h2", title),
+      text,
+      word &&
+        h(
+          "label",
+          `Type "${word}" to confirm`,
+          h("input", {oninput: ({target}) => (accept.disabled = target.value != word)}),
+        ),
+      problem,
+      h(
+        "footer",
+        button("Close", () => dialog.close()),
+        accept,
+      ),
+    ),
+  );
 }
 
 // A column of table(). `show` receives the value of `key` and the row. `look` is a class, such as "number".
@@ -125,26 +179,58 @@ const sortOrders = new Map(); // by the titles of a table, so that the order sur
 // Returns a table, or `otherwise` if there are no rows. `onOpen` makes the rows clickable.
 export function table(rows, columns, {otherwise = empty("Nothing to show"), onOpen, isSortable = true} = {}) {
   if (!rows.length) return otherwise;
-  const kPageSize = 200, element = h("table"), id = columns.map(({title}) => title).join();
+  const kPageSize = 200,
+    element = h("table"),
+    id = columns.map(({title}) => title).join();
   let limit = kPageSize;
   function render() {
     const order = sortOrders.get(id) ?? {};
-    const compare = ({[order.key]: a}, {[order.key]: b}) => (a == null) - (b == null) || order.sign * ((a > b) - (a < b));
-    const heading = ({title, key, look}) => h(`th.${look}`,
-      {ariaSort: key != null && key == order.key ? order.sign > 0 ? "ascending" : "descending" : null},
-      !isSortable || key == null ? title : h("button", {onclick() {
-        sortOrders.set(id, {key, sign: key == order.key ? -order.sign : look == "number" ? -1 : 1});
-        render();
-      }}, title));
-    const opener = row => !onOpen ? {} : {
-      className: "opens", tabIndex: 0, onclick: () => onOpen(row),
-      onkeydown: event => event.key == "Enter" && event.target == event.currentTarget && (event.preventDefault(), onOpen(row)),
-    };
+    const compare = ({[order.key]: a}, {[order.key]: b}) =>
+      (a == null) - (b == null) || order.sign * ((a > b) - (a < b));
+    const heading = ({title, key, look}) =>
+      h(
+        `th.${look}`,
+        {ariaSort: key != null && key == order.key ? (order.sign > 0 ? "ascending" : "descending") : null},
+        !isSortable || key == null
+          ? title
+          : h(
+              "button",
+              {
+                onclick() {
+                  sortOrders.set(id, {key, sign: key == order.key ? -order.sign : look == "number" ? -1 : 1});
+                  render();
+                },
+              },
+              title,
+            ),
+      );
+    const opener = row =>
+      !onOpen
+        ? {}
+        : {
+            className: "opens",
+            tabIndex: 0,
+            onclick: () => onOpen(row),
+            onkeydown: event =>
+              event.key == "Enter" && event.target == event.currentTarget && (event.preventDefault(), onOpen(row)),
+          };
     const shown = (order.key ? [...rows].sort(compare) : rows).slice(0, limit);
-    const more = button(`Show more (${number(rows.length - limit)} left)`, () => (limit += 5 * kPageSize, render()));
-    return fill(element, h("thead", h("tr", columns.map(heading))), h("tbody",
-      shown.map(row => h("tr", opener(row), columns.map(({key, show, look}) => h(`td.${look}`, show(row[key], row))))),
-      rows.length > limit && h("tr.more", h("td", {colSpan: columns.length}, more))));
+    const more = button(`Show more (${number(rows.length - limit)} left)`, () => ((limit += 5 * kPageSize), render()));
+    return fill(
+      element,
+      h("thead", h("tr", columns.map(heading))),
+      h(
+        "tbody",
+        shown.map(row =>
+          h(
+            "tr",
+            opener(row),
+            columns.map(({key, show, look}) => h(`td.${look}`, show(row[key], row))),
+          ),
+        ),
+        rows.length > limit && h("tr.more", h("td", {colSpan: columns.length}, more)),
+      ),
+    );
   }
   render();
   Object.defineProperty(element, "isExpanded", {get: () => limit > kPageSize});
@@ -160,10 +246,18 @@ export function live(load, needs) {
     // Each denied query would add an error to the server's log.
     if (isPeriodic && element.querySelector(".denied")) return;
     const turn = ++latest;
-    const content = [await Promise.resolve().then(load).catch(error => failure(error, needs))].flat(2).filter(Boolean);
-    const selection = getSelection(), shown = [...element.childNodes];
-    const isInUse = !selection.isCollapsed && element.contains(selection.anchorNode)
-      || [...element.querySelectorAll("table")].some(each => each.isExpanded);
+    const content = [
+      await Promise.resolve()
+        .then(load)
+        .catch(error => failure(error, needs)),
+    ]
+      .flat(2)
+      .filter(Boolean);
+    const selection = getSelection(),
+      shown = [...element.childNodes];
+    const isInUse =
+      (!selection.isCollapsed && element.contains(selection.anchorNode)) ||
+      [...element.querySelectorAll("table")].some(each => each.isExpanded);
     const isSame = shown.length == content.length && shown.every((node, i) => node == content[i]);
     if (turn == latest && !isSame && !(isPeriodic && isInUse)) fill(element, content);
   };
