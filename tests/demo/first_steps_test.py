@@ -191,7 +191,7 @@ def test_usage_errors_and_help(_):
 
 for name in [name for name in os.environ if name.startswith("PG")] + ["AEROLITH_NO_PASSWORD"]:
     os.environ.pop(name, None)
-os.environ["no_proxy"] = "*"
+os.environ |= {"no_proxy": "*", "HOME": str(WORK)}  # hides a server in ~/.aerolith
 server = Node("--http-port", free_port(), "--api-port", free_port())
 os.environ["PGPORT"] = str(server.port)  # in place of 5433, which other suites may use
 run_tests(server)
