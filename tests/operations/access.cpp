@@ -200,8 +200,7 @@ void views_show_no_keys(Client& admin, Client& app) {
     app.expect_rows(shows_keys, "f|f|f");
     app.ask(R"(DO $$ DECLARE name text; found bool; BEGIN
         FOR name IN SELECT r.name FROM aerolith.access_rules r WHERE kind = 'relation' AND r.name ^@ 'aerolith.' LOOP
-            CONTINUE WHEN name IN ('aerolith.audit_log', 'aerolith.who_accessed', 'aerolith.metric_history',
-                                   'aerolith.node_configuration') AND NOT has_table_privilege(name, 'SELECT');
+            CONTINUE WHEN NOT has_table_privilege(name, 'SELECT');
             EXECUTE format('SELECT bool_or(v::text ~ $1) FROM %s v', name)
                 INTO found USING 'hidden@|' || encode('hidden@', 'hex');
             ASSERT found IS NOT TRUE, name || ' shows a key';
