@@ -102,6 +102,12 @@ bool GatewayLocks::settle(const Leadership& leader, bool must_send) {
         const bool reports_tables =
             request.table_lease != 0 && !session->leased_tables.locks.empty();
         if (!reports_tables && session->release_from == 0 && !session->end_unconfirmed) continue;
+        // Confirming a release would report the leased locks of the next transaction, whose release needs a
+        // confirmation in turn. That can wait for the end of the lease, unless the leader tracks transaction IDs.
+        if (client_.is_byzantine() && request.table_lease == 0 &&
+            !session->leased_tables.locks.empty() &&
+            session->leased_tables.through > session->tables_sent_through)
+            continue;
         request.releases.push_back(
             {session->counts(), session->release_until, session->end_unconfirmed});
         releasing.push_back(session);
