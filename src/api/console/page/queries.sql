@@ -121,10 +121,12 @@ ORDER BY CASE $3 WHEN 'calls' THEN calls WHEN 'mean_ms' THEN mean_ms WHEN 'max_m
 LIMIT 100;
 
 -- name: statement_plans [0, 4000000000, "1", "postgres", "postgres"]
-SELECT plan, min(time) AS first, max(time) AS last, max(max_ms) AS max_ms FROM aerolith.statement_history console_query
+SELECT (array_agg(plan ORDER BY max_ms DESC))[1] AS plan, min(time) AS first, max(time) AS last, max(max_ms) AS max_ms
+FROM aerolith.statement_history console_query
 WHERE time BETWEEN to_timestamp($1::float8) AND to_timestamp($2::float8) AND queryid = $3::bigint
       AND database IS NOT DISTINCT FROM $4 AND role IS NOT DISTINCT FROM $5 AND plan <> ''
-GROUP BY plan ORDER BY 4 DESC LIMIT 5;
+GROUP BY regexp_replace(plan, '[(]cost=[^)]*[)]', '', 'g') -- plans that differ only in their estimates are one
+ORDER BY 4 DESC LIMIT 5;
 
 -- name: statement_timeline [0, 4000000000, "1", "postgres", "postgres", 60]
 SELECT floor(extract(epoch FROM time) / $6::int) * $6::int AS x, max(max_ms) AS y
