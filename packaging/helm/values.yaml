@@ -38,7 +38,9 @@ tls:
 hba: []
 
 # Configuration parameters, such as `work_mem: 16MB`.
-settings: {}
+settings:
+  # A pod that stops keeps accepting clients for this time, in which Kubernetes removes it from the Service.
+  aerolith.drain_grace_period: 5s
 # Further options of `aerolith start`, and further environment variables in the format of a container's `env`.
 extraArgs: []
 extraEnv: []
