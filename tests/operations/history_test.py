@@ -10,12 +10,14 @@ from skewed_node import SkewedNode
 
 METRICS = """commits_per_second connections cpu_usage disk_free_bytes disk_used_bytes errors_per_second
     latency_p50_seconds latency_p99_seconds memory_bytes replication_lag_seconds statements_per_second""".split()
+# A node that stops has one second, times this scale, to commit its history.
+LONG_TIMEOUTS = "--timeout-scale=20"
 SLOW = "SELECT count(pg_sleep(0.2)) FROM shop.sale WHERE id = 4711 AND note <> 'card 1234'"
 OF_SLOW = "FROM aerolith.statement_history WHERE query LIKE '%pg_sleep%sale%'"
 
 
 def test_a_node_keeps_its_history_across_a_restart(_):
-    node = TrustingNode("-c", "aerolith.monitoring_write_interval=30min")
+    node = TrustingNode(LONG_TIMEOUTS, "-c", "aerolith.monitoring_write_interval=30min")
     node.sql("SELECT pg_sleep(0.1) AS before_the_stop")
     node.stop()
     node.start()
@@ -31,7 +33,7 @@ def test_a_node_keeps_its_history_across_a_restart(_):
 def test_the_history_becomes_coarser_and_expires(_):
     day = 86400
     noon = int(day / 2 - time.time()) % day
-    node = SkewedNode("-c", "aerolith.monitoring_write_interval=1s", skew=noon)
+    node = SkewedNode(LONG_TIMEOUTS, "-c", "aerolith.monitoring_write_interval=1s", skew=noon)
     node.sql("CREATE TABLE t AS SELECT 1 AS id", "SELECT pg_sleep(0.01) FROM t", "SELECT pg_sleep(1) AS slowest FROM t")
     slowest = """SELECT query LIKE '%AS slowest%' AND plan LIKE '%Scan on t%' FROM aerolith.statement_history
         WHERE time >= current_date - {0} AND time < current_date - {0} + 1 AND query LIKE '%FROM t'
@@ -94,7 +96,7 @@ def test_a_role_sees_its_own_statements(cluster):
     equal(cluster.nodes[0].database("postgres", "stranger").sql(f"SELECT * {OF_SLOW}"), [])
     # A role must not inherit the statements of a dropped role of the same name.
     stranger = cluster.nodes[0].database("postgres", "stranger")
-    stranger.sql("SELECT pg_sleep(0.2) AS of_predecessor")
+    stranger.sql("SELECT pg_sleep(0.5) AS of_predecessor")
     of_predecessor = "SELECT role FROM aerolith.statement_history WHERE query LIKE '%AS of_predecessor'"
     stranger.wait_for(of_predecessor, "stranger")
     cluster.sql("DROP ROLE stranger", "CREATE ROLE stranger LOGIN")

@@ -221,7 +221,7 @@ async function blocking() {
 // The page takes the time from the server, and is told that a day has passed.
 async function yesterday() {
   const recorded = () =>
-    sql("SELECT extract(epoch FROM time) FROM aerolith.statement_history WHERE query ~ 'AS slowest'");
+    sql("SELECT extract(epoch FROM time) FROM aerolith.statement_history WHERE query ~ 'AS slowest FROM'");
   await eventually(recorded);
   const nextDay = new Date(recorded() * 1000);
   nextDay.setHours(36);
