@@ -155,18 +155,24 @@ Status run_init(SetupOptions& options) {
                 .string();
     setup.authority_directory = absolute_directory(setup.authority_directory);
     TRY(set_up_first_node(setup));
+    const bool is_byzantine = setup.replication == ReplicationMode::kByzantine;
+    const std::string mode_option =
+        setup.replication == ReplicationMode::kCrash
+            ? ""
+            : fmt::format(" --replication {}", name_of(setup.replication));
     fmt::print(
         "node 1 of cluster \"{0}\"   {1}\ncertificate authority    {2}\n\n"
         "Anyone who has ca.key can add nodes: store it only where it is needed. Start the node:\n"
         "  aerolith start --data-dir {1}\n"
-        "Then add two more nodes, each with its own data directory, number and address:\n"
+        "Then add {4} more nodes, each with its own data directory, number and address:\n"
         "  aerolith cluster join --data-dir DATA2 --ca {2} --node 2 --listen HOST:PORT "
-        "--peer 1={3}\n",
-        setup.cluster, setup.data_directory, setup.authority_directory, to_string(setup.listen));
-    if (setup.replication == ReplicationMode::kByzantine)
+        "--peer 1={3}{5}\n",
+        setup.cluster, setup.data_directory, setup.authority_directory, to_string(setup.listen),
+        is_byzantine ? "three" : "two", mode_option);
+    if (is_byzantine)
         fmt::print(
             "\nIn byzantine mode, four nodes tolerate one Byzantine node and seven tolerate two.\n"
-            "Fewer than four tolerate none: add three nodes, each with --replication byzantine.\n");
+            "Fewer than four tolerate none.\n");
     return {};
 }
 

@@ -73,6 +73,8 @@ readonly init=(init --data-dir "$directory/1" --cluster test --listen "$(address
 refuses "a running one" "a server is running in" "${init[@]}"
 stop 1
 says "init" "cluster join --data-dir" "${init[@]}"
+says "init in byzantine mode" "--peer 1=$(address 9) --replication byzantine" \
+    init --data-dir "$directory/y" --cluster signed --listen "$(address 9)" --replication byzantine
 check "the authority" yes "$([[ -s $ca/ca.key ]] && echo yes)"
 refuses "again" "already belongs to a cluster node" "${init[@]}"
 refuses "another's authority" "belongs to another cluster, \"test\"" \

@@ -259,6 +259,12 @@ def test_a_node_has_only_the_authority_of_its_roles(cluster):
     alice.fails("42501", "ALTER ROLE alice RESET aerolith.organization")
     assert "Connect to node 2 or 3" in operator.database("postgres", "alice").fails(None, "SELECT 1")
 
+    with contextlib.closing(bob.connect()) as connection:
+        pid = connection.get_backend_pid()
+        for function in "pg_cancel_backend", "pg_terminate_backend":
+            assert "session of another node" in operator.fails("42501", f"SELECT {function}({pid})")
+        equal(cluster.nodes[4].database("postgres", "bob").value(f"SELECT pg_terminate_backend({pid})"), True)
+
     skipped = faulty.data / "failpoints/privileges.skipped"
     skipped.parent.mkdir(exist_ok=True)
     skipped.touch()

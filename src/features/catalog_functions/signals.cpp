@@ -14,6 +14,7 @@ Result<Value> stop_session(SessionContext& session, const std::vector<Value>& ar
     const auto process_id = arguments[0].as<std::int32_t>();
     if (auto found = sessions.find(process_id, session.cancel_token())) {
         TRY(check_may_stop(session, found->role, reason));
+        TRY(check_may_stop_at_its_node(process_id, *session.parts().storage));
         if (sessions.stop(process_id, reason, session.cancel_token())) return Value::boolean(true);
     }
     warn(error(SqlState::kWarning, "PID {} is not a PostgreSQL backend process", process_id),

@@ -6,6 +6,7 @@
 #include "parser/hide_secrets.h"
 #include "session/feature.h"
 #include "session/instance_parts.h"
+#include "session/monitor/stop_privilege.h"
 
 namespace aerolith {
 
@@ -127,6 +128,12 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
     if (kind == SessionRequest::kNodeService) return serve_node_service(reader.rest(), parts_);
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
         return serve_report_request(kind, reader.rest());
+    {
+        const std::lock_guard lock(parts_.open_mutex);
+        if (!parts_.is_open)
+            return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");
+        TRY(check_may_stop_across_nodes(*parts_.storage));
+    }
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),
                                   kind == SessionRequest::kCancel ? CancelReason::kUserRequest
                                                                   : CancelReason::kAdministrator);

@@ -2,6 +2,10 @@
 
 #include "catalog/authority.h"
 #include "ddl/statement_context.h"
+#include "txn/byzantine/node_organizations.h"
+#include "txn/node/cluster_node.h"
+#include "txn/node/node_storage.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 
@@ -18,6 +22,23 @@ Status check_may_stop(CatalogView& session, Oid owner, CancelReason reason) {
     return error(SqlState::kInsufficientPrivilege,
                  "must be a member of the role whose {} or member of pg_signal_backend",
                  cancels ? "query is being canceled" : "process is being terminated");
+}
+
+Status check_may_stop_across_nodes(NodeStorage& storage) {
+    const ClusterNode* cluster = storage.cluster();
+    if (!cluster || cluster->replica().replication() != ReplicationMode::kByzantine) return {};
+    if (TRY(read_node_organizations(storage.store())).empty()) return {};
+    return error(SqlState::kInsufficientPrivilege,
+                 "permission denied to cancel or terminate a session of another node")
+        .detail("In byzantine mode with organizations, each node controls its own sessions.")
+        .hint("Connect to the node of the session, or ask that node's operator.");
+}
+
+Status check_may_stop_at_its_node(std::int32_t process_id, NodeStorage& storage) {
+    const ClusterNode* cluster = storage.cluster();
+    if (!cluster || TransactionManager::may_belong_to(process_id, cluster->configuration().node))
+        return {};
+    return check_may_stop_across_nodes(storage);
 }
 
 }  // namespace aerolith

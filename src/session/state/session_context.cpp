@@ -72,8 +72,10 @@ Status SessionContext::terminate_sessions_in(Oid database) {
     ClusterSessions& nodes = process_.node.cluster_sessions;
     std::vector<ActivityRecord> sessions = nodes.list(cancel_token());
     std::erase_if(sessions, [&](const ActivityRecord& it) { return it.database != database; });
-    for (const ActivityRecord& session : sessions)
+    for (const ActivityRecord& session : sessions) {
         TRY(check_may_stop(*this, session.role, CancelReason::kAdministrator));
+        TRY(check_may_stop_at_its_node(session.process_id, *process_.node.storage));
+    }
     for (const ActivityRecord& session : sessions)
         nodes.stop(session.process_id, CancelReason::kAdministrator, cancel_token());
     return {};
