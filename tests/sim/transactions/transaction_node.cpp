@@ -114,6 +114,8 @@ void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
             plan.nodes.insert(node);
     }
     plan.able = placement_members().take;
+    // The server disconnects a convicted node, and therefore never chooses it as the next leader.
+    for (const auto& [convicted, evidence] : this->replica().evidence()) plan.able.erase(convicted);
     changes_->advance(replica, plan);
 }
 
