@@ -60,6 +60,7 @@ std::string CommitGroupsStory::find_wrong_copy() {
         add_stored_entries(stored, node(id).store(), Family::kRows, data_keys());
         SpanSet foreign;
         foreign.add(data_keys());
+        bool may_keep_copy = false;
         for (const GroupId group : all_groups()) {
             add_stored_records(stored, node(id).store(), group);
             ReplicaNode* owner = leader(group);
@@ -67,7 +68,14 @@ std::string CommitGroupsStory::find_wrong_copy() {
             if (StagedWrites staged;
                 !staged.load(owner->store(), group).ok() || !staged.all().empty())
                 return fmt::format("group {} keeps staged writes", group);
-            if (!is_voter(owner->groups().find(group)->status().configuration, id)) continue;
+            if (const auto voters = voters_of(owner->groups().find(group)->status().configuration);
+                !voters.contains(id)) {
+                // A former member keeps its copy until every voter has a newer one, which a convicted voter never gets.
+                const auto own = node(id).groups().find(group);
+                for (const auto& [convicted, evidence] : node(1).replica().evidence())
+                    may_keep_copy |= voters.contains(convicted) && own && own->has_rows();
+                continue;
+            }
             if (owner->groups().find(group)->planned_witness() == id) continue;
             add_stored_records(expected, owner->store(), group);
             const SpanSet keys = GroupOwnership::read(owner->store(), group).value().held();
@@ -80,7 +88,8 @@ std::string CommitGroupsStory::find_wrong_copy() {
             add_stored_entries(stored, node(id).store(), Family::kHistory, span);
         for (const std::string& entry : expected)
             if (stored.erase(entry) == 0) return fmt::format("node {} lacks {:.200}", id, entry);
-        if (!stored.empty()) return fmt::format("node {} keeps {:.200}", id, *stored.begin());
+        if (!stored.empty() && !may_keep_copy)
+            return fmt::format("node {} keeps {:.200}", id, *stored.begin());
     }
     return {};
 }
