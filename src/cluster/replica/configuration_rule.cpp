@@ -32,10 +32,11 @@ Result<bool> is_justified_system_configuration(const OfferedEntry& offer,
         return Error(SqlState::kCannotConnectNow, "the node is waiting for a snapshot");
     };
     std::string stored;
-    if (TRY(offer.store.get_state(state_names::kTakeover, stored)) ||
-        !TRY(offer.store.get_state(state_names::applied(kSystemGroup), stored)))
-        return awaits_snapshot();
-    AppliedState applied = TRY(decode_applied(stored));
+    if (TRY(offer.store.get_state(state_names::kTakeover, stored))) return awaits_snapshot();
+    // A voter can have applied nothing yet, and may need the entries after this one to confirm its log.
+    AppliedState applied;
+    if (TRY(offer.store.get_state(state_names::applied(kSystemGroup), stored)))
+        applied = TRY(decode_applied(stored));
     // A snapshot can be ahead of the log.
     if (offer.index <= applied.index) return offer.index <= applied.configuration_index;
     GovernedState state = TRY(GovernedState::read(offer.store));
