@@ -48,7 +48,10 @@ void EvidenceExchange::verify_stored() {
 
 std::optional<std::string> EvidenceExchange::poll_gossip(std::int64_t now, RaftMillis heartbeat) {
     if (!gate_.signs() || now < gossip_at_) return std::nullopt;
-    gossip_at_ = now + 2 * nanos(heartbeat);
+    // In byzantine mode, every member receives and verifies each frame. The period therefore grows with the group.
+    const auto periods = static_cast<std::int64_t>(
+        gate_.is_byzantine_mode() ? count_voters(gate_.log().members()) / 3 : 1);
+    gossip_at_ = now + 2 * nanos(heartbeat) * std::max<std::int64_t>(periods, 1);
     verify_stored();
     std::vector<SignedAttestation> heard = gate_.attestations().recent_attestations();
     const bool is_news = heard != gossip_ || gate_.convicted().size() != gossiped_convictions_;

@@ -7,8 +7,9 @@ namespace aerolith {
 
 namespace {
 
-/// Messages get lost, and a reported certificate may be replaced by a shorter one.
-constexpr std::chrono::milliseconds kProbeAgain{100};
+/// Messages get lost, and a reported certificate may be replaced by a shorter one. The pause doubles, because a busy node
+/// is more often waiting to apply the reported entries, and further probes only add to its load.
+constexpr std::chrono::milliseconds kMinProbePause{100}, kMaxProbePause{800};
 
 Error no_read_quorum() {
     return Error(SqlState::kCannotConnectNow, "could not confirm a snapshot with a quorum of nodes")
@@ -37,13 +38,15 @@ Status ReadQuorum::catch_up(Deadline deadline, CancelToken& cancel) {
     std::unique_lock lock(mutex_);
     waiter.first_round = round_ + 1;
     const auto place = waiters_.insert(waiters_.end(), &waiter);
-    while (!waiter.is_confirmed && !stopped_ && !deadline.passed() && !cancel.is_cancelled()) {
+    for (auto pause = kMinProbePause;
+         !waiter.is_confirmed && !stopped_ && !deadline.passed() && !cancel.is_cancelled();
+         pause = std::min(2 * pause, kMaxProbePause)) {
         report(waiter, replica_.self(), replica_.certified_index());
         wants_round_ = true;
         const std::uint64_t round_before = round_;
         advance(std::move(lock));
         const WaitResult waited =
-            wait(waiter.done, earlier(deadline, Deadline::after(kProbeAgain)), &cancel);
+            wait(waiter.done, earlier(deadline, Deadline::after(pause)), &cancel);
         lock = std::unique_lock(mutex_);
         if (waited == WaitResult::kTimeout && round_ <= round_before + 1) is_in_flight_ = false;
     }
