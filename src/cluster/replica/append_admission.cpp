@@ -93,12 +93,14 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
         if (message.term < core.status().term) return true;  // the core rejects it
         verify_certificates();
         const auto [term, certified_index] = certified_;
-        offer.was_certified = index <= certified_index && entry.term <= term;
         // Within a term, a leader cannot get a quorum for a second log.
-        if (!offer.was_certified || (term != message.term && !may_append(offer))) return false;
+        if (by_quorum_.first == message.term && index <= by_quorum_.second) continue;
         // The leader could show one honest voter's acknowledgement of one log to the voters of another.
-        const bool has_quorum = by_quorum_.first == message.term && index <= by_quorum_.second;
-        if (!has_quorum && !justifies()) return false;
+        offer.was_certified = index <= certified_index && entry.term <= term;
+        if (!justifies() || !(offer.was_certified || is_vouched_for(message.term, index)))
+            return false;
+        offer.was_certified = true;
+        if (!may_append(offer)) return false;
     }
     return true;
 }
@@ -126,6 +128,17 @@ bool AppendAdmission::admits_configuration(const OfferedEntry& offer, const Raft
     // A new node has no state yet, and has to trust the leader.
     return !votes ||
            max_faulty_voters(options_.replication.mode, count_voters(gate_.log().members())) == 0;
+}
+
+// After all clocks were set back, some voters can have an entry that the others would never append, and no certificate.
+bool AppendAdmission::is_vouched_for(RaftTerm term, RaftIndex index) const {
+    const std::set<RaftNode> voters = voters_of(gate_.log().members());
+    std::size_t signers = 0;
+    for (const RaftNode voter : voters) {
+        const SignedAttestation* ack = gate_.attestations().acks().of(voter, term);
+        signers += ack && ack->statement.index >= index;
+    }
+    return signers > max_faulty_voters(options_.replication.mode, voters.size());
 }
 
 // The group may have changed since this node's last configuration, so one honest signer has to suffice.

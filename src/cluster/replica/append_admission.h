@@ -47,6 +47,8 @@ class AppendAdmission {
     /// `appended_after`.
     RaftConfiguration configuration_before(const AppendEntries& append, RaftIndex index,
                                            RaftIndex appended_after) const;
+    /// Returns whether an honest voter has acknowledged some log of `term` that reaches `index`.
+    bool is_vouched_for(RaftTerm term, RaftIndex index) const;
     /// Raises `certified_` and `by_quorum_` to the certificates that other members have sent.
     void verify_certificates();
 

@@ -39,7 +39,7 @@ bool is_decided_through(MvccStore& store, Timestamp timestamp) {
 
 /// A leader takes a timestamp from its clock. If its clock is behind the log, it counts on from the newest timestamp.
 bool has_plausible_timestamp(const OfferedEntry& offer) {
-    // The second bound lets a node catch up after all clocks were set back. Only a leader of two terms can abuse it.
+    // The second bound lets a node catch up after all clocks were set back. A faulty leader can abuse it.
     constexpr std::chrono::microseconds kMaxAhead = std::chrono::minutes(10),
                                         kMaxAheadIfCertified = std::chrono::hours(24);
     // Failed proposals leave gaps. 64 such steps make a millisecond.

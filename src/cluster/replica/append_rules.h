@@ -18,7 +18,7 @@ struct OfferedEntry {
     MvccStore& store;
     std::int64_t wall_micros;
     std::uint64_t mode_changes;  ///< the node's Replication::changes
-    /// Whether a quorum of an earlier term has certified an entry at this index, which may be a different one.
+    /// Whether an honest voter has acknowledged an entry at this index, which may be a different one.
     bool was_certified = false;
 };
 
