@@ -68,12 +68,13 @@ std::string CommitGroupsStory::find_wrong_copy() {
             if (StagedWrites staged;
                 !staged.load(owner->store(), group).ok() || !staged.all().empty())
                 return fmt::format("group {} keeps staged writes", group);
-            if (const auto voters = voters_of(owner->groups().find(group)->status().configuration);
-                !voters.contains(id)) {
-                // A former member keeps its copy until every voter has a newer one, which a convicted voter never gets.
+            if (const RaftConfiguration members =
+                    owner->groups().find(group)->status().configuration;
+                !is_voter(members, id)) {
+                // A former member keeps its copy until every member has a newer one, which a convicted node never gets.
                 const auto own = node(id).groups().find(group);
                 for (const auto& [convicted, evidence] : node(1).replica().evidence())
-                    may_keep_copy |= voters.contains(convicted) && own && own->has_rows();
+                    may_keep_copy |= find_member(members, convicted) && own && own->has_rows();
                 continue;
             }
             if (owner->groups().find(group)->planned_witness() == id) continue;
