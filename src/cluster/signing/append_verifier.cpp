@@ -199,11 +199,12 @@ bool AppendVerifier::is_confirmed(const RaftMessage& message,
         return false;
     const AttestationVerifier judge = member_.verifier();
     if (!judge.certifies(proof, AttestationKind::kCertAck, *signers)) return false;
+    // A log that ends before this node's admission is no better than an empty one, and its voters may all have left.
+    if (!find_member(log_.members(), member_.self)) return true;
     // Require at least one honest signer among the voters known here, even if the group has since grown by one member
     // and tolerates one more fault.
     const std::size_t known = count_voters(log_.members());
-    return known == 0 ||
-           judge.count_signers(proof, AttestationKind::kCertAck, log_.members()) > known / 3;
+    return judge.count_signers(proof, AttestationKind::kCertAck, log_.members()) > known / 3;
 }
 
 }  // namespace aerolith
