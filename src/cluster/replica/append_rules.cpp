@@ -10,6 +10,7 @@
 #include "cluster/state/handover_proof.h"
 #include "cluster/state/member_keys.h"
 #include "cluster/state/snapshot_transfer.h"
+#include "cluster/state/state_names.h"
 
 namespace aerolith {
 namespace {
@@ -114,10 +115,17 @@ bool is_justified(const OfferedEntry& offer, const RaftConfiguration& before,
     if (offer.entry.kind == RaftEntryKind::kConfiguration) {
         if (!signing.guards.on(SigningGuards::kJustifiedVoters)) return true;
         return holds_in_system_state(offer.store, [&]() -> Result<bool> {
-            // The entry may be from before the change to byzantine mode.
-            if (TRY(read_checked_epoch(offer.store, offer.group)) != offer.mode_changes)
+            // The entry may be from before the change to byzantine mode. A voter that has discarded its copy of the
+            // group has no epoch record either.
+            std::string applied;
+            if (offer.mode_changes > 0 &&
+                TRY(offer.store.get_state(state_names::applied(offer.group), applied)) &&
+                TRY(read_checked_epoch(offer.store, offer.group)) != offer.mode_changes)
                 return true;
             const RaftConfiguration after = TRY(decode_configuration(*offer.entry.data));
+            // A replica of the system group that has not seen a voter join would take it for a removed node.
+            for (const RaftNode voter : voters_of(before))
+                if (!TRY(read_member_key(offer.store, voter))) return false;
             const std::set<RaftNode> members = TRY(read_member_ids(offer.store));
             return is_justified_configuration(offer.store, offer.group, members, before, after,
                                               offer.was_certified);

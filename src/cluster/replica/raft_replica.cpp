@@ -1,6 +1,7 @@
 #include "cluster/replica/raft_replica.h"
 
 #include "cluster/commands/group_commit.h"
+#include "cluster/shards/group_directory.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/system_entry_checker.h"
 #include "common/assert.h"
@@ -295,6 +296,16 @@ void RaftReplica::take_inbox() {
     for (const std::function<void()>& request : inbox.requests) request();
 }
 
+/// Returns no voters if the group directory names none for the group, or cannot be read.
+static RaftConfiguration read_planned_voters(MvccStore& store, std::uint64_t group) {
+    RaftConfiguration voters;
+    const Result<GroupDirectory> directory = GroupDirectory::read(store);
+    if (const GroupSpec* spec = directory.ok() ? directory->find(group) : nullptr)
+        for (const RaftNode node : spec->planned_voters())
+            voters.push_back({node, RaftRole::kVoter});
+    return voters;
+}
+
 void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     if (gate_.convicted().contains(from)) return;
     if (frame.echo_term != 0) lease_.echoed(from, frame.echo_term, frame.echo);
@@ -319,6 +330,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         if (is_dormant()) return;  // it must not be promoted before it has the rows
     }
     for (RaftMessage& message : frame.messages) {
+        if (guards_elections && std::holds_alternative<InstallSnapshot>(message.body))
+            gate_.appends().set_planned_voters(read_planned_voters(store_, group()));
         if (message.from == from && admission_.hold(frame, message, *core_)) break;
         if (message.from != from || too_early_to_vote(message) ||
             (guards_elections &&

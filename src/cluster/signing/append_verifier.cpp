@@ -204,7 +204,13 @@ bool AppendVerifier::is_confirmed(const RaftMessage& message,
     // Require at least one honest signer among the voters known here, even if the group has since grown by one member
     // and tolerates one more fault.
     const std::size_t known = count_voters(log_.members());
-    return judge.count_signers(proof, AttestationKind::kCertAck, log_.members()) > known / 3;
+    const auto signers_in = [&](const RaftConfiguration& members) {
+        return judge.count_signers(proof, AttestationKind::kCertAck, members);
+    };
+    // Most of those voters may have been replaced while this node was down.
+    return signers_in(log_.members()) > known / 3 ||
+           (planned_.size() >= known &&
+            signers_in(planned_) >= quorum_of(ReplicationMode::kByzantine, planned_.size()));
 }
 
 }  // namespace aerolith

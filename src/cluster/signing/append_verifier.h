@@ -22,6 +22,8 @@ class AppendVerifier {
     void take_log_proofs(RaftNode from, Backing& backing);
     /// Returns whether the Raft core may receive the entries. Caps their commit index at the certified index.
     bool admit_entries(RaftMessage& message, AppendEntries& append);
+    /// Records the voters that the group directory names. A quorum of them can also confirm a snapshot.
+    void set_planned_voters(RaftConfiguration voters) { planned_ = std::move(voters); }
     /// Returns whether the Raft core may receive the snapshot.
     bool admit_snapshot(const RaftMessage& message, const InstallSnapshot& install);
     /// Returns synthetic messages that the core must receive before the one just admitted. They make it discard entries
@@ -54,6 +56,7 @@ class AppendVerifier {
     CertificateTracker& certificates_;
     ElectionVerifier& elections_;
     RaftNode leader_ = 0;
+    RaftConfiguration planned_;
     /// By sender: the proof that a quorum has confirmed an expected snapshot, and the encoded Raft configuration for
     /// verifying that proof.
     std::map<RaftNode, std::pair<Certificate, std::string>> snapshots_;
