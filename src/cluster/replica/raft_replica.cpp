@@ -553,6 +553,7 @@ void RaftReplica::publish() {
         }
     }
     if (options_.on_conviction) std::ranges::for_each(new_convictions, options_.on_conviction);
+    applied_index_.wake_waiters();
     if (on_position_) on_position_();
     if (!changed) return;
     for (const auto& listener : listeners_) listener(next);

@@ -4,6 +4,7 @@
 
 #include "cluster/replica/append_admission.h"
 #include "cluster/replica/append_pacing.h"
+#include "cluster/replica/applied_index.h"
 #include "cluster/replica/commit_announcer.h"
 #include "cluster/replica/election_guard.h"
 #include "cluster/replica/election_timers.h"
@@ -201,6 +202,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
 
     std::uint64_t group() const { return options_.raft.group; }
     RaftIndex applied_index() const { return applied_index_.load(); }
+    /// Implements AppliedIndex::await(). Thread-safe.
+    bool await_applied(RaftIndex index, Deadline deadline, CancelToken& cancel) {
+        return applied_index_.await(index, deadline, cancel);
+    }
     /// Returns the number of propose() calls accepted since construction.
     std::uint64_t proposed() const { return proposed_.load(); }
     /// Returns whether the replica started without any state: it is new to the group, or has lost its data.
@@ -335,7 +340,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftUpdate begin_handover(RaftNode to);
     void end_handover();
     bool may_campaign() const;
-    bool is_time_to_tick() const;
     void tick();
     bool is_settled() const;
 
@@ -379,7 +383,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::mutex applying_;
     std::atomic<bool> is_dormant_{false};
     std::atomic<bool> is_witness_{false};
-    std::atomic<RaftIndex> applied_index_{0};
+    AppliedIndex applied_index_;
     std::atomic<RaftIndex> certified_index_{0};
     std::atomic<std::uint64_t> proposed_{0};
 

@@ -15,7 +15,8 @@ void RaftReplica::begin_turn() {
     if (gate_.is_byzantine_mode()) enter_agreed_term();
     record_evidence();
     propose_waiting();
-    if (is_time_to_tick()) tick();
+    const bool is_tick_due = runtime_.clock.monotonic_nanos() >= timers_.next_tick();
+    if (is_tick_due && !is_dormant() && !leader_is_sending() && may_campaign()) tick();
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
     // A leader's messages normally trigger the snapshot, but there are none if all voters lack the rows.
@@ -41,11 +42,6 @@ void RaftReplica::tick() {
     for (RaftMessage& response : responses) take(core_->receive(std::move(response)));
     const std::lock_guard lock(mutex_);
     heartbeats_.note_withheld(now);
-}
-
-bool RaftReplica::is_time_to_tick() const {
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
-    return !is_dormant() && now >= timers_.next_tick() && !leader_is_sending() && may_campaign();
 }
 
 void RaftReplica::settle(std::vector<RaftReplica*> replicas) {
