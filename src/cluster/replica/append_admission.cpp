@@ -100,7 +100,7 @@ bool AppendAdmission::admits(const RaftMessage& message, const RaftCore& core) {
         if (!justifies() || !(offer.was_certified || is_vouched_for(message.term, index)))
             return false;
         offer.was_certified = true;
-        if (!may_append(offer)) return false;
+        if (!may_append(offer) && options_.guards.on(SigningGuards::kTimestampBound)) return false;
     }
     return true;
 }

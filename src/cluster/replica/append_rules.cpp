@@ -125,7 +125,9 @@ bool is_justified(const OfferedEntry& offer, const RaftConfiguration& before,
             const RaftConfiguration after = TRY(decode_configuration(*offer.entry.data));
             // A replica of the system group that has not seen a voter join would take it for a removed node.
             for (const RaftNode voter : voters_of(before))
-                if (!TRY(read_member_key(offer.store, voter))) return false;
+                if (!TRY(read_member_key(offer.store, voter)) &&
+                    signing.guards.on(SigningGuards::kKnownVoters))
+                    return false;
             const std::set<RaftNode> members = TRY(read_member_ids(offer.store));
             return is_justified_configuration(offer.store, offer.group, members, before, after,
                                               offer.was_certified);

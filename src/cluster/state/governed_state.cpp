@@ -151,7 +151,7 @@ GovernedState::Ruling GovernedState::rule_on(const CheckedEpoch& next) const {
     return {is_valid ? kAccepted : kRejected};
 }
 
-GovernedState::Ruling GovernedState::rule_on(const SetMember& command) const {
+GovernedState::Ruling GovernedState::rule_on(const SetMember& command, SigningGuards guards) const {
     using enum SystemEntryVerdict;
     const RaftNode node = command.node;
     if (node == 0 || !(command.address.empty() || parse_node_address(command.address).ok()))
@@ -167,10 +167,11 @@ GovernedState::Ruling GovernedState::rule_on(const SetMember& command) const {
         return {kAccepted, ClusterChange{ClusterChange::Kind::kAdmit, node, labels_of(node),
                                          address, command.key->bytes}};
     }
-    if (command.key && (!keys_.contains(node) || keys_.at(node) != command.key->bytes))
-        return {kIgnored};
+    const bool changes_key =
+        command.key && (!keys_.contains(node) || keys_.at(node) != command.key->bytes);
+    const bool undoes_removal = !is_member(node) && !address.empty();
+    if ((changes_key || undoes_removal) && guards.on(SigningGuards::kMemberKeys)) return {kIgnored};
     if (address == address_of(node)) return {kAccepted};
-    if (!is_member(node)) return {kIgnored};
     if (address.empty()) return {standing(node).decommissioning ? kAccepted : kIgnored};
     return {kAccepted, ClusterChange{ClusterChange::Kind::kMove, node, {}, address}};
 }
@@ -247,9 +248,10 @@ GovernedState::Ruling GovernedState::rule_on(const SetReplication& command) cons
     return {kAccepted, ClusterChange{.kind = ClusterChange::Kind::kReplicate, .mode = next.mode}};
 }
 
-GovernedState::Ruling GovernedState::rule_on_entry(std::string_view entry) const {
+GovernedState::Ruling GovernedState::rule_on_entry(std::string_view entry,
+                                                   SigningGuards guards) const {
     if (const auto command = governed_command<Approve>(entry)) return rule_on(*command);
-    if (const auto command = governed_command<SetMember>(entry)) return rule_on(*command);
+    if (const auto command = governed_command<SetMember>(entry)) return rule_on(*command, guards);
     if (const auto command = governed_command<SetAdminState>(entry)) return rule_on(*command);
     if (const auto command = governed_command<SetLabels>(entry)) return rule_on(*command);
     if (const auto command = governed_command<SetVersion>(entry)) return rule_on(*command);
@@ -266,7 +268,7 @@ std::optional<ClusterChange> GovernedState::change_of(std::string_view entry) co
 SystemEntryVerdict GovernedState::check(std::string_view entry,
                                         const SigningOptions& signing) const {
     using enum SystemEntryVerdict;
-    const Ruling ruling = rule_on_entry(entry);
+    const Ruling ruling = rule_on_entry(entry, signing.guards);
     if (ruling.verdict == kRejected) return kRejected;
     if (!signing.guards.on(SigningGuards::kApprovals)) return kAccepted;
     if (ruling.verdict == kIgnored || (ruling.change && !is_approved(*ruling.change)))

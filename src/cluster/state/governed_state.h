@@ -85,10 +85,10 @@ class GovernedState {
     };
 
     /// Does not verify the signature of an Approve.
-    Ruling rule_on_entry(std::string_view entry) const;
+    Ruling rule_on_entry(std::string_view entry, SigningGuards guards = {}) const;
     Ruling rule_on(const Approve& command) const;
     Ruling rule_on(const CheckedEpoch& next) const;
-    Ruling rule_on(const SetMember& command) const;
+    Ruling rule_on(const SetMember& command, SigningGuards guards) const;
     Ruling rule_on(const SetAdminState& command) const;
     Ruling rule_on(const SetLabels& command) const;
     Ruling rule_on(const SetVersion& command) const;

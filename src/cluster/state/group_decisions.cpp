@@ -131,11 +131,12 @@ Result<GroupDecisions> GroupDecisions::read(MvccStore& store, std::uint64_t grou
 }
 
 // The row cache learns of a commit after last_system_commit() does, and until then reports its decisions as missing.
-Result<GroupDecision> GroupDecisions::of(const CheckedShare& share) const {
+Result<GroupDecision> GroupDecisions::of(const CheckedShare& share, SigningGuards guards) const {
     using Kind = GroupDecision::Kind;
     GroupDecision first;
     const auto consider = [&](Kind kind, Timestamp at) {
-        if (at <= complete_ && (first.kind == Kind::kUndecided || at < first.at))
+        const bool precedes = first.kind == Kind::kUndecided || at < first.at;
+        if (at <= complete_ && (precedes || !guards.on(SigningGuards::kEarliestOutcome)))
             first = {kind, at};
     };
     for (const Cut& cut : cuts_)
@@ -160,8 +161,8 @@ Result<GroupDecision> GroupDecisions::of(const CheckedShare& share) const {
 }
 
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
-                                          const CheckedShare& share) {
-    return TRY(GroupDecisions::read(store, group, share.index, share.index)).of(share);
+                                          const CheckedShare& share, SigningGuards guards) {
+    return TRY(GroupDecisions::read(store, group, share.index, share.index)).of(share, guards);
 }
 
 Result<bool> is_prepare_decided(MvccStore& store, std::uint64_t group, std::uint64_t index) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/signing/signing_guards.h"
 #include "cluster/state/committed_share.h"
 #include "storage/mvcc/mvcc_store.h"
 
@@ -52,7 +53,7 @@ class GroupDecisions {
     /// Returns the outcome, whose commit may not be visible yet. A decision to commit counts as an abort unless it names
     /// the share's gateway and digest, covers its scope, and is above its fence. The result is kUndecided if the
     /// installation of a snapshot has interfered.
-    Result<GroupDecision> of(const CheckedShare& share) const;
+    Result<GroupDecision> of(const CheckedShare& share, SigningGuards guards = {}) const;
 
   private:
     struct Cut {
@@ -71,7 +72,7 @@ class GroupDecisions {
 
 /// Returns GroupDecisions::of() for one share.
 Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
-                                          const CheckedShare& share);
+                                          const CheckedShare& share, SigningGuards guards = {});
 /// Returns whether the `Prepare` at `index` has an outcome, or had one that is deleted.
 Result<bool> is_prepare_decided(MvccStore& store, std::uint64_t group, std::uint64_t index);
 /// Returns the value of a resolved_mark_key(), or 0.

@@ -165,7 +165,8 @@ class GroupEntryChecker {
             offence_ = AttestationKind::kConflictingLocks;
         share.digest = digest_of_share(*writes, digests, share.reads, share.locks);
         share.clock = ownership.clock;
-        share.fence = TRY(read_group_fence(store_, entry_.group));
+        if (guards_.on(SigningGuards::kFence))
+            share.fence = TRY(read_group_fence(store_, entry_.group));
         if (share.scope.indexes.contains(kLedgerBlockIndex))
             TRY(add_changed_ledgers(share, *writes));
         description.value = encode_fields(share);
@@ -268,7 +269,8 @@ class GroupEntryChecker {
     Result<Kind> check_outcome(const CheckedShare& share, bool fits_commit, bool fits_abort) {
         const std::uint64_t replacements = store_.replacements();
         if (TRY(last_system_commit(store_)) < command_.commit) return Kind::kTooEarly;
-        const GroupDecision decision = TRY(read_group_decision(store_, entry_.group, share));
+        const GroupDecision decision =
+            TRY(read_group_decision(store_, entry_.group, share, guards_));
         if (TRY(is_installing_snapshot(store_)) || store_.replacements() != replacements)
             return Kind::kTooEarly;
         if (decision.kind == GroupDecision::Kind::kDeleted) return Kind::kNeedsSnapshot;

@@ -79,7 +79,8 @@ Status ClaimFencer::step(CommitGroups& groups, GroupId group) {
     LeaderWatch::Request request = std::exchange(request_, {});
     const Timestamp earlier = std::exchange(noticed_at_, {}), visible = host.system.visible();
     const std::shared_ptr<RaftReplica> replica = host.find(group);
-    if (!replica || !groups.rows().is_member(group)) return {};
+    if (!replica || !groups.rows().is_member(group) || !replica->guards().on(SigningGuards::kFence))
+        return {};
     const Timestamp at = earlier == Timestamp() ? visible : earlier;
     const MemberProgress progress = TRY(read_member_progress(groups, group));
     if (!TRY(has_claim_ahead(host.store, group, progress, at))) return {};
