@@ -13,16 +13,19 @@ namespace {
 
 /// The checked log of a system group whose voters are the nodes from 1 to `members`.
 struct GovernedLog {
-    static SigningOptions signing_of(RaftNode node) {
+    static SigningOptions signing_of(RaftNode node, SigningGuards guards = {}) {
         const SigningKey key = SigningKey::from_seed({static_cast<std::uint8_t>(node)});
-        return {.cluster = "test", .signatures = std::make_shared<NodeSignatures>(key)};
+        return {.cluster = "test",
+                .signatures = std::make_shared<NodeSignatures>(key),
+                .guards = guards};
     }
     static std::string admission(RaftNode node, RaftNode key_owner) {
         return encode_entry(
             SetMember{node, "host:1", MemberKey{signing_of(key_owner).signatures->own_key()}});
     }
 
-    explicit GovernedLog(RaftNode members = 4) {
+    explicit GovernedLog(RaftNode members = 4, SigningGuards guards = {})
+        : machine(kSystemGroup, store, signing_of(1, guards)) {
         for (RaftNode node = 1; node <= members; ++node) {
             REQUIRE(apply(admission(node, node)) == "applied");
             voters.push_back({node, RaftRole::kVoter});
@@ -65,7 +68,7 @@ struct GovernedLog {
     }
 
     MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
-    StateMachine machine{kSystemGroup, store, signing_of(1)};
+    StateMachine machine;
     RaftConfiguration voters;
 };
 
@@ -95,6 +98,31 @@ TEST_CASE("governance: only the approved key joins, and no key changes") {
     CHECK(log.apply(admission) == "applied");
     CHECK(log.apply(admission) == "applied");
     CHECK(log.apply(GovernedLog::admission(1, 4)) == "ignored");
+}
+
+TEST_CASE("governance: a member's key changes, or a removed node returns, only without the guard") {
+    for (const bool is_guarded : {false, true}) {
+        GovernedLog log(
+            5, is_guarded ? SigningGuards() : SigningGuards::without(SigningGuards::kMemberKeys));
+        const auto approve = [&](RaftNode node, RaftNode signer, const ClusterChange& change) {
+            return log.apply(
+                encode_entry(log.state().sign(node, GovernedLog::signing_of(signer), 0, change)));
+        };
+        REQUIRE(log.apply_approved({1, 2}, encode_entry(SetAdminState{
+                                               5, {.decommissioning = true}})) == "applied");
+        REQUIRE(log.apply(encode_entry(SetMember{5, {}})) == "applied");
+        for (const RaftNode node : {1u, 2u})
+            REQUIRE(approve(node, node, {ClusterChange::Kind::kMove, 5, {}, "host:1"}) ==
+                    "applied");
+        log.apply(GovernedLog::admission(5, 5));
+        CHECK(log.state().is_member(5) != is_guarded);
+
+        // Node 4 gives node 1 its own key, and then approves a change alone.
+        log.apply(GovernedLog::admission(1, 4));
+        const std::string upgrade = encode_entry(SetVersion{2});
+        approve(1, 4, *log.state().change_of(upgrade));
+        CHECK(log.apply_approved({4}, upgrade) == (is_guarded ? "ignored" : "applied"));
+    }
 }
 
 TEST_CASE("governance: a successor's key counts only after that of its predecessor has ceased to") {

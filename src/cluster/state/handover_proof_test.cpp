@@ -4,6 +4,7 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/placement/voter_check.h"
+#include "cluster/replica/append_rules.h"
 #include "cluster/signing/any_signature_for_test.h"
 #include "cluster/state/checked_epoch.h"
 #include "cluster/state/ownership_checker.h"
@@ -170,6 +171,27 @@ TEST_CASE("checked logs: the voters of a commit group follow the directory, one 
     CHECK(!allows({1, 2, 3, 4, 5}, {1, 2, 3, 5}));
     CHECK(allows({1, 2, 3, 4, 5}, {1, 2, 3, 5}, true));
     CHECK(!allows({1, 2, 3, 5}, {1, 2, 3}, true));
+}
+
+TEST_CASE(
+    "checked logs: a lagging voter takes a new node for a removed one only without the guard") {
+    PlacedGroups groups;
+    RaftConfiguration before, after;
+    for (const RaftNode node : {1u, 2u, 3u}) after.push_back({node, RaftRole::kVoter});
+    before = after;
+    before.push_back({6, RaftRole::kVoter});
+    const RaftEntry entry{1, RaftEntryKind::kConfiguration,
+                          std::make_shared<const std::string>(encode_configuration(after))};
+    const auto may_shrink = [&](SigningGuards guards) {
+        return is_justified({2, 9, entry, {}, groups.store, 0, 0}, before, {.guards = guards});
+    };
+    const SigningGuards unguarded = SigningGuards::without(SigningGuards::kKnownVoters);
+    CHECK(may_shrink(unguarded));  // the group would tolerate no fault
+    CHECK(!may_shrink({}));
+    REQUIRE(groups.applies(SetMember{6, "host:1", MemberKey()}));
+    CHECK(!may_shrink(unguarded));
+    REQUIRE(groups.applies(SetMember{6, {}}));
+    CHECK(may_shrink({}));
 }
 
 }  // namespace

@@ -358,6 +358,13 @@ TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: only another member's signa
     CHECK(!allows(1, commit));
 }
 
+TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: no other rule stops a gateway's own write") {
+    for (const RaftNode gateway : {1u, 2u}) CHECK(!allows(gateway, commit));
+    prices.options.clear();
+    apply({row(prices)});
+    for (const RaftNode gateway : {1u, 2u}) CHECK(allows(gateway, commit));
+}
+
 TEST_CASE_FIXTURE(EndorsingConsortium, "endorsement: seven members need two different signers") {
     ApplyBatch members(store, false);
     for (RaftNode node = 5; node <= 7; ++node)
