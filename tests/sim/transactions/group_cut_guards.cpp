@@ -1,6 +1,8 @@
 // Scripted attacks on cuts, whose races are too narrow for the random seeds of --group-liar-guards.
+#include "cluster/state/checked_share.h"
 #include "sim/transactions/group_scenarios.h"
 #include "sim/transactions/lying_member.h"
+#include "sim/transactions/scripted_attack.h"
 #include "sim/transactions/scripted_cluster.h"
 
 namespace aerolith::sim {
@@ -111,6 +113,32 @@ class CutAttacks {
         return has_escaped;
     }
 
+    /// An abort reaches the system group after the cut, and the leader resolves the `Prepare` by the abort.
+    bool abort_after_cut() {
+        hold_cuts(Message::Kind::kReply);  // so that the leader's honest code logs no `Resolve`
+        may_commit_ = 1;
+        const Cluster::Task update = start(kGateway, [this](Transaction& transaction) {
+            return Cluster::update_in_place(transaction, key(0));
+        });
+        cluster_.await_held();
+        if (!failure().empty()) return false;
+        const CutOrder order = orders_.at(0);
+        const std::string abort = decision_key(kGroup, order.index);
+        GroupCommit resolve{{{checked_records::kPrepare + order.id.name(), {}}}};
+        resolve.commit = cluster_.insert_decisions(kOtherGateway, {abort}, {});
+        cluster_.at(kLeader).groups().find(kGroup)->propose(encode_entry(resolve), {},
+                                                            [](const Status&) {});
+        cluster_.run_for(50);
+        cluster_.release();
+        if (!cluster_.join(update)) cluster_.fail("the update has failed");
+        int value = 0;
+        cluster_.must(kGateway, [&](Transaction& transaction) -> Status {
+            value = TRY(Cluster::select(transaction, key(0)));
+            return {};
+        });
+        return value != 3;  // the constructor has made two updates
+    }
+
   private:
     using Cluster = ScriptedCluster;
     using Message = Cluster::Message;
@@ -146,16 +174,15 @@ class CutAttacks {
         return task;
     }
 
-    /// Delays the cuts on their way to the system group, and records the orders.
-    void hold_cuts() {
+    /// Delays the cuts on their way to the system group, or the replies to them, and records the orders.
+    void hold_cuts(Message::Kind kind = Message::Kind::kRequest) {
         cluster_.observe = [this](const Message& each) {
             if (!Cluster::is(each, Message::Kind::kRequest, GroupMessage::kJoinCut)) return;
             const auto body = each.request.substr(sizeof(GroupMessage) + sizeof(GroupId));
             orders_.push_back(decode_fields<JoinCut>(body).value().order);
         };
-        cluster_.hold([](const Message& each) {
-            return each.caller == kLeader &&
-                   Cluster::is(each, Message::Kind::kRequest, LeaderRequest::kCommit);
+        cluster_.hold([kind](const Message& each) {
+            return each.caller == kLeader && Cluster::is(each, kind, LeaderRequest::kCommit);
         });
     }
 
@@ -173,34 +200,19 @@ class CutAttacks {
     Cluster cluster_;
 };
 
-bool is_cut_guard_needed(std::string_view name, SigningGuards::Guard guard,
-                         bool (CutAttacks::*attack)()) {
-    for (const bool is_guarded : {false, true}) {
-        CutAttacks attacks(is_guarded ? SigningGuards() : SigningGuards::without(guard));
-        const bool does_harm = (attacks.*attack)();
-        if (attacks.failure().empty() && does_harm != is_guarded) continue;
-        fmt::print("{}: FAILS {} the guard: {}\n", name, is_guarded ? "with" : "without",
-                   !attacks.failure().empty() ? attacks.failure()
-                   : does_harm                ? "the attack succeeds"
-                                              : "the attack does no harm");
-        return false;
-    }
-    fmt::print("{}: does harm only without the guard\n", name);
-    return true;
-}
-
 }  // namespace
 
 bool are_cut_guards_needed() {
     const std::array needed{
-        is_cut_guard_needed("update of a locked row", SigningGuards::kCutUpdates,
-                            &CutAttacks::update_locked_row),
-        is_cut_guard_needed("conflicting orders", SigningGuards::kCutRowLocks,
-                            &CutAttacks::join_conflicting_orders),
-        is_cut_guard_needed("late cut during DDL", SigningGuards::kCutTableLocks,
-                            &CutAttacks::delay_cut_into_ddl),
-        is_cut_guard_needed("hidden index", SigningGuards::kCutOrders,
-                            &CutAttacks::hide_written_index)};
+        is_guard_needed("update of a locked row", SigningGuards::kCutUpdates,
+                        &CutAttacks::update_locked_row),
+        is_guard_needed("conflicting orders", SigningGuards::kCutRowLocks,
+                        &CutAttacks::join_conflicting_orders),
+        is_guard_needed("late cut during DDL", SigningGuards::kCutTableLocks,
+                        &CutAttacks::delay_cut_into_ddl),
+        is_guard_needed("hidden index", SigningGuards::kCutOrders, &CutAttacks::hide_written_index),
+        is_guard_needed("abort after a cut", SigningGuards::kEarliestOutcome,
+                        &CutAttacks::abort_after_cut)};
     return std::ranges::count(needed, false) == 0;
 }
 

@@ -21,6 +21,10 @@ bool run_parallel_scenarios();
 bool run_cut_scenarios();
 /// Checks that each scripted attack on a cut succeeds without its guard, and fails with it.
 bool are_cut_guards_needed();
+/// Checks that decisions and handover marks ahead of a group's log do harm without the fence, and none with it.
+bool is_fence_needed();
+/// Checks that a leader is deposed if it serves requests in byzantine mode without having logged the CheckedEpoch.
+bool is_omitted_epoch_detected();
 /// Gives each node of two clusters in byzantine mode the same load. Returns whether the busiest node of the larger one
 /// has at most half as many messages and signatures for each update.
 bool compare_cut_load(std::uint64_t few_nodes, std::uint64_t many_nodes);

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/signing/row_proof.h"
+#include "cluster/state/checked_epoch.h"
 #include "sim/replica/sim_signatures.h"
 #include "sim/transactions/cluster_changes.h"
 #include "storage/cache/index_summary.h"
@@ -387,6 +388,7 @@ std::string LyingLeader::forge(CheckedCommit commit) const {
 }
 
 void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::OnApplied done) {
+    if (omits_epoch && begins_entry_checks(entry)) return done(Status());
     const Result<CheckedCommit> commit = CheckedCommit::of_entry(entry);
     if (!commit.ok() || commit->inner.empty())
         return replica_->propose(std::move(entry), options, std::move(done));

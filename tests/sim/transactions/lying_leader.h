@@ -105,6 +105,8 @@ class LyingLeader {
     std::shared_ptr<const Signatures> signatures(RaftNode self);
 
     bool is_active = false;
+    bool omits_epoch =
+        false;  ///< reports a CheckedEpoch as applied without logging it; for scripts
     LeaderLie lie() const { return lie_; }
     std::uint64_t told() const { return announced_; }
     /// Returns the kinds of requests whose replies kAnyReply has falsified.

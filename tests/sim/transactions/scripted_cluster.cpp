@@ -107,6 +107,13 @@ void ScriptedCluster::run_until(std::string_view what, const std::function<bool(
     }
 }
 
+void ScriptedCluster::restart_in_mode(ReplicationMode mode) {
+    crash_all();
+    set_replication({mode, replication().changes + 1, replication().first});
+    for (RaftNode id = 1; id <= count(); ++id) node(id).replication = replication();
+    for (RaftNode id = 1; id <= count(); ++id) start(node(id));
+}
+
 void ScriptedCluster::fix_delay(std::uint64_t millis) {
     network_.faults.delay_millis = millis;
     network_.faults.is_delay_fixed = true;
@@ -163,6 +170,25 @@ void ScriptedCluster::must(RaftNode gateway, Body body) {
     if (const Task task = spawn(gateway, std::move(body)); !join(task) && task->has_value())
         fail(fmt::format("a transaction at node {} failed: {}", gateway,
                          (*task)->error().message()));
+}
+
+Timestamp ScriptedCluster::insert_decisions(RaftNode gateway, const std::vector<std::string>& keys,
+                                            const std::string& row) {
+    must(gateway, [=, this](Transaction& transaction) {
+        const CommitGroupsHost& host = at(gateway).cluster().groups().host();
+        WriteTransactionBuilder writes({});
+        for (const std::string& key : keys) {
+            const bool is_decision =
+                key == decision_key(group_of_decision_key(key), number_of_decision_key(key));
+            writes.add(is_decision ? WriteEffect::kInsertNew : WriteEffect::kReplace, key, row,
+                       Timestamp());
+        }
+        SystemLockOwner owner(host.locks);
+        return commit_in_system_group(host, owner, std::move(writes),
+                                      transaction.session().cancel());
+    });
+    RowBuffer stored;
+    return at(gateway).store().latest(keys.front(), stored).value().commit;
 }
 
 bool ScriptedCluster::is(const Message& message, Message::Kind kind, GroupMessage request) {

@@ -30,6 +30,8 @@ class ScriptedCluster final : public ReplicaStory {
     TransactionNode& at(RaftNode id) { return static_cast<TransactionNode&>(node(id)); }
     SimNetwork& network() { return network_; }
     SimClock& clock() { return clock_; }
+    SimScheduler& scheduler() { return scheduler_; }
+    Random& random() { return random_; }
     /// Returns a key that `group` owns.
     std::string key_in(GroupId group, std::uint64_t row = 0) {
         return shards_[group] + std::to_string(row) + '.';  // Keys must be prefix-free.
@@ -43,6 +45,8 @@ class ScriptedCluster final : public ReplicaStory {
         node(id).crash();
         start(node(id));
     }
+    /// Crashes all nodes, and starts them in another mode.
+    void restart_in_mode(ReplicationMode mode);
     /// Ends the node for good.
     void lose(RaftNode id) { node(id).crash(); }
     /// Makes every message take exactly this long, and computation almost no time.
@@ -58,6 +62,10 @@ class ScriptedCluster final : public ReplicaStory {
     bool join(const Task& task);
     /// Runs `body`, and fails the script unless it succeeds.
     void must(RaftNode gateway, Body body);
+    /// Commits `row` under each of these keys of group_decisions.h without any check, as a faulty gateway can. Returns the
+    /// commit timestamp.
+    Timestamp insert_decisions(RaftNode gateway, const std::vector<std::string>& keys,
+                               const std::string& row);
 
     /// Until release(), delays the matching requests and replies, and drops the matching one-way messages.
     void hold(Filter filter) { holds_ = std::move(filter); }

@@ -129,6 +129,7 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kProgress, "progress", LeaderLie::kOnlyErrors, 1},
     {SigningGuards::kApprovals, "approvals", LeaderLie::kUnapprovedChange, 1},
     {SigningGuards::kApprovals, "approvals", LeaderLie::kReplayedApproval, 1},
+    {SigningGuards::kMemberKeys, "member keys", LeaderLie::kUnapprovedChange, 1},
     {SigningGuards::kSystemVoters, "system voters", LeaderLie::kHostileConfiguration, 1},
     {SigningGuards::kLocksAtLeader, "locks at leader", LeaderLie::kFalseLocks, 1},
 };
@@ -175,7 +176,8 @@ int run_transaction_sim(int argc, char** argv) {
         return are_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc == 3 && std::strcmp(argv[1], "--group-scenarios") == 0)
         return run_scale_scenarios() && run_recovery_scenarios() && run_lock_scenarios() &&
-                       run_parallel_scenarios() && run_cut_scenarios() && run_repair_scenarios(2) &&
+                       run_parallel_scenarios() && run_cut_scenarios() &&
+                       is_omitted_epoch_detected() && run_repair_scenarios(2) &&
                        run_guard_scenarios(std::strtoull(argv[2], nullptr, 10))
                    ? 0
                    : 1;
@@ -186,6 +188,10 @@ int run_transaction_sim(int argc, char** argv) {
     if (argc == 2 && std::strcmp(argv[1], "--group-cuts") == 0) return run_cut_scenarios() ? 0 : 1;
     if (argc == 2 && std::strcmp(argv[1], "--group-cut-guards") == 0)
         return are_cut_guards_needed() ? 0 : 1;
+    if (argc == 2 && std::strcmp(argv[1], "--group-fence-guards") == 0)
+        return is_fence_needed() ? 0 : 1;
+    if (argc == 2 && std::strcmp(argv[1], "--omitted-epoch") == 0)
+        return is_omitted_epoch_detected() ? 0 : 1;
     if (argc == 4 && std::strcmp(argv[1], "--group-cut-load") == 0)
         return compare_cut_load(std::strtoull(argv[2], nullptr, 10),
                                 std::strtoull(argv[3], nullptr, 10))
@@ -208,7 +214,7 @@ int run_transaction_sim(int argc, char** argv) {
         return run_seeds<LyingGroupsStory>(argc - 1, argv + 1);
     if (argc == 3 && std::strcmp(argv[1], "--group-liar-guards") == 0)
         return are_byzantine_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) &&
-                       are_cut_guards_needed()
+                       are_cut_guards_needed() && is_fence_needed()
                    ? 0
                    : 1;
     if (argc == 3 && std::strcmp(argv[1], "--ssi-guards") == 0)
