@@ -54,7 +54,6 @@ class SigningGuards {
         kCutUpdates,  ///< no cut commits an update whose lock conflicts with the trace of another holder
         kFence,  ///< a fence voids the decisions and handover marks that are ahead of a group's log
         kEarliestOutcome,  ///< of the decision and the cuts of a `Prepare`, only the earliest counts
-        kEndorsements,     ///< a write to an endorsed table needs the signatures of f other members
         kMemberKeys,       ///< no entry changes the key of a member, or brings back a removed node
         kKnownVoters,      ///< a voter judges a configuration only if it knows all previous voters
         kTimestampBound,  ///< the acknowledgements of less than a quorum exempt no timestamp from admission
