@@ -55,7 +55,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
                                          kDigestsPrefix,    kUnloggedLoad,     kSnapshotInstalled,
                                          kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
                                          kRepairPrefix,     kMemberKeyPrefix,  kLockTracesPrefix,
-                                         kApprovals,        kEnrolment})
+                                         kApprovals,        kEnrolment,        kFirstStatePrefix})
         batch.erase_states(names);
     batch.put_state(applied(kSystemGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());

@@ -153,6 +153,7 @@ void ReplicaGroups::start(Report report) {
     while (steppers_.size() < options_.threads)
         steppers_.push_back(std::make_unique<ReplicaStepper>("raft", log_, runtime_,
                                                              options_.replica.log_poll, send_));
+    if (report) report_ = std::move(report);
     start_system_copy();
     keep_alive_ = runtime_.scheduler.start_service(
         {"heartbeat", {}, std::chrono::milliseconds(options_.replica.raft.heartbeat / 2)}, [this] {
@@ -161,7 +162,6 @@ void ReplicaGroups::start(Report report) {
         });
     std::lock_guard creating(create_mutex_);
     started_ = true;
-    if (report) report_ = std::move(report);
     if (list().size() > 1) start_group_copies();
     if (without_state_) return wants_system_snapshot_.store(true);
     for (const auto& replica : all()) stepper_of(replica->group()).add(*replica);

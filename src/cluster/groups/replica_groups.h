@@ -5,7 +5,8 @@
 #include "cluster/groups/replica_stepper.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/shards/stored_shard_map.h"
-#include "cluster/state/snapshot_transfer.h"
+#include "cluster/snapshots/checkpoints.h"
+#include "cluster/snapshots/snapshot_stream.h"
 
 namespace aerolith {
 
@@ -69,7 +70,7 @@ class ReplicaGroups {
     /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
     /// Serves another node's request for snapshot data. Callable from any thread.
-    void serve_state(std::string_view request, const SnapshotExports::Respond& respond);
+    Result<std::string> serve_state(RaftNode from, std::string_view request);
     /// Returns, by group, the index up to which the log may be deleted. Call after a flush of the store. `log_bytes` is
     /// the number of bytes written to the log since it was opened.
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t log_bytes);
@@ -90,6 +91,10 @@ class ReplicaGroups {
     /// REQUIRES: create_mutex_ is not held, and the caller is not on the thread of the replicas.
     Status close(std::uint64_t group, GroupCopy& copy);
 
+    bool confirms_snapshots() const;
+    /// Simulations retain little log, and so get snapshots of several chunks.
+    std::size_t snapshot_chunk_bytes() const { return 4 * kept_bytes_; }
+    std::unique_ptr<SnapshotStream> open_stream(std::uint64_t group);
     Result<std::unique_ptr<SnapshotExport>> export_state(const MinAppliedIndexes& least);
     /// Starts the services that maintain this node's copies of the commit groups, unless they are running.
     /// REQUIRES: create_mutex_ held.
@@ -110,6 +115,7 @@ class ReplicaGroups {
     FetchState fetch_;
     Report report_ = [](Severity, const std::string&) {};
     SnapshotExports exports_;
+    Checkpoints checkpoints_{store_, runtime_.clock, [this] { return all(); }};
     NodeLiveness liveness_;
     LeaderAnnouncer lead_news_{[this](std::uint64_t group) { return find(group); }};
 

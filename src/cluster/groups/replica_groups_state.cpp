@@ -1,6 +1,7 @@
 // Serving snapshots to other nodes, and installing theirs.
 #include "cluster/commands/group_commit.h"
 #include "cluster/groups/replica_groups.h"
+#include "cluster/snapshots/confirmed_stream.h"
 #include "cluster/snapshots/erased_indexes.h"
 #include "cluster/snapshots/group_copy.h"
 #include "cluster/snapshots/system_copy.h"
@@ -8,31 +9,41 @@
 
 namespace aerolith {
 
-void ReplicaGroups::serve_state(std::string_view request, const SnapshotExports::Respond& respond) {
-    if (request.empty()) return respond(no_rows_of_group(0));
-    ByteReader reader(request.substr(1));
-    Result<std::uint64_t> group = reader.get<std::uint64_t>();
-    if (!group.ok()) return respond(group.take_error());
-    const auto replica = find(*group);
-    if (!replica) return respond(no_rows_of_group(*group));
-    if (static_cast<std::uint8_t>(request[0]) == kGroupPositionTag)
-        return respond(durable_group_position(*replica, store_));
-    // Simulations retain little log, and so get snapshots of several chunks.
-    const std::size_t chunk_bytes = 4 * kept_bytes_;
-    exports_.serve(
-        reader.rest(),
-        [&](const MinAppliedIndexes& least) {
-            return *group == kSystemGroup
+bool ReplicaGroups::confirms_snapshots() const {
+    const SigningOptions& signing = options_.replica.signing;
+    return signing.replication.mode == ReplicationMode::kByzantine &&
+           signing.guards.on(SigningGuards::kConfirmedSnapshots);
+}
+
+std::unique_ptr<SnapshotStream> ReplicaGroups::open_stream(std::uint64_t group) {
+    if (!confirms_snapshots()) return std::make_unique<TrustingStream>(group, fetch_);
+    return std::make_unique<ConfirmedStream>(
+        group, ConfirmedStreamHost{store_, runtime_.clock, fetch_, system_->self(),
+                                   snapshot_chunk_bytes(), report_});
+}
+
+Result<std::string> ReplicaGroups::serve_state(RaftNode from, std::string_view request) {
+    ByteReader reader(request);
+    const auto tag = TRY(reader.get<std::uint8_t>());
+    const auto group = TRY(reader.get<std::uint64_t>());
+    const auto replica = find(group);
+    if (!replica) return no_rows_of_group(group);
+    if (tag == kGroupPositionTag) return durable_group_position(*replica, store_);
+    if (confirms_snapshots() && tag == TakeCheckpoint::kTag)
+        return encode_fields(TRY(
+            checkpoints_.serve(from, *replica, TRY(decode_fields<TakeCheckpoint>(reader.rest())))));
+    if (confirms_snapshots() && tag == ReadCheckpoint::kTag)
+        return checkpoints_.serve(from, *replica,
+                                  TRY(decode_fields<ReadCheckpoint>(reader.rest())));
+    if (confirms_snapshots() || tag != kGroupSnapshotTag) return FieldReader::corrupt();
+    const std::string chunk =
+        TRY(exports_.serve(reader.rest(), [&](const MinAppliedIndexes& least) {
+            return group == kSystemGroup
                        ? export_state(least)
-                       : export_group(*replica, all(), store_, least, chunk_bytes);
-        },
-        [&](Result<std::string> chunk) {
-            Result<GroupOwnership> keys = GroupOwnership::read(store_, *group);
-            if (!keys.ok()) return respond(keys.take_error());
-            const Timestamp horizon = std::max(store_.horizon(), keys->horizon);
-            if (chunk.ok()) chunk->insert(0, ByteWriter().put(horizon.value).take());
-            respond(std::move(chunk));
-        });
+                       : export_group(*replica, all(), store_, least, snapshot_chunk_bytes());
+        }));
+    const Timestamp adopted = TRY(GroupOwnership::read(store_, group)).horizon;
+    return ByteWriter().put(std::max(store_.horizon(), adopted).value).take() + chunk;
 }
 
 void ReplicaGroups::start_group_copies() {
@@ -40,6 +51,7 @@ void ReplicaGroups::start_group_copies() {
     const GroupCopyHost host{store_,
                              runtime_.clock,
                              fetch_,
+                             std::bind_front(&ReplicaGroups::open_stream, this),
                              options_.others,
                              [this] { return all(); },
                              nanos(3 * options_.replica.raft.election_timeout),
@@ -113,12 +125,14 @@ void ReplicaGroups::start_system_copy() {
     };
     const auto copy = std::make_shared<SystemCopy>(
         store_, SystemCopyHost{suspend, [this] { return system_log_start(); }, resume});
-    const auto installer = std::make_shared<SnapshotInstaller>(kSystemGroup, *copy, fetch_);
+    const auto installer =
+        std::make_shared<SnapshotInstaller>(kSystemGroup, *copy, open_stream(kSystemGroup));
     const auto delay = [installer, kRetry] {
         return installer->is_running() ? kRetry / 20 : kRetry;
     };
     system_copy_ = runtime_.scheduler.start_service(
         {"system copy", {}, kRetry, delay}, [this, copy, installer, resume] {
+            checkpoints_.expire();
             if (installer->is_running()) {
                 const Result<bool> advanced = installer->step();
                 return advanced.ok() && *advanced;

@@ -273,28 +273,12 @@ Result<std::string> ClusterMembership::fetch_state(RaftNode from, std::string_vi
                          Deadline::after(kAnswer));
 }
 
-Result<std::string> ClusterMembership::state_part(std::string_view request, CancelToken& cancel) {
-    struct Answer {
-        Event given;
-        Result<std::string> content{std::string()};
-    };
-    auto answer = std::make_shared<Answer>();
-    groups_.serve_state(request, [answer](Result<std::string> content) {
-        answer->content = std::move(content);
-        answer->given.set();
-    });
-    if (wait(answer->given, Deadline::after(kAnswer), &cancel) != WaitResult::kReady)
-        return Error(SqlState::kCannotConnectNow,
-                     "timed out preparing snapshot data for another node");
-    return std::move(answer->content);
-}
-
 Result<std::string> ClusterMembership::called(RaftNode from, std::string_view request,
                                               CancelToken& cancel) {
     ByteReader reader(request);
     switch (TRY(reader.get<MemberRequest>())) {
         case MemberRequest::kState:
-            return state_part(reader.rest(), cancel);
+            return groups_.serve_state(from, reader.rest());
         case MemberRequest::kJoin: {
             const std::string address(TRY(reader.get_string()));
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;

@@ -177,7 +177,6 @@ class ClusterMembership final : public PeerHandler {
     /// Sends a request whose response is empty.
     Status ask(RaftNode node, std::string request, Deadline deadline,
                CancelToken* cancel = nullptr);
-    Result<std::string> state_part(std::string_view request, CancelToken& cancel);
     // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,
                    const NodeLabels& labels, std::string_view approval);

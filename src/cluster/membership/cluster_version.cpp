@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 40;
+constexpr std::uint32_t kNewestClusterVersion = 41;
 bool simulates_next_release = false;
 
 }  // namespace

@@ -23,6 +23,7 @@ class LibraftCore final : public RaftCore {
     RaftUpdate entries_persisted(RaftIndex index, RaftTerm term) override;
     RaftUpdate snapshot_persisted() override;
     RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) override;
+    RaftUpdate deliver_through(RaftIndex index) override;
     RaftUpdate announce_commit() override;
     RaftIndex match_index(RaftNode member) const override;
     void extend_leadership() override {

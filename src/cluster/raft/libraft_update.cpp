@@ -160,6 +160,13 @@ void LibraftCore::settle() {
     }
 }
 
+RaftUpdate LibraftCore::deliver_through(RaftIndex index) {
+    for (; handed_out_ < index && !installing_ && !stopped_ && log_.at(handed_out_ + 1);
+         ++handed_out_)
+        update_.committed.push_back({handed_out_ + 1, *log_.at(handed_out_ + 1)});
+    return finish();
+}
+
 void LibraftCore::report_configuration(RaftIndex index) {
     raft_event event{};
     event.type = RAFT_CONFIGURATION;

@@ -112,6 +112,10 @@ class RaftCore {
     /// Reports that a local snapshot is durable. The log is truncated to `trailing` entries before its index.
     virtual RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) = 0;
 
+    /// Delivers the entries up to `index`, which the host knows to be committed without a leader's word. The commit index
+    /// does not change.
+    virtual RaftUpdate deliver_through(RaftIndex index) = 0;
+
     /// Sends the commit index to up-to-date followers that may not know it yet. Otherwise they learn it with the next
     /// entries or heartbeat. Call after processing a batch of updates.
     virtual RaftUpdate announce_commit() = 0;

@@ -21,4 +21,31 @@ bool AppliedIndex::await(RaftIndex index, Deadline deadline, CancelToken& cancel
     return result == WaitResult::kReady;
 }
 
+void AppliedIndex::stop_at(RaftNode owner, RaftIndex index, std::function<void()> reached) {
+    const std::lock_guard lock(mutex_);
+    stops_.insert_or_assign(owner, Stop{index, std::move(reached)});
+    update_next_stop();
+}
+
+bool AppliedIndex::pass_stops() {
+    const RaftIndex applied = load();
+    if (applied < next_stop()) return false;
+    std::vector<std::function<void()>> due;
+    {
+        const std::lock_guard lock(mutex_);
+        for (auto& [owner, stop] : stops_)
+            if (stop.index == applied) due.push_back(std::move(stop.reached));
+        std::erase_if(stops_, [&](const auto& each) { return each.second.index <= applied; });
+        update_next_stop();
+    }
+    for (const auto& reached : due) reached();
+    return true;
+}
+
+void AppliedIndex::update_next_stop() {
+    RaftIndex lowest = UINT64_MAX;
+    for (const auto& [owner, stop] : stops_) lowest = std::min(lowest, stop.index);
+    next_stop_.store(lowest);
+}
+
 }  // namespace aerolith

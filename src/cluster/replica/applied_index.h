@@ -19,10 +19,27 @@ class AppliedIndex {
     /// Waits until `index` is applied. Returns false if the deadline or a cancellation comes first.
     bool await(RaftIndex index, Deadline deadline, CancelToken& cancel);
 
+    /// Requests a call of `reached` on the replica's thread when exactly `index` is applied. There is no call if the
+    /// replica is past that index, or skips it with a snapshot. Replaces the earlier stop of `owner`.
+    void stop_at(RaftNode owner, RaftIndex index, std::function<void()> reached);
+    /// Returns the index after which the replica must call pass_stops() before it continues; UINT64_MAX if there is none.
+    RaftIndex next_stop() const { return next_stop_.load(); }
+    /// Runs and removes the stops that are due. Returns whether there were any.
+    /// REQUIRES: the caller is the replica's thread, and is not applying an entry.
+    bool pass_stops();
+
   private:
-    std::atomic<RaftIndex> index_{0};
+    struct Stop {
+        RaftIndex index;
+        std::function<void()> reached;
+    };
+    /// REQUIRES: mutex_ is held.
+    void update_next_stop();
+
+    std::atomic<RaftIndex> index_{0}, next_stop_{UINT64_MAX};
     std::mutex mutex_;
     std::multimap<RaftIndex, Event*> waiters_;
+    std::map<RaftNode, Stop> stops_;
 };
 
 }  // namespace aerolith

@@ -56,6 +56,14 @@ std::optional<std::string> EvidenceExchange::poll_gossip(std::int64_t now, RaftM
     std::vector<SignedAttestation> heard = gate_.attestations().recent_attestations();
     const bool is_news = heard != gossip_ || gate_.convicted().size() != gossiped_convictions_;
     if (!is_news && now < gossip_again_at_) return std::nullopt;
+    // After a restart of all members, only the stored confirmations show what one of them may have applied.
+    CertificateTracker& certificates = gate_.certificates();
+    const bool relays =
+        certificates.provable() != 0 && gate_.guards(SigningGuards::kConfirmedSnapshots);
+    if (relays) {
+        certificates.take_confirmation(certificates.confirmation());
+        certificates.request_stored_confirmation();
+    }
     repeat_nanos_ = is_news || gate_.is_byzantine_mode()
                         ? kMinRepeatNanos
                         : std::min(2 * repeat_nanos_, kMaxRepeatNanos);
@@ -69,7 +77,7 @@ std::optional<std::string> EvidenceExchange::poll_gossip(std::int64_t now, RaftM
     frame.backing = gate_.sender().backing(0, {});
     for (const auto& [node, evidence] : gate_.convicted())
         frame.evidence.push_back(encode_evidence(evidence));
-    if (frame.statements.empty() && frame.evidence.empty()) return std::nullopt;
+    if (frame.statements.empty() && frame.evidence.empty() && !relays) return std::nullopt;
     return encode_frame(frame);
 }
 

@@ -440,7 +440,8 @@ void RaftReplica::take_released() {
 /// its certificate and for the transaction parts that it names.
 std::size_t RaftReplica::certified_entries() const {
     if (is_suspended() || is_applying_ || awaits_files_) return 0;
-    const RaftIndex last = std::min(storage_.first_unwritten() - 1, gate_.certified());
+    const RaftIndex last =
+        std::min({storage_.first_unwritten() - 1, gate_.certified(), applied_index_.next_stop()});
     std::size_t ready = 0;
     for (const RaftCommitted& each : committed_) {
         const bool is_here = each.index <= machine_.applied().index;  // covered by a snapshot

@@ -202,10 +202,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
 
     std::uint64_t group() const { return options_.raft.group; }
     RaftIndex applied_index() const { return applied_index_.load(); }
-    /// Implements AppliedIndex::await(). Thread-safe.
-    bool await_applied(RaftIndex index, Deadline deadline, CancelToken& cancel) {
-        return applied_index_.await(index, deadline, cancel);
-    }
+    /// Lets a caller wait for an applied index, or stop the replica there. Thread-safe.
+    AppliedIndex& progress() { return applied_index_; }
     /// Returns the number of propose() calls accepted since construction.
     std::uint64_t proposed() const { return proposed_.load(); }
     /// Returns whether the replica started without any state: it is new to the group, or has lost its data.

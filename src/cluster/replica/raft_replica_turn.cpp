@@ -101,9 +101,12 @@ void RaftReplica::end_turn() {
     if (failed_) return;
     const bool had_to_wait = awaits_files_;
     if (had_to_wait) awaits_files_ = machine_.awaits_files();
+    if (const RaftIndex relayed = gate_.certificates().relayed_index(); relayed > delivered_)
+        take(core_->deliver_through(relayed));
     apply_checked_entries();
     // Nested turns during a large apply may commit more entries.
     while ((had_to_wait || !core_->leads()) && appliable() > 0) apply_committed();
+    if (!is_applying_ && applied_index_.pass_stops()) look_again();
     // An apply that was running when the snapshot was announced may have reached it.
     if (recovery_.note_applied(machine_.applied().index))
         finish_install_later(recovery_.target()->index);

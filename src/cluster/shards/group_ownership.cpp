@@ -76,6 +76,15 @@ SpanSet GroupOwnership::held() const {
     return keys;
 }
 
+// An index with a longer retention trails the general horizon by the same time on all nodes.
+Timestamp group_horizon(const MvccStore& store, const GroupOwnership& ownership,
+                        std::string_view key) {
+    const Timestamp general = store.horizon(), own = store.horizon_of(key);
+    if (ownership.horizon <= general) return own;
+    if (own >= general) return std::max(own, ownership.horizon);
+    return {own.value + (ownership.horizon.value - general.value)};
+}
+
 Result<HandoverClocks> read_handover_clocks(MvccStore& store) {
     HandoverClocks clocks;
     const std::uint64_t end = kFirstCommitGroup + TRY(stored_commit_groups(store));

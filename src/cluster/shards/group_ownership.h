@@ -60,6 +60,11 @@ struct GroupOwnership {
     SpanSet held() const;
 };
 
+/// Returns the oldest snapshot at which `key` can be read. The node that a group has adopted rows from may have
+/// collected more garbage than this one.
+Timestamp group_horizon(const MvccStore& store, const GroupOwnership& ownership,
+                        std::string_view key);
+
 /// The clocks of a node's replicas, by group.
 using HandoverClocks = std::map<std::uint64_t, HandoverClock>;
 Result<HandoverClocks> read_handover_clocks(MvccStore& store);

@@ -144,6 +144,9 @@ std::string AttestationSender::backing(RaftNode to, std::span<const RaftMessage>
         backing.certificates.push_back(certificates_.certificate());
         sent = certificates_.certificate().rank();
     }
+    if (to == 0 && certificates_.provable() != 0 &&
+        member_.guards(SigningGuards::kConfirmedSnapshots))
+        backing.confirmation = certificates_.confirmation();
     return encode_backing(backing);
 }
 

@@ -114,8 +114,10 @@ std::string encode_backing(const Backing& backing) {
         put_statements(writer.bytes(), backing.new_term->votes);
         encode_certificate(writer.bytes(), backing.new_term->base);
     }
-    writer.put(static_cast<std::uint8_t>(backing.snapshot.has_value()));
-    if (backing.snapshot) encode_certificate(writer.bytes(), *backing.snapshot);
+    for (const auto* proof : {&backing.confirmation, &backing.snapshot}) {
+        writer.put(static_cast<std::uint8_t>(proof->has_value()));
+        if (*proof) encode_certificate(writer.bytes(), **proof);
+    }
     writer.put(std::string_view(backing.snapshot_members));
     writer.put(static_cast<std::uint32_t>(backing.previous.size()));
     for (const auto& [index, head] : backing.previous) {
@@ -142,7 +144,8 @@ Result<Backing> decode_backing(std::string_view bytes) {
         new_term.base = TRY(decode_certificate(reader));
         backing.new_term = std::move(new_term);
     }
-    if (TRY(reader.get<std::uint8_t>()) != 0) backing.snapshot = TRY(decode_certificate(reader));
+    for (auto* proof : {&backing.confirmation, &backing.snapshot})
+        if (TRY(reader.get<std::uint8_t>()) != 0) *proof = TRY(decode_certificate(reader));
     backing.snapshot_members = TRY(reader.get_string());
     const auto previous = TRY(reader.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < previous; ++i) {

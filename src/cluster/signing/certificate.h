@@ -60,6 +60,8 @@ struct Backing {
     CertificateRank highest;
     std::vector<Certificate> certificates;
     std::optional<NewTerm> new_term;
+    /// The sender's proof that a quorum has confirmed the log; only in gossip
+    std::optional<Certificate> confirmation;
     /// Proof that a quorum has confirmed the log up to the snapshot sent in the frame
     std::optional<Certificate> snapshot;
     std::string snapshot_members;  ///< the encoded Raft configuration for verifying `snapshot`

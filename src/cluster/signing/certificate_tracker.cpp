@@ -26,6 +26,20 @@ void CertificateTracker::take_certificates(RaftNode from, std::vector<Certificat
     }
 }
 
+void CertificateTracker::take_confirmation(Certificate received) {
+    const Digest* head = log_.chain().head_at(received.index);
+    if (received.index <= confirmed_ || received.index > log_.durable_index() || !head ||
+        *head != received.head || log_.chain().term_at(received.index) != received.term)
+        return;
+    if (!member_.verifier().certifies(received, AttestationKind::kCertAck,
+                                      log_.configuration_at(received.index))) {
+        ++member_.refused;
+        return;
+    }
+    confirmed_ = relayed_ = received.index;
+    if (received.index > confirmation_.index) confirmation_ = std::move(received);
+}
+
 void CertificateTracker::adopt(Certificate certificate) {
     DEBUG_ASSERT(certificate.rank() > certificate_.rank());
     certificate_ = std::move(certificate);
@@ -45,15 +59,17 @@ Status CertificateTracker::restore(std::string_view bytes) {
     if (changes != member_.options.replication.changes) return {};
     certificate_ = std::move(certificate);
     confirmation_ = std::move(confirmation);
+    stored_confirmation_ = confirmation_.index;
     certified_ = std::max(certified_, certificate_.index);
     return {};
 }
 
 std::string CertificateTracker::certificates_to_store() {
     std::string bytes;
-    if (certificate_.term == 0) return bytes;
     wants_stored_ = false;
+    if (certificate_.term == 0) return bytes;
     is_storing_ = true;
+    stored_confirmation_ = confirmation_.index;
     encode_certificate(bytes, certificate_);
     encode_certificate(bytes, confirmation_);
     append_little(bytes, member_.options.replication.changes);

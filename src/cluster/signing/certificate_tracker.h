@@ -42,6 +42,15 @@ class CertificateTracker {
     void advance();
     /// Keeps the highest of the received certificates, to verify it once the local log matches it.
     void take_certificates(RaftNode from, std::vector<Certificate> received);
+    /// Advances the confirmed index to that of another member's confirmation(), if that is valid for the local log.
+    /// Members thereby reach the same applied index while their group has no quorum.
+    void take_confirmation(Certificate received);
+    /// Returns the index that take_confirmation() has last confirmed, which no leader may have announced.
+    RaftIndex relayed_index() const { return relayed_; }
+    /// Makes wants_stored() true if confirmation() is not on disk. Otherwise only the next certificate stores it.
+    void request_stored_confirmation() {
+        if (stored_confirmation_ < confirmation_.index) wants_stored_ = true;
+    }
     /// Replaces the highest certificate. REQUIRES: `certificate` has been verified and ranks higher.
     void adopt(Certificate certificate);
 
@@ -97,6 +106,7 @@ class CertificateTracker {
     Certificate certificate_;   // the highest quorum certificate that matches the local log
     Certificate confirmation_;  // quorum of confirmations for the last confirmed index
     std::map<RaftNode, Certificate> heard_;  // higher certificates that do not match the local log
+    RaftIndex relayed_ = 0, stored_confirmation_ = 0;
     bool wants_stored_ = false;
     bool is_storing_ = false;
 };

@@ -67,6 +67,7 @@ void SigningGate::take_backing(RaftNode from, std::string_view bytes) {
         return;
     }
     certificates_.take_certificates(from, std::move(decoded->certificates));
+    if (decoded->confirmation) certificates_.take_confirmation(std::move(*decoded->confirmation));
     elections_.take_election_proofs(from, *decoded);
     appends_.take_log_proofs(from, *decoded);
     elections_.accept_new_term();

@@ -71,6 +71,7 @@ class SigningGate {
     const Digest& context() const { return member_.context; }
     bool signs() const { return member_.signs(); }
     bool is_byzantine_mode() const { return member_.is_byzantine_mode(); }
+    bool guards(SigningGuards::Guard guard) const { return member_.guards(guard); }
 
     const SignedLog& log() const { return log_; }
     const HashChain& chain() const { return log_.chain(); }

@@ -57,6 +57,7 @@ class SigningGuards {
         kMemberKeys,       ///< no entry changes the key of a member, or brings back a removed node
         kKnownVoters,      ///< a voter judges a configuration only if it knows all previous voters
         kTimestampBound,  ///< the acknowledgements of less than a quorum exempt no timestamp from admission
+        kConfirmedSnapshots,  ///< a replica installs only a snapshot that f + 1 nodes agree on
         kCount
     };
 

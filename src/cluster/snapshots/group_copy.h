@@ -10,6 +10,7 @@ struct GroupCopyHost {
     MvccStore& store;
     Clock& clock;
     FetchState fetch;
+    std::function<std::unique_ptr<SnapshotStream>(std::uint64_t group)> open_stream;
     /// Returns the nodes that can be asked for a snapshot.
     std::function<std::vector<RaftNode>()> others;
     /// Returns the node's replicas in ascending order of their groups.
@@ -73,7 +74,7 @@ class GroupCopy final : private SnapshotTarget {
     SqlState reported_ = SqlState::kCannotConnectNow;  // the last failure in the server log
 
     // Installation
-    SnapshotInstaller installer_{group_, *this, host_.fetch};
+    SnapshotInstaller installer_{group_, *this, host_.open_stream(group_)};
     std::string keys_record_, clock_record_;  // of the snapshot; see GroupOwnership
     std::optional<GroupOwnership> claimed_;
     Timestamp horizon_;

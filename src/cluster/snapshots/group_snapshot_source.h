@@ -17,8 +17,12 @@ using NodeReplicas = std::vector<std::shared_ptr<RaftReplica>>;
 /// REQUIRES: `replicas` is in ascending order of the groups.
 std::vector<std::unique_lock<std::mutex>> hold_commit_groups(const NodeReplicas& replicas);
 
-/// Starts a snapshot of the replica's group, in chunks of about `chunk_bytes`. Fails with 57P03 if the replica has no
-/// rows, is behind `least`, or is_overtaken().
+/// Returns iterators over a snapshot of the replica's group. Fails with 57P03 if the replica has no rows, is behind
+/// `least`, or is_overtaken().
+Result<SnapshotExport::Sources> group_snapshot_sources(RaftReplica& replica,
+                                                       const NodeReplicas& all, MvccStore& store,
+                                                       const MinAppliedIndexes& least);
+/// Starts a snapshot of those sources, in chunks of about `chunk_bytes`.
 Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all,
                                                      MvccStore& store,
                                                      const MinAppliedIndexes& least,

@@ -1,8 +1,6 @@
 #pragma once
 
-#include <atomic>
-
-#include "cluster/state/snapshot_transfer.h"
+#include "cluster/snapshots/snapshot_stream.h"
 #include "runtime/jobs.h"
 
 namespace aerolith {
@@ -23,48 +21,31 @@ class SnapshotTarget {
     ~SnapshotTarget() = default;
 };
 
-/// The response to a request that another thread receives.
-class StateResponse {
-  public:
-    StateResponse(const FetchState& fetch, RaftNode node, std::string request);
-    /// Returns nullptr until the response has arrived.
-    const Result<std::string>* get() const { return slot_->has_arrived ? &*slot_->body : nullptr; }
-
-  private:
-    struct Slot {
-        std::optional<Result<std::string>> body;
-        std::atomic<bool> has_arrived{false};
-    };
-    std::shared_ptr<Slot> slot_ = std::make_shared<Slot>();
-};
-
-/// Pulls a snapshot of one group from another node, chunk by chunk. The old data is erased only once that node has
-/// responded, because it may need this node's vote to advance far enough. Used by one thread.
+/// Installs a snapshot of one group, chunk by chunk. The old data is erased only once the first chunk has arrived,
+/// because its source may need this node's vote to advance far enough. Used by one thread.
 class SnapshotInstaller {
   public:
     /// `target` must outlive this object.
-    SnapshotInstaller(std::uint64_t group, SnapshotTarget& target, FetchState fetch)
-        : group_(group), target_(target), fetch_(std::move(fetch)) {}
+    SnapshotInstaller(std::uint64_t group, SnapshotTarget& target,
+                      std::unique_ptr<SnapshotStream> stream)
+        : group_(group), target_(target), stream_(std::move(stream)) {}
 
-    bool is_running() const { return response_.has_value(); }
-    /// Requests the first chunk from one of `others`, if there are any. `leader` is 0 if it is unknown or this node.
+    bool is_running() const { return is_running_; }
+    /// Requests the first chunk from `others`, if there are any. `leader` is 0 if it is unknown or this node.
     Status start(const std::vector<RaftNode>& others, RaftNode leader);
     /// Installs the next chunk if it has arrived, and returns whether it had. An error ends the attempt.
     /// REQUIRES: is_running().
     Result<bool> step();
 
   private:
-    Status request_chunk(std::uint64_t transfer);
-    Status take_chunk(std::string_view response);
+    /// Returns whether the installation continues.
+    Result<bool> take_chunk(const SnapshotStream::Chunk& chunk);
 
     const std::uint64_t group_;
     SnapshotTarget& target_;
-    const FetchState fetch_;
-    std::optional<StateResponse> response_;
-    std::optional<Job> job_;
-    std::size_t attempts_ = 0;
-    RaftNode source_ = 0;
-    std::uint32_t chunk_ = 0;
+    const std::unique_ptr<SnapshotStream> stream_;
+    bool is_running_ = false;
+    std::optional<Job> job_;  // from the first chunk on
 };
 
 }  // namespace aerolith

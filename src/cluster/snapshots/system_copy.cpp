@@ -29,6 +29,7 @@ Result<bool> SystemCopy::begin_install(const SnapshotChunk&, Timestamp) {
     TRY(erase());  // also the leftovers of an earlier attempt
     load_ = store_.engine().new_load();
     has_commit_groups_ = false;
+    started_groups_.clear();
     return true;
 }
 
@@ -56,19 +57,22 @@ Status SystemCopy::erase() {
 }
 
 Status SystemCopy::take_state(StoreBatch& batch, std::string_view name, std::string_view value) {
-    const bool is_of_group =
-        name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kSystemGroup);
+    using state_names::kAppliedPrefix, state_names::kFirstStatePrefix;
     if (name == state_names::kCommitGroups) has_commit_groups_ = true;
-    if (!is_of_group) {
-        batch.put(Family::kState, name, value);
-        return {};
-    }
-    if (name.size() != state_names::applied(kSystemGroup).size())
+    const bool is_position =
+        name.starts_with(kAppliedPrefix) && name != state_names::applied(kSystemGroup);
+    if (!is_position) batch.put(Family::kState, name, value);
+    // A confirmed snapshot has no positions in the other groups, which differ between nodes.
+    if (!is_position && !name.starts_with(kFirstStatePrefix)) return {};
+    name.remove_prefix((is_position ? kAppliedPrefix : kFirstStatePrefix).size());
+    if (name.size() != sizeof(std::uint64_t))
         return Error(SqlState::kDataCorrupted, "a snapshot from another node has a malformed key");
-    const auto group = load_big<std::uint64_t>(name.data() + state_names::kAppliedPrefix.size());
-    if (std::string own; TRY(store_.get_state(name, own))) return {};
+    const auto group = load_big<std::uint64_t>(name.data());
+    if (std::string own; !started_groups_.insert(group).second ||
+                         TRY(store_.get_state(state_names::applied(group), own)))
+        return {};
     // The node has missed the creation of the group. Its replica starts here, without rows.
-    batch.put(Family::kState, name, value);
+    batch.put(Family::kState, state_names::applied(group), value);
     batch.put(Family::kState, state_names::incomplete_group(group), {});
     return {};
 }

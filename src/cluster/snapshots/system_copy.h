@@ -34,6 +34,7 @@ class SystemCopy final : public SnapshotTarget {
     RaftIndex requested_ = 0;  // the last result of min_index()
     std::unique_ptr<StoreLoad> load_;
     bool has_commit_groups_ = false;
+    std::set<std::uint64_t> started_groups_;  // whose position the snapshot has named
 };
 
 }  // namespace aerolith

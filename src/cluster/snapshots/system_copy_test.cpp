@@ -26,16 +26,15 @@ std::unique_ptr<MvccStore> store_at(RaftIndex applied) {
 bool takes_over(MvccStore& store, MvccStore& other, RaftIndex least) {
     SnapshotExports exports(system_clock());
     FetchState fetch = [&](RaftNode, const std::string& request, auto done) {
-        exports.serve(
+        const Result<std::string> chunk = exports.serve(
             std::string_view(request).substr(1 + sizeof kSystemGroup),
-            [&](const MinAppliedIndexes&) { return std::make_unique<SnapshotExport>(other); },
-            [&](Result<std::string> chunk) {
-                done(std::string(sizeof(Timestamp), '\0') + *chunk);
-            });
+            [&](const MinAppliedIndexes&) { return std::make_unique<SnapshotExport>(other); });
+        done(std::string(sizeof(Timestamp), '\0') + *chunk);
     };
     bool has_resumed = false;
     SystemCopy copy(store, {[] {}, [least] { return least; }, [&] { has_resumed = true; }});
-    SnapshotInstaller installer(kSystemGroup, copy, fetch);
+    SnapshotInstaller installer(kSystemGroup, copy,
+                                std::make_unique<TrustingStream>(kSystemGroup, fetch));
     REQUIRE(installer.start({2}, 0).ok());
     while (installer.is_running()) (void)installer.step();
     return has_resumed;

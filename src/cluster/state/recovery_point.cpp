@@ -22,8 +22,7 @@ static std::optional<RecoveryPoint> decode_recovery_point(std::string_view bytes
     return point;
 }
 
-// Group records stay on their node: no snapshot of the system group has them.
-static std::string stored_point_name() {
+std::string stored_point_name() {
     return state_names::group_record(kSystemGroup, "recovery point");
 }
 

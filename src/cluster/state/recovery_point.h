@@ -30,6 +30,8 @@ class MvccStore;
 Status store_recovery_point(MvccStore& store, const RecoveryPoint& point);
 /// Returns the store's copy; its timestamp is 0 if there is none that can be read.
 RecoveryPoint read_stored_recovery_point(MvccStore& store);
+/// Returns the name of the state that has the stored point. Its value differs between nodes.
+std::string stored_point_name();
 
 /// The file that holds the fields of a node's RecoveryPoint, followed by their SHA-256 hash.
 class RecoveryPointFile {

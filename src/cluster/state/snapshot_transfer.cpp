@@ -21,6 +21,8 @@ Error bad_transfer() {
     return Error(SqlState::kProtocolViolation, "invalid snapshot transfer message");
 }
 
+}  // namespace
+
 SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commit_groups) {
     SnapshotExport::Sources sources;
     for (const Family family : kFamilies)
@@ -29,8 +31,6 @@ SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commi
                 family, store.engine().iterate(family, span.start, span.end, Caching::kNoFill));
     return sources;
 }
-
-}  // namespace
 
 SpanSet system_snapshot_keys(Family family, bool has_commit_groups) {
     SpanSet keys;
@@ -101,8 +101,10 @@ Status check_applied(MvccStore& store, const MinAppliedIndexes& least) {
 SnapshotExport::SnapshotExport(MvccStore& store, bool has_commit_groups)
     : SnapshotExport(system_snapshot_sources(store, has_commit_groups), kPartBytes) {}
 
-SnapshotExport::SnapshotExport(Sources sources, std::size_t chunk_bytes)
-    : families_(std::move(sources)), chunk_bytes_(std::min(chunk_bytes, kPartBytes)) {
+SnapshotExport::SnapshotExport(Sources sources, std::size_t chunk_bytes, Filter keeps)
+    : families_(std::move(sources)),
+      chunk_bytes_(std::min(chunk_bytes, kPartBytes)),
+      keeps_(std::move(keeps)) {
     for (const auto& [family, entries] : families_) entries->seek({});
 }
 
@@ -128,7 +130,8 @@ Result<std::string> SnapshotExport::next_part(std::uint64_t transfer) {
             families_.erase(families_.begin());
             continue;
         }
-        writer.put(family).put(rows->key()).put(rows->value());
+        if (!keeps_ || TRY(keeps_({family, rows->key(), rows->value()})))
+            writer.put(family).put(rows->key()).put(rows->value());
         rows->next();
     }
     writer.bytes()[last] = static_cast<char>(families_.empty());
@@ -143,30 +146,27 @@ Result<std::string> SnapshotExports::part(std::uint64_t transfer, std::uint32_t 
     return found->second.state->part(transfer, number);
 }
 
-void SnapshotExports::serve(std::string_view request, const Start& start, const Respond& respond) {
-    auto answer = [&]() -> Result<std::string> {
-        ByteReader reader(request);
-        if (TRY(reader.get<std::uint8_t>()) != kVersion) return bad_transfer();
-        auto transfer = TRY(reader.get<std::uint64_t>());
-        const auto number = TRY(reader.get<std::uint32_t>());
-        if (transfer != 0) return part(transfer, number);
-        MinAppliedIndexes least;
-        for (auto count = TRY(reader.get<std::uint32_t>()); count > 0; --count) {
-            const auto group = TRY(reader.get<std::uint64_t>());
-            least[group] = TRY(reader.get<RaftIndex>());
-        }
-        std::unique_ptr<SnapshotExport> state = TRY(start(least));
-        {
-            std::lock_guard lock(mutex_);
-            const std::int64_t now = clock_.monotonic_nanos();
-            std::erase_if(running_,
-                          [&](const auto& each) { return now - each.second.used_at > kIdleNanos; });
-            transfer = ++last_transfer_;
-            running_[transfer] = {std::move(state), now};
-        }
-        return part(transfer, 0);
-    };
-    respond(answer());
+Result<std::string> SnapshotExports::serve(std::string_view request, const Start& start) {
+    ByteReader reader(request);
+    if (TRY(reader.get<std::uint8_t>()) != kVersion) return bad_transfer();
+    auto transfer = TRY(reader.get<std::uint64_t>());
+    const auto number = TRY(reader.get<std::uint32_t>());
+    if (transfer != 0) return part(transfer, number);
+    MinAppliedIndexes least;
+    for (auto count = TRY(reader.get<std::uint32_t>()); count > 0; --count) {
+        const auto group = TRY(reader.get<std::uint64_t>());
+        least[group] = TRY(reader.get<RaftIndex>());
+    }
+    std::unique_ptr<SnapshotExport> state = TRY(start(least));
+    {
+        std::lock_guard lock(mutex_);
+        const std::int64_t now = clock_.monotonic_nanos();
+        std::erase_if(running_,
+                      [&](const auto& each) { return now - each.second.used_at > kIdleNanos; });
+        transfer = ++last_transfer_;
+        running_[transfer] = {std::move(state), now};
+    }
+    return part(transfer, 0);
 }
 
 Result<bool> is_installing_snapshot(MvccStore& store) {

@@ -52,8 +52,10 @@ class SnapshotExport {
     /// Exports everything but the rows and records of commit groups.
     /// REQUIRES: no entries are applied to rows during the call, so that the column families are consistent.
     explicit SnapshotExport(MvccStore& store, bool has_commit_groups = false);
+    /// Returns whether an entry is exported.
+    using Filter = std::function<Result<bool>(const SnapshotChunk::Entry&)>;
     /// Exports the entries of the iterators, in chunks of about `chunk_bytes` if that is less than the default.
-    SnapshotExport(Sources sources, std::size_t chunk_bytes);
+    SnapshotExport(Sources sources, std::size_t chunk_bytes, Filter keeps = {});
 
     /// Returns chunk `number`. Chunks must be requested in order; the last one may be requested again.
     Result<std::string> part(std::uint64_t transfer, std::uint32_t number);
@@ -67,10 +69,13 @@ class SnapshotExport {
     std::uint32_t next_ = 0;
     std::string last_part_;
     std::size_t chunk_bytes_;
+    Filter keeps_;
 };
 
 /// Returns the keys of the column family that a snapshot of the system group has.
 SpanSet system_snapshot_keys(Family family, bool has_commit_groups);
+/// Returns iterators over those keys. REQUIRES: as for the constructor of SnapshotExport.
+SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commit_groups);
 /// Returns a snapshot of the system group that includes the store's GC horizon, which the receiver inherits.
 Result<std::unique_ptr<SnapshotExport>> export_system_snapshot(MvccStore& store,
                                                                bool has_commit_groups);
@@ -80,11 +85,10 @@ class SnapshotExports {
   public:
     explicit SnapshotExports(Clock& clock) : clock_(clock) {}
 
-    using Respond = std::function<void(Result<std::string>)>;
     using Start =
         std::function<Result<std::unique_ptr<SnapshotExport>>(const MinAppliedIndexes& least)>;
-    /// Handles one request and passes the result to `respond`. Calls `start` if the request opens a new transfer.
-    void serve(std::string_view request, const Start& start, const Respond& respond);
+    /// Answers one request. Calls `start` if the request opens a new transfer.
+    Result<std::string> serve(std::string_view request, const Start& start);
 
   private:
     struct Running {

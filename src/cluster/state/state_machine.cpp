@@ -283,9 +283,14 @@ Status StateMachine::begin_groups(const std::set<std::uint64_t>& groups, const L
     for (const std::uint64_t group : groups) {
         std::string known;
         const std::string name = state_names::applied(group);
-        if (group == group_ || TRY(store_.get_state(name, known))) continue;
+        const std::string first_name = with_big_endian(state_names::kFirstStatePrefix, group);
+        if (group == group_ || TRY(store_.get_state(first_name, known))) continue;
         const RaftConfiguration roles = TRY(first_configuration(entry.data, group, members));
-        batch.put_state(name, encode_applied(first_state(group, roles, entry.index)));
+        const std::string first = encode_applied(first_state(group, roles, entry.index));
+        batch.put_state(first_name, first);
+        // An interrupted installation of a later snapshot may have started the replica.
+        if (TRY(store_.get_state(name, known))) continue;
+        batch.put_state(name, first);
         if (epoch_)
             batch.put_state(state_names::group_record(group, CheckedEpoch::kRecord),
                             encode_fields(CheckedEpoch{*epoch_}));

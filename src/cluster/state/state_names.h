@@ -11,6 +11,7 @@ namespace aerolith::state_names {
 // Keys of the `state` column family. They are stored on disk and must never change. Numbers are big endian in keys and
 // little endian in values.
 //   applied group(u64)                  -> see AppliedState
+//   first state group(u64)              -> the AppliedState with which the commit group was created
 //   takeover                            -> present while a snapshot installation is incomplete
 //   timestamp                           -> high-water mark(u64), see TimestampAdvance
 //   sequence oid(u32) generation(u64)   -> see SequenceAdvance
@@ -48,6 +49,7 @@ namespace aerolith::state_names {
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
 inline constexpr std::string_view kShardPrefix = "shard ";
 inline constexpr std::string_view kAppliedPrefix = "applied ";
+inline constexpr std::string_view kFirstStatePrefix = "first state ";
 inline constexpr std::string_view kSequencePrefix = "sequence ";
 inline constexpr std::string_view kCommitGroups = "active commit groups";
 inline constexpr std::string_view kGroupPrefix = "group ";

@@ -115,6 +115,13 @@ Timestamp GcHorizon::of(std::uint32_t index) const {
     return std::max(target_.of(index), inherited_.of(index));
 }
 
+IndexHorizons GcHorizon::all() const {
+    const std::lock_guard lock(mutex_);
+    IndexHorizons horizons = target_;
+    horizons.raise(inherited_);
+    return horizons;
+}
+
 bool GcHorizon::is_recorded(std::uint32_t index, Timestamp expiry) const {
     if (const Timestamp horizon{general_recorded_}; !has_exceptions_) return expiry <= horizon;
     const std::lock_guard lock(mutex_);

@@ -52,6 +52,8 @@ class GcHorizon {
     }
     /// Returns the oldest snapshot at which the index can be read.
     Timestamp of(std::uint32_t index) const;
+    /// Returns of() for all indexes.
+    IndexHorizons all() const;
 
     /// Records that the rows of an index are about to be deleted, although snapshots below `dropped_at` may read them.
     /// The record is only in memory, and lasts until the target of the index reaches `dropped_at`.

@@ -43,13 +43,4 @@ Result<SpanVersions> read_span_versions(MvccStore& store, const SpanSet& keys) {
     return result;
 }
 
-// An index with a longer retention trails the general horizon by the same time on all nodes.
-Timestamp group_horizon(const MvccStore& store, const GroupOwnership& ownership,
-                        std::string_view key) {
-    const Timestamp general = store.horizon(), own = store.horizon_of(key);
-    if (ownership.horizon <= general) return own;
-    if (own >= general) return std::max(own, ownership.horizon);
-    return {own.value + (ownership.horizon.value - general.value)};
-}
-
 }  // namespace aerolith

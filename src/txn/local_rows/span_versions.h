@@ -13,9 +13,5 @@ struct MeasuredSpan {
 Result<MeasuredSpan> measure_leading_rows(MvccStore& store, const KeySpan& span, std::size_t bytes);
 /// Returns the rows and tombstones of `keys`, and their history above the GC horizon.
 Result<SpanVersions> read_span_versions(MvccStore& store, const SpanSet& keys);
-/// Returns the oldest snapshot at which `key` can be read. The node that a group has adopted rows from may have
-/// collected more garbage than this one.
-Timestamp group_horizon(const MvccStore& store, const GroupOwnership& ownership,
-                        std::string_view key);
 
 }  // namespace aerolith

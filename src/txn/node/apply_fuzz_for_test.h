@@ -335,7 +335,7 @@ class ApplyFuzz {
             case 10:
                 return encode_entry(SetLabels{2, "zone=a,rack=1"});
             case 11:
-                return encode_entry(SetVersion{40});
+                return encode_entry(SetVersion{41});
             case 12:
                 return encode_entry(SetReplication{{ReplicationMode::kCrash, 1, next(4) == 0}});
             case 13:

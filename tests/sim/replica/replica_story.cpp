@@ -129,10 +129,9 @@ void ReplicaStory::fetch(RaftNode by, RaftNode from, std::string request,
         if (!asked.up() || network_.is_cut(asking.id(), asked.id()) ||
             !are_of_one_mode(asking.id(), asked.id()))
             return once(Error(SqlState::kConnectionFailure, "cut off"));
-        asked.groups().serve_state(request, [this, once](Result<std::string> answer) {
-            auto kept = std::make_shared<Result<std::string>>(std::move(answer));
-            after_a_while([once, kept] { once(std::move(*kept)); });
-        });
+        auto answer =
+            std::make_shared<Result<std::string>>(serve_state(asked, asking.id(), request));
+        after_a_while([once, answer] { once(std::move(*answer)); });
     });
 }
 

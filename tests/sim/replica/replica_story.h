@@ -45,6 +45,11 @@ class ReplicaStory {
     /// Returns whether the node's acknowledgement of a write is trusted.
     virtual bool is_believed(RaftNode) const { return true; }
     virtual bool may_fail_to_start(RaftNode) const { return false; }
+    /// Returns the answer of `asked` to a request for snapshot data.
+    virtual Result<std::string> serve_state(ReplicaNode& asked, RaftNode from,
+                                            std::string_view request) {
+        return asked.groups().serve_state(from, request);
+    }
 
     void create_nodes();
     void create_and_start_nodes();
