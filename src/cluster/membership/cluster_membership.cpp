@@ -185,12 +185,19 @@ Status ClusterMembership::join(const AddressBook& members) {
         encode_fields(MemberRequest::kJoin, address, !admitted(), to_string(configuration_.labels))
             .append(approval);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
+    // That the node's number is in use stops the node, so at least one honest node must report it.
+    std::size_t unproven =
+        replica_.replication() == ReplicationMode::kByzantine ? dialled_.size() / 3 : 0;
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
         Status answer = ask(peer, request, Deadline::after(kAnswer));
         if (answer.ok()) {
             admitted_.store(true);
             return {};
+        }
+        if (answer.error().state() == SqlState::kObjectInUse && unproven > 0) {
+            --unproven;
+            continue;
         }
         // Prefer the leader's error: the other nodes only report that they are not the leader.
         if (answer.error().state() != SqlState::kCannotConnectNow ||

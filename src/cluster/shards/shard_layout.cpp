@@ -158,7 +158,7 @@ std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
                                               std::string_view key) {
     std::vector<std::string> keys;
     const Shard& cut = shards[shard_at(shards, key)];
-    if (!is_within_index(cut)) return keys;
+    if (!is_within_index(cut) || key.size() < kIndexBytes) return keys;
     for (const Shard& shard : shards) {
         if (shard.id != cut.id && is_colocated(cut, shard))
             keys.push_back(shard.start.substr(0, kIndexBytes) +

@@ -2,6 +2,7 @@
 
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/group_ownership.h"
+#include "cluster/signing/replication_mode.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/member_keys.h"
 #include "cluster/state/state_names.h"
@@ -9,7 +10,7 @@
 namespace aerolith {
 
 static std::size_t faults_among(std::size_t voters) {
-    return voters == 0 ? 0 : (voters - 1) / 3;
+    return max_faulty_voters(ReplicationMode::kByzantine, voters);
 }
 
 Status ConfirmedStream::start(const std::vector<RaftNode>& others, RaftNode, RaftIndex min_index) {

@@ -6,9 +6,25 @@
 #include "ddl/organizations/system_row_rules.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/local_index_ids.h"
+#include "txn/cleanup/retention.h"
+#include "txn/cleanup/slot_holds.h"
+#include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
 namespace {
+
+/// Returns false for a row that would make every node fail to load the catalog, collect garbage or take a backup.
+bool is_decodable_row(std::uint32_t index, std::string_view key, std::string_view row) {
+    if (index == kDescriptorIndex) {
+        const std::optional<DescriptorAddress> address = DescriptorAddress::of_key(key);
+        return address &&
+               (address->kind == ObjectClass::kStatistics || ObjectSummary::of(*address, row));
+    }
+    if (index == kRetentionIndex) return is_valid_retention_row(row);
+    if (key.starts_with(kSlotIndexPrefix)) return decode_slot_hold(row).ok();
+    return index != kPreparedIndexId || !PreparedTransaction::head_keys().contains(key) ||
+           PreparedTransaction::decode(row).ok();
+}
 
 /// Checks one commit.
 class CommitRules {
@@ -57,6 +73,8 @@ class CommitRules {
             key.size() < sizeof(std::uint32_t) ? 0 : load_big<std::uint32_t>(key.data());
         TRY(ledgers_.add(index, key, row));
         if (row && key.starts_with(kDecisionIndexPrefix)) add_decision(*row);
+        if (row && !is_decodable_row(index, key, *row))
+            note(fmt::format("A row of system index {} is malformed.", index));
         if (!gateway_) return {};
         if (index >= kFirstUserIndex)
             indexes_.insert(index);

@@ -77,6 +77,10 @@ Result<bool> retain_for_slots(Transaction& transaction, Oid database, std::uint3
     return true;
 }
 
+bool is_valid_retention_row(std::string_view row) {
+    return decode_row(row).ok();
+}
+
 Result<std::vector<Retention>> read_retentions(MvccStore& store) {
     const KeySpan span = KeySpan::of_prefix(key_of({kRetentionIndex}));
     std::vector<Retention> all;

@@ -39,6 +39,8 @@ Result<bool> has_retention(Transaction& transaction, Oid database, std::uint32_t
 /// transaction's commit on. Returns false if that would have to wait for another transaction.
 Result<bool> retain_for_slots(Transaction& transaction, Oid database, std::uint32_t index);
 
+/// Returns whether read_retentions() can decode a row of the index.
+bool is_valid_retention_row(std::string_view row);
 /// Returns the latest committed retention settings in the local store.
 Result<std::vector<Retention>> read_retentions(MvccStore& store);
 

@@ -303,8 +303,10 @@ void CheckedAttempt::finish(std::optional<Timestamp> commit) {
         if (const auto own = commit && asked_.size() > 1 ? groups_.leader(group) : nullptr)
             (void)settle_checked_commit(groups_, *own, id_, false, cancel_);
     }
-    // The client of a large transaction should find its rows unlocked.
-    while (!requests.empty() && !cancel_.is_cancelled() && !host_.system.stopped())
+    // The client of a large transaction should find its rows unlocked, but a faulty leader may never confirm that.
+    const Deadline deadline = Deadline::after(kCommitLifetime);
+    while (!requests.empty() && !cancel_.is_cancelled() && !host_.system.stopped() &&
+           !deadline.passed())
         for (const auto& [group, is_done] : groups_.client().call_all(requests, cancel_))
             if (!commit || !is_done.ok() || *is_done || !writes_.parts().contains(group))
                 requests.erase(group);

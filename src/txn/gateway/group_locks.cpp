@@ -184,7 +184,9 @@ Status GroupLocks::relock(GroupId group) {
         for (std::size_t bytes = 0; regained.count < locks.size() && bytes < kBatchBytes;)
             bytes += memory_of(request.locks.emplace_back(locks[regained.count++].lock));
         const LockKeys::Answer answer = TRY(ask(group, request));
-        if (answer.versions.size() != request.locks.size()) return locks_lost_error();
+        if (answer.versions.size() != request.locks.size() ||
+            answer.state == LockKeys::Answer::State::kLocksMissing)
+            return locks_lost_error();
         regained.token = answer.token;
         if (request.held.count == 0) since = answer.time.timestamp;
     } while (regained.count < locks.size());
@@ -251,6 +253,8 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
         const Sent sent = sending();
         LockKeys::Answer answer = TRY(ask(group, request));
         if (answer.state == State::kDone) {
+            // A caller that blocks assumes that it has the lock. Only a faulty leader refuses it.
+            if (answer.versions.empty() && queues) return locks_lost_error();
             if (answer.versions.empty()) return LockOutcome::kNotAvailable;
             if (!record(group, request, answer, 0, sent)) continue;
             accept_lease(group, request, answer, sent);

@@ -33,6 +33,9 @@ Status GroupLeader::log_identity(const std::set<RaftNode>& revoked, Timestamp no
 // No grant is acknowledged after end(), so the answer has every lock that a transaction relies on.
 Result<InheritLocks::Answer> GroupLeader::serve(const InheritLocks& request, CancelToken&) {
     if (request.first_index != first_index_) return no_leader_error();
+    // The sender may be no successor. A true one then collects the locks from the gateways.
+    if (replica_->replication() == ReplicationMode::kByzantine && is_current())
+        return no_leader_error();
     end();
     const Lock lock(mutex_);
     InheritLocks::Answer answer;
@@ -57,7 +60,11 @@ Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
     const Lock lock(mutex_);
     // The first request follows advance(), which raises both timestamps.
     DEBUG_ASSERT(first_index_ != 0 && newest_.timestamp == Timestamp() && issued_ == Timestamp());
-    for (const InheritLocks::Holder& each : holders) {
+    // Only a faulty predecessor lists a holder without a gateway, whose locks nothing would release.
+    auto of_gateways = holders | std::views::filter([](const InheritLocks::Holder& each) {
+                           return each.id.node != PreparedHolds::kNoGateway;
+                       });
+    for (const InheritLocks::Holder& each : of_gateways) {
         if (each.commit) {
             const auto vote = TRY(read_record<GroupVote>(kVoteRecord + each.commit->name()));
             if (vote && vote->kind != GroupVote::Kind::kMoved) continue;
@@ -74,7 +81,7 @@ Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
         if (each.lease.number != 0 && !holder.is_committing && !is_checked_)
             locks_.leases().add(each.id, each.lease);
     }
-    for (const InheritLocks::Holder& each : holders) {
+    for (const InheritLocks::Holder& each : of_gateways) {
         if (!each.awaited || each.commit) continue;
         KeyLockTable::Holder& holder = locks_.holder(each.id);
         if (holder.awaited) continue;  // a Byzantine predecessor can list a holder twice

@@ -51,8 +51,41 @@ Result<std::string> GroupService::serve_join_cut(RaftNode from, GroupId group,
         TRY(maker.serve(request, cancel, from == host_.system.self() ? cancel : stopping_)));
 }
 
+/// Returns whether an honest node can send the request in byzantine mode. A node acts only for its own transactions.
+static Result<bool> is_permitted_request(RaftNode from, GroupMessage kind, std::string_view body) {
+    FieldReader leading(body);
+    switch (kind) {
+        case LockKeys::kKind:
+        case StageWrites::kKind: {
+            GlobalTransactionId transaction;
+            leading(transaction);
+            return transaction.node == from;
+        }
+        case PrepareShare::kKind: {
+            CommitId id;
+            leading(id);
+            return id.transaction.node == from;
+        }
+        case RequestGroupVote::kKind:  // recovers a commit from before the change of mode
+            return !TRY(decode_fields<RequestGroupVote>(body)).share;
+        case ReadGroupRows::kKind: {  // the members serve all but estimates
+            const ReadGroupRows request = TRY(decode_fields<ReadGroupRows>(body));
+            const RowReadRequest& read = request.read;
+            return (read.kind == RowReadKind::kSize || read.kind == RowReadKind::kDivide) &&
+                   std::max(read.at, read.seen) == Timestamp() && !request.only_index;
+        }
+        case ReadCurrentRow::kKind:
+            return false;
+        default:
+            return true;
+    }
+}
+
 std::optional<Result<std::string>> GroupService::serve_in_byzantine_mode(
     RaftNode from, GroupMessage kind, GroupId group, std::string_view body, CancelToken& cancel) {
+    if (const Result<bool> is_permitted = is_permitted_request(from, kind, body);
+        !is_permitted.ok() || !*is_permitted || body.size() > kMaxCheckedRequestBytes)
+        return FieldReader::corrupt();
     if (group == kSystemGroup || !host_.find(group)) return std::nullopt;
     switch (kind) {
         case PrepareShare::kKind:

@@ -65,7 +65,10 @@ Result<std::set<RaftNode>> GroupService::inherit_locks(GroupLeader& next) {
         {previous->node},
         encode_fields(InheritLocks::kKind, next.group(), InheritLocks{previous->first_index}));
     if (answers.empty()) return collect_locks(next, previous->node);
-    TRY(next.inherit(TRY(decode_fields<InheritLocks::Answer>(answers.begin()->second))));
+    // A failure would repeat for every successor, because the predecessor stays the same until one has started.
+    const auto holders = decode_fields<InheritLocks::Answer>(answers.begin()->second);
+    if (!holders.ok()) return collect_locks(next, previous->node);
+    TRY(next.inherit(*holders));
     return std::set<RaftNode>();
 }
 

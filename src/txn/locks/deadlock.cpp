@@ -1,6 +1,7 @@
 #include "txn/locks/deadlock.h"
 
 #include <algorithm>
+#include <set>
 
 #include "common/assert.h"
 #include "common/mutex_held.h"
@@ -22,13 +23,15 @@ LockGraph::LockGraph(LockTable& table, const RemoteWaits& remote, std::int32_t c
         if (wait.process_id == checker || std::ranges::none_of(table.remote_victims_, is_victim))
             remote_.try_emplace(wait.process_id, wait);
     }
-    remote_.erase(0);  // many owners share this number
+    for (const LockOwner* owner : table.owners_)
+        if (owner->waiting_) waiting_.try_emplace(owner->process_id(), owner);
+    // Many owners share this number.
+    remote_.erase(0);
+    waiting_.erase(0);
 }
 
 const LockOwner* LockGraph::find_waiting(std::int32_t process_id) const {
-    if (process_id == 0) return nullptr;
-    for (const LockOwner* owner : table_.owners_)
-        if (owner->process_id() == process_id && owner->waiting_) return owner;
+    if (const auto own = waiting_.find(process_id); own != waiting_.end()) return own->second;
     const auto found = remote_.find(process_id);
     return found == remote_.end() ? nullptr : &found->second.node;
 }
@@ -67,27 +70,48 @@ bool LockGraph::let_pass(const Step& step, const LockOwner& start) {
     return solved;
 }
 
+// The depth-first search has a stack of its own, because other nodes determine the length of a chain of remote waits.
 std::optional<Error> LockGraph::find_cycle(const LockOwner& start) {
-    path_.clear();
-    visited_.clear();
-    if (!visit(start, start)) return {};
-    return describe();
+    struct Visit {
+        const LockOwner* owner;
+        std::vector<const LockOwner*> blockers;
+        std::size_t next = 0;
+    };
+    std::set<const LockOwner*> visited{&start};
+    for (std::vector<Visit> stack{{&start, awaited_by(start)}}; !stack.empty();) {
+        Visit& top = stack.back();
+        if (top.next == top.blockers.size()) {
+            stack.pop_back();
+            continue;
+        }
+        const LockOwner& next = waiting_node_of(*top.blockers[top.next++]);
+        if (&next == &start) {
+            path_.clear();
+            for (const Visit& each : stack)
+                path_.push_back({each.owner, each.blockers[each.next - 1]});
+            return describe();
+        }
+        if (visited.insert(&next).second) stack.push_back({&next, awaited_by(next)});
+    }
+    return {};
 }
 
-bool LockGraph::visit(const LockOwner& owner, const LockOwner& start) {
-    if (std::find(visited_.begin(), visited_.end(), &owner) != visited_.end()) return false;
-    visited_.push_back(&owner);
-    if (owner.waiting_) {
-        for (const LockOwner* blocker : blockers(*owner.waiting_))
-            if (follow(owner, *blocker, start)) return true;
-    } else if (const auto remote = remote_.find(owner.process_id()); remote != remote_.end()) {
-        for (const std::int32_t process_id : remote->second.blockers) {
-            // A session can wait for its previous transaction, whose locks are about to be released.
-            const LockOwner* blocker = find_waiting(process_id);
-            if (blocker && blocker != &owner && follow(owner, *blocker, start)) return true;
-        }
+std::vector<const LockOwner*> LockGraph::awaited_by(const LockOwner& owner) const {
+    if (owner.waiting_) return blockers(*owner.waiting_);
+    std::vector<const LockOwner*> owners;
+    const auto remote = remote_.find(owner.process_id());
+    if (remote == remote_.end()) return owners;
+    for (const std::int32_t process_id : remote->second.blockers) {
+        // A session can wait for its previous transaction, whose locks are about to be released.
+        const LockOwner* blocker = find_waiting(process_id);
+        if (blocker && blocker != &owner) owners.push_back(blocker);
     }
-    return false;
+    return owners;
+}
+
+const LockOwner& LockGraph::waiting_node_of(const LockOwner& owner) const {
+    const auto remote = owner.waiting_ ? remote_.end() : remote_.find(owner.process_id());
+    return remote == remote_.end() ? owner : remote->second.node;
 }
 
 std::vector<const LockOwner*> LockGraph::blockers(const LockWaiter& waiter) const {
@@ -104,15 +128,6 @@ std::vector<const LockOwner*> LockGraph::blockers(const LockWaiter& waiter) cons
         if (lock_bit(earlier->mode) & conflicts) result.push_back(earlier->owner);
     }
     return result;
-}
-
-bool LockGraph::follow(const LockOwner& owner, const LockOwner& blocker, const LockOwner& start) {
-    path_.push_back({&owner, &blocker});
-    const auto remote = blocker.waiting_ ? remote_.end() : remote_.find(blocker.process_id());
-    const LockOwner& next = remote == remote_.end() ? blocker : remote->second.node;
-    if (&next == &start || visit(next, start)) return true;
-    path_.pop_back();
-    return false;
 }
 
 Error LockGraph::describe() const {

@@ -32,8 +32,10 @@ class LockGraph {
         const LockOwner* owner;  ///< has a remote wait unless it waits in the table
         const LockOwner* blocker;
     };
-    bool visit(const LockOwner& owner, const LockOwner& start);
-    bool follow(const LockOwner& owner, const LockOwner& blocker, const LockOwner& start);
+    /// Returns the owners for which `owner` waits, in the table or remotely.
+    std::vector<const LockOwner*> awaited_by(const LockOwner& owner) const;
+    /// Returns the node that has the waits of `owner`.
+    const LockOwner& waiting_node_of(const LockOwner& owner) const;
     bool let_pass(const Step& step, const LockOwner& start);
     Error describe() const;
 
@@ -48,8 +50,8 @@ class LockGraph {
         std::span<const std::int32_t> blockers;
     };
     std::map<std::int32_t, RemoteWaiter> remote_;
+    std::map<std::int32_t, const LockOwner*> waiting_;  // in the table, by process
     std::vector<Step> path_;
-    std::vector<const LockOwner*> visited_;
 };
 
 }  // namespace aerolith

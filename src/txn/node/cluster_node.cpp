@@ -305,7 +305,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     digests_->set_groups(groups_for_digests(transactions_->groups()));
     network_->serve(PeerService::kGroups, transactions_->group_service());
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
-    if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
+    if (options_.fragments && configuration_.replication.mode != ReplicationMode::kByzantine)
+        network_->serve(PeerService::kFragments, *options_.fragments);
     network_->refuse(membership().refusals());
     pin_keys(TRY(read_member_keys(store)));
     if (options_.report) elections_ = std::make_unique<ElectionLog>(*groups_, options_.report);

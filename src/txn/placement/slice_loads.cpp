@@ -25,6 +25,9 @@ MeasuredKeys measure_keys(CommitGroups& groups, std::span<const AssignedKeys> ra
                 silent.insert(group);
                 continue;
             }
+            // A leader could have any shard split by claiming a load.
+            for (std::optional<RangeLoad>& load : answer->loads)
+                if (load && groups.host().byzantine) load->middle.reset();
             for (std::size_t i = 0; i < answer->loads.size(); ++i)
                 measured.loads[positions[group][i]] = std::move(answer->loads[i]);
             std::ranges::move(answer->busy_keys, std::back_inserter(measured.busy_keys));

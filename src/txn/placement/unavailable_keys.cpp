@@ -33,6 +33,8 @@ Result<std::string> serve_replica_read(const CommitGroupsHost& host, GroupId gro
     const std::shared_ptr<RaftReplica> replica = host.find(group);
     const std::uint64_t rewrites = host.store.rewrites();
     ReplicaReadAnswer answer;
+    if (read && !reads_within(*read, TRY(GroupOwnership::read(host.store, group)).owned))
+        return no_rows_of_group(group);
     if (read) answer.rows = TRY(read_group_rows(host.store, *read));
     const GroupOwnership ownership = TRY(GroupOwnership::read(host.store, group));
     if (!replica || !replica->has_rows() || host.store.rewrites() != rewrites ||

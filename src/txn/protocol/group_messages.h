@@ -102,12 +102,16 @@ inline std::chrono::milliseconds attempt_timeout(const CommitId& id,
                                                kCommitLifetime / 2);
 }
 
-/// Encodes or decodes the mode of a row lock. Decoding fails for an unknown mode.
-template <class Archive>
-void row_lock_mode_field(Archive& archive, RowLockMode& mode) {
-    archive(mode);
+/// Encodes or decodes an enumeration. Decoding fails unless the value is from `first` to `last`.
+template <class Archive, class Enum>
+void enum_field(Archive& archive, Enum& value, Enum first, Enum last) {
+    archive(value);
     if constexpr (Archive::kReads)
-        if (mode < RowLockMode::kKeyShare || mode > RowLockMode::kUpdate) archive.fail();
+        if (value < first || value > last) archive.fail();
+}
+
+void row_lock_mode_field(auto& archive, RowLockMode& mode) {
+    enum_field(archive, mode, RowLockMode::kKeyShare, RowLockMode::kUpdate);
 }
 
 struct KeyLock {
@@ -203,7 +207,8 @@ struct LockKeys {
         std::vector<GlobalTransactionId> committers{};
         KeyLease lease{};
         void fields(auto& archive) {
-            archive(state, has_waited, time, versions, token, rows, committers, lease);
+            enum_field(archive, state, State::kDone, State::kMoved);
+            archive(has_waited, time, versions, token, rows, committers, lease);
         }
     };
 };

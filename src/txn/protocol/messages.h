@@ -19,6 +19,10 @@
 
 namespace aerolith {
 
+/// The size of the largest request that a leader serves in byzantine mode. It could not replicate an entry that is near
+/// the size limit of a message, and would be deposed for that.
+inline constexpr std::size_t kMaxCheckedRequestBytes = 128u << 20;
+
 // The messages from a gateway (the node that runs a session) to the leader. A request is version(u8) kind(u8) followed
 // by the fields in order. Never change or reuse a kind; changing fields requires a new version.
 

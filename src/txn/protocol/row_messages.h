@@ -78,10 +78,15 @@ struct RowReadRequest {
         return reads_newest ? visible : std::min(at, visible);
     }
 
-    void fields(auto& archive) {
+    template <class Archive>
+    void fields(Archive& archive) {
         archive(kind, at, seen, span.start, span.end, reverse, count, ticket);
         if (has_keys()) archive(keys, scans);
         if (kind == RowReadKind::kLogicalGrowth) archive(until);
+        if constexpr (Archive::kReads) {
+            using enum RowReadKind;
+            if (ticket != 0 && kind != kRow && kind != kRows && kind != kScan) archive.fail();
+        }
     }
 };
 

@@ -64,8 +64,15 @@ Timestamp NodeRowStatusTable::oldest_snapshot() const {
 NodeLoad NodeRowStatusTable::peer_load() const {
     std::lock_guard lock(mutex_);
     NodeLoad load;
-    for (const auto& [node, heard] : heard_)
-        if (node != self_ && is_within(heard, std::chrono::seconds(2))) load.add(heard.news.load);
+    std::vector<std::uint8_t> pressures;
+    for (const auto& [node, heard] : heard_) {
+        if (node == self_ || !is_within(heard, std::chrono::seconds(2))) continue;
+        load.add(heard.news.load);
+        pressures.push_back(heard.news.load.write_pressure);
+    }
+    std::ranges::sort(pressures, std::greater());
+    const std::size_t faults = faults_;
+    load.write_pressure = faults < pressures.size() ? pressures[faults] : 0;
     return load;
 }
 

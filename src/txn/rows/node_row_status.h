@@ -36,6 +36,8 @@ class NodeRowStatusTable final : public PeerHandler {
     Timestamp oldest_snapshot() const;
     /// Returns the combined load of the other nodes that reported recently.
     NodeLoad peer_load() const;
+    /// Makes peer_load() ignore the highest write pressures of so many nodes, which may be faulty.
+    void set_tolerated_faults(std::size_t faults) { faults_ = faults; }
     /// Returns whether the node has recently reported an applied index as high as the one in this node's own previous
     /// status report, or in an earlier one if the cluster is so large that reports are sent in turn.
     bool is_caught_up(RaftNode node) const;
@@ -56,6 +58,7 @@ class NodeRowStatusTable final : public PeerHandler {
     const RaftNode self_;
     Clock& clock_;
     StateSender sender_{std::chrono::milliseconds(500), StateSender::kFewChanges};
+    std::atomic<std::size_t> faults_{0};
     mutable std::mutex mutex_;
     std::map<RaftNode, Received> heard_;
     // This node's applied index at its earlier reports, for as long as a change takes to reach all nodes; under mutex_

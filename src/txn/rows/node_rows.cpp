@@ -17,8 +17,10 @@ void NodeRows::start(Scheduler& scheduler, PeerNetwork& network, ReplicaGroups& 
             if (replica->is_witness()) status.witnessed_groups.insert(replica->group());
         }
         status.load = own_node_load();
+        const RaftConfiguration members = system.status().configuration;
+        board_.set_tolerated_faults(max_faulty_voters(system.replication(), count_voters(members)));
         set_peer_load(board_.peer_load());
-        board_.publish(status, system.status().configuration, network);
+        board_.publish(status, members, network);
         return false;
     };
     broadcast_ = scheduler.start_service({"rows", {}, kInterval}, std::move(broadcast));

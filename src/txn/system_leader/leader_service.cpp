@@ -155,7 +155,8 @@ Result<std::string> LeaderService::called(RaftNode from, std::string_view reques
     std::uint8_t version = 0;
     LeaderRequest kind{};
     reader(version, kind);
-    if (!reader.status().ok() || version != kLeaderVersion)
+    if (!reader.status().ok() || version != kLeaderVersion ||
+        (parts_.byzantine && request.size() > kMaxCheckedRequestBytes))
         return encode_failure(FieldReader::corrupt(), parts_.replica.visible());
     FieldReader ahead = reader;  // every request begins with its head
     RequestHead head;
