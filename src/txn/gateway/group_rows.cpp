@@ -161,16 +161,11 @@ std::optional<PrefetchedVersions::Version> GroupRows::read_leased(GroupId group,
     return std::move(*newest);
 }
 
-// The leader has announced its commit index just before it named `index`, so the first wait is short.
 bool GroupRows::await_applied(GroupId group, RaftIndex index, std::chrono::milliseconds timeout,
                               CancelToken& cancel) const {
-    const Deadline deadline = Deadline::after(timeout);
-    for (std::chrono::microseconds delay(100); !is_applied(group, {{}, index});
-         delay = std::min<std::chrono::microseconds>(2 * delay, system_.timeouts().retry)) {
-        if (deadline.passed() || cancel.is_cancelled()) return false;
-        (void)pause_for(delay, &cancel);
-    }
-    return true;
+    const std::shared_ptr<RaftReplica> replica = find_(group);
+    return replica && replica->progress().await(index, Deadline::after(timeout), cancel) &&
+           replica->has_rows();
 }
 
 std::optional<std::uint64_t> GroupRows::version_if_owned(GroupId group, const RowReadRequest& read,
@@ -182,12 +177,12 @@ std::optional<std::uint64_t> GroupRows::version_if_owned(GroupId group, const Ro
     const std::lock_guard lock(mutex_);
     // The store's caches follow an entry's write, and precede the applied index.
     if (!is_applied(group, {{}, index})) return std::nullopt;
-    std::optional<GroupOwnership>& ownership = progress_[group].ownership;
+    std::shared_ptr<const GroupOwnership>& ownership = progress_[group].ownership;
     if (std::exchange(progress_[group].rewrites, rewrites) != rewrites) ownership.reset();
     if (!ownership || ownership->clock.index != index) {
         Result<GroupOwnership> stored = GroupOwnership::read(store_, group);
         if (!stored.ok()) return std::nullopt;
-        ownership = std::move(*stored);
+        ownership = std::make_shared<const GroupOwnership>(std::move(*stored));
     }
     // The leader's reply does not cover the keys that have arrived since.
     if (read.ticket != 0 && ownership->adopted_at > read.at) return std::nullopt;
@@ -195,6 +190,12 @@ std::optional<std::uint64_t> GroupRows::version_if_owned(GroupId group, const Ro
         !check_group_horizon(store_, *ownership, read).ok())
         return std::nullopt;
     return index + rewrites;
+}
+
+Result<std::shared_ptr<const GroupOwnership>> GroupRows::ownership(GroupId group) {
+    if (const std::lock_guard lock(mutex_); progress_[group].ownership)
+        return progress_[group].ownership;
+    return std::make_shared<const GroupOwnership>(TRY(GroupOwnership::read(store_, group)));
 }
 
 ReadGroupRows GroupRows::read_index_request(ReadTime time) const {

@@ -48,6 +48,9 @@ class GroupRows {
     /// Returns nullopt unless the local store can answer `read`, whose keys are routed to `group`. An answer is valid if
     /// this returns the same number before and after reading it.
     std::optional<std::uint64_t> local_version(GroupId group, const RowReadRequest& read);
+    /// Returns the ownership that local_version() has last checked, or else reads it. Valid like an answer between two
+    /// calls of that method.
+    Result<std::shared_ptr<const GroupOwnership>> ownership(GroupId group);
     /// On a member of the group, gets a read index for the snapshot from the leader, and waits briefly until it is applied.
     void apply_read_index(GroupId group, ReadTime time, CancelToken& cancel);
     /// Calls apply_read_index() unless can_read_here() holds.
@@ -82,7 +85,7 @@ class GroupRows {
         /// Every commit that was acknowledged before `ticket` was issued is at or below `last_commit`.
         std::uint64_t ticket = 0;
         Timestamp last_commit;
-        std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
+        std::shared_ptr<const GroupOwnership> ownership;  ///< of the local replica, as last read
         std::uint64_t rewrites =
             0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
 

@@ -76,13 +76,11 @@ static void make_replies_canonical(const RowReadRequest& read,
     }
 }
 
-Result<bool> MemberReads::is_still_waiting(GroupId group, Timestamp snapshot) {
-    std::unique_lock lock(mutex_);
-    const Awaited awaited = awaited_[group];
-    lock.unlock();
-    if (awaited.index == 0 || awaited.commit > snapshot) return false;
-    const auto share = TRY(read_checked_share(groups_.host().store, group, awaited.name));
-    return share && share->index == awaited.index;
+bool MemberReads::is_still_waiting(GroupId group, Timestamp snapshot) {
+    const std::shared_ptr<RaftReplica> replica = groups_.host().find(group);
+    const std::lock_guard lock(mutex_);
+    const Awaited& awaited = awaited_[group];
+    return replica && awaited.applied == replica->applied_index() && awaited.commit <= snapshot;
 }
 
 // A `Prepare` that is undecided at a visible snapshot commits above it, so no read waits for a gateway.
@@ -91,12 +89,18 @@ Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_larg
     if (groups_.rows().can_read_here(group, snapshot) || host.disabled == GroupGuard::kReadWait)
         return {};
     const std::uint64_t replacements = host.store.replacements();
-    if (host.system.visible() < snapshot || TRY(is_still_waiting(group, snapshot)))
+    // Resolving as much as possible serves the readers of later snapshots too.
+    Timestamp resolved = host.system.visible();
+    if (resolved < snapshot || is_still_waiting(group, snapshot))
         return GroupClient::unavailable(group);
     const MemberProgress progress = TRY(read_member_progress(groups_, group));
     const MemberState state = TRY(MemberState::read(groups_, group));
-    if (TRY(has_claim_ahead(host.store, group, progress, snapshot)) ||
-        progress.index < TRY(last_deleted_decision(host.store, group)))
+    if (TRY(has_claim_ahead(host.store, group, progress, resolved))) {
+        if (std::exchange(resolved, snapshot) == snapshot ||
+            TRY(has_claim_ahead(host.store, group, progress, snapshot)))
+            return GroupClient::unavailable(group);
+    }
+    if (progress.index < TRY(last_deleted_decision(host.store, group)))
         return GroupClient::unavailable(group);
     RaftIndex first = UINT64_MAX, last = 0;
     for (const auto& [name, share] : state.shares) {
@@ -104,19 +108,22 @@ Status MemberReads::resolve(GroupId group, Timestamp snapshot, bool& awaits_larg
         last = std::max(last, share.index);
     }
     const GroupDecisions decisions = TRY(GroupDecisions::read(host.store, group, first, last));
+    const CheckedShare* earliest = nullptr;  // of the commits at or below `resolved`
     for (const auto& [name, share] : state.shares) {
         const GroupDecision decision = TRY(decisions.of(share));
         if (decision.kind == GroupDecision::Kind::kDeleted) return GroupClient::unavailable(group);
-        if (decision.kind != GroupDecision::Kind::kCommitted || decision.at > snapshot) continue;
-        awaits_large_commit = !share.parts.empty() && host.find(group)->leadership().leader != 0;
-        if (const std::lock_guard lock(mutex_); share.parts.empty())
-            awaited_[group] = {name, share.index, decision.at};
-        return GroupClient::unavailable(group);
+        if (decision.kind != GroupDecision::Kind::kCommitted || decision.at > resolved) continue;
+        earliest = &share;
+        resolved = {decision.at.value - 1};
     }
-    if (host.system.visible() < snapshot || host.store.replacements() != replacements)
+    if (host.system.visible() < resolved || host.store.replacements() != replacements)
         return GroupClient::unavailable(group);
-    groups_.rows().note_resolved(group, {snapshot, state.applied_after});
-    return {};
+    groups_.rows().note_resolved(group, {resolved, state.applied_after});
+    if (const std::lock_guard lock(mutex_); earliest && earliest->parts.empty())
+        awaited_[group] = {state.applied_before, {resolved.value + 1}};
+    if (resolved >= snapshot) return {};
+    awaits_large_commit = !earliest->parts.empty() && host.find(group)->leadership().leader != 0;
+    return GroupClient::unavailable(group);
 }
 
 Status MemberReads::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel) {
@@ -142,21 +149,22 @@ Result<ReadAtMember::Answer> MemberReads::serve(GroupId group, const ReadAtMembe
     MvccStore& store = groups_.host().store;
     const RowReadRequest& read = request.read;
     const auto read_rows = [&]() -> Result<Answer> {
-        const GroupOwnership ownership = TRY(GroupOwnership::read(store, group));
-        if (!reads_within(read, ownership.owned)) return Answer{Answer::State::kMoved};
+        const auto ownership = TRY(groups_.rows().ownership(group));
+        if (!reads_within(read, ownership->owned)) return Answer{Answer::State::kMoved};
         Result<RowReadResponse> rows = read_group_rows(store, read);
         if (!rows.ok() && rows.error().state() != SqlState::kSnapshotTooOld)
             return rows.take_error();
-        if (!rows.ok() || !check_group_horizon(store, ownership, read).ok())
+        if (!rows.ok() || !check_group_horizon(store, *ownership, read).ok())
             return Answer{Answer::State::kTooOld};
         return Answer{Answer::State::kDone, std::move(*rows)};
     };
     if (read.kind == RowReadKind::kChanges) TRY(distrust_tracked_changes(cancel));
     bool awaits_large_commit = false;
-    Result<Answer> answer = await_member(groups_, group, cancel, [&]() -> Result<Answer> {
+    const auto attempt = [&]() -> Result<Answer> {
         TRY(resolve(group, request.through, awaits_large_commit));
         return read_member_rows(groups_, group, read_rows);
-    });
+    };
+    Result<Answer> answer = await_member(groups_, group, cancel, attempt, request.through);
     if (!answer.ok() && awaits_large_commit) return Answer{Answer::State::kAwaitsLargeCommit};
     return answer;
 }

@@ -26,15 +26,14 @@ class MemberReads {
     /// Like catch_up(), without waiting. Sets `awaits_large_commit` if staged parts are being applied.
     Status resolve(GroupId group, Timestamp snapshot, bool& awaits_large_commit);
     /// Returns whether the snapshot still waits for the group's element of `awaited_`.
-    Result<bool> is_still_waiting(GroupId group, Timestamp snapshot);
+    bool is_still_waiting(GroupId group, Timestamp snapshot);
     Status distrust_tracked_changes(CancelToken& cancel);
 
     CommitGroups& groups_;
     std::atomic<std::uint64_t> tracked_store_{UINT64_MAX};  // MvccStore::replacements()
     /// A small commit that was decided but not resolved. It spares waiting readers the search among all pending ones.
     struct Awaited {
-        std::string name;
-        RaftIndex index = 0;
+        RaftIndex applied = 0;  ///< the group's applied index at which it was pending
         Timestamp commit;
     };
     std::mutex mutex_;

@@ -25,7 +25,7 @@ Result<MemberProgress> read_member_progress(CommitGroups& groups, GroupId group)
     return read_member_rows(groups, group, [&]() -> Result<MemberProgress> {
         MvccStore& store = groups.host().store;
         MemberProgress progress{TRY(read_group_fence(store, group))};
-        progress.handovers = TRY(GroupOwnership::read(store, group)).clock.of(group);
+        progress.handovers = TRY(groups.rows().ownership(group))->clock.of(group);
         progress.index = groups.host().find(group)->applied_index();
         return progress;
     });

@@ -31,19 +31,27 @@ auto read_member_rows(CommitGroups& groups, GroupId group, const auto& read) -> 
     return result;
 }
 
-/// Repeats `attempt` while it fails with 57P03, for at most kGroupWaitSlice. Fails at once without the group's rows.
-auto await_member(CommitGroups& groups, GroupId group, CancelToken& cancel, const auto& attempt)
-    -> decltype(attempt()) {
-    if (!groups.rows().is_member(group) || !groups.host().find(group)->has_rows())
+/// Repeats `attempt` while it fails with 57P03, for at most kGroupWaitSlice. Each repetition follows the group's next
+/// applied entry, or the system group's until `snapshot` is visible. Fails at once without the group's rows.
+auto await_member(CommitGroups& groups, GroupId group, CancelToken& cancel, const auto& attempt,
+                  Timestamp snapshot = {}) -> decltype(attempt()) {
+    // An attempt also fails for reasons that end without an entry, such as the installation of a snapshot.
+    constexpr std::chrono::milliseconds kMaxPause = kGroupWaitSlice / 10;
+    const CommitGroupsHost& host = groups.host();
+    const std::shared_ptr<RaftReplica> own = host.find(group), system = host.find(kSystemGroup);
+    if (!own || !groups.rows().is_member(group) || !own->has_rows())
         return GroupClient::unavailable(group);
-    const Deadline deadline = Deadline::after(kGroupWaitSlice);
-    for (std::chrono::milliseconds pause{1};; pause += pause / 2 + std::chrono::milliseconds(1)) {
+    for (const Deadline deadline = Deadline::after(kGroupWaitSlice);;) {
+        const RaftIndex own_index = own->applied_index(), system_index = system->applied_index();
+        const bool lags_snapshot = host.system.visible() < snapshot;
         auto result = attempt();
         if (result.ok() || result.error().state() != SqlState::kCannotConnectNow ||
             deadline.passed())
             return result;
-        Event never;
-        (void)wait(never, earlier(deadline, Deadline::after(pause)), &cancel);
+        (void)(lags_snapshot ? system : own)
+            ->progress()
+            .await((lags_snapshot ? system_index : own_index) + 1,
+                   earlier(deadline, Deadline::after(kMaxPause)), cancel);
         TRY(cancel.check());
     }
 }
