@@ -1,5 +1,6 @@
 #include "txn/gateway/read_quorum.h"
 
+#include "cluster/raft/raft_configuration.h"
 #include "cluster/replica/raft_replica.h"
 #include "storage/encoding/fields.h"
 
@@ -48,7 +49,9 @@ Status ReadQuorum::catch_up(Deadline deadline, CancelToken& cancel) {
         const WaitResult waited =
             wait(waiter.done, earlier(deadline, Deadline::after(pause)), &cancel);
         lock = std::unique_lock(mutex_);
-        if (waited == WaitResult::kTimeout && round_ <= round_before + 1) is_in_flight_ = false;
+        if (waited != WaitResult::kTimeout || waiter.is_confirmed) continue;
+        if (round_ <= round_before + 1 || !preferred_.empty()) is_in_flight_ = false;
+        preferred_.clear();
     }
     waiters_.erase(place);
     if (waiter.is_confirmed) return {};
@@ -72,18 +75,24 @@ void ReadQuorum::report(Waiter& waiter, RaftNode member, RaftIndex index) {
 void ReadQuorum::advance(std::unique_lock<std::mutex> lock) {
     if (waiters_.empty() || stopped_) return;
     const AppliedPosition applied = replica_.applied_position();
+    const auto is_preferred = [this](RaftNode member) {
+        return member == replica_.self() || preferred_.contains(member);
+    };
     bool somebody_waits = false;
     for (Waiter* waiter : waiters_) {
         if (waiter->is_confirmed) continue;
-        waiter->is_confirmed =
-            applied.index != 0 && is_quorum(applied.members, [&](RaftNode member) {
-                const auto found = waiter->reported.find(member);
-                return found != waiter->reported.end() && found->second <= applied.index;
-            });
-        if (waiter->is_confirmed)
-            waiter->done.set();
-        else
-            somebody_waits = true;
+        const auto confirms = [&](RaftNode member) {
+            const auto found = waiter->reported.find(member);
+            return found != waiter->reported.end() && found->second <= applied.index;
+        };
+        waiter->is_confirmed = applied.index != 0 && is_quorum(applied.members, confirms);
+        somebody_waits = somebody_waits || !waiter->is_confirmed;
+        if (!waiter->is_confirmed) continue;
+        waiter->done.set();
+        if (!preferred_.empty()) continue;
+        for (const auto& [member, index] : waiter->reported)
+            if (confirms(member) && !is_quorum(applied.members, is_preferred))
+                preferred_.insert(member);
     }
     if (!wants_round_ || !somebody_waits) return;
     const auto has_answered = [this](RaftNode member) { return answered_.contains(member); };
@@ -92,11 +101,15 @@ void ReadQuorum::advance(std::unique_lock<std::mutex> lock) {
     is_in_flight_ = true;
     answered_ = {replica_.self()};
     const std::uint64_t round = ++round_;
+    const auto is_down = [this](RaftNode node) {
+        return node != replica_.self() && !network_.connected(node);
+    };
+    if (!is_quorum(applied.members, is_preferred) || std::ranges::any_of(preferred_, is_down))
+        preferred_.clear();
+    const std::set<RaftNode> asked = preferred_.empty() ? voters_of(applied.members) : preferred_;
     lock.unlock();
-    for (const RaftMember& member : applied.members) {
-        if (member.role == RaftRole::kVoter && member.id != replica_.self())
-            send(member.id, Kind::kProbe, round, 0);
-    }
+    for (const RaftNode node : asked)
+        if (node != replica_.self()) send(node, Kind::kProbe, round, 0);
 }
 
 void ReadQuorum::send(RaftNode to, Kind kind, std::uint64_t round, RaftIndex index) {

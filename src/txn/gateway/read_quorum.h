@@ -14,10 +14,11 @@ class RaftReplica;
 
 /// Brings this node up to date in byzantine mode without trusting the leader (a quorum-based read index).
 ///
-/// The node asks every member how far its log is certified, and waits until it has applied as far as each member of
+/// The node asks the members how far its log is certified, and waits until it has applied as far as each member of
 /// some quorum reports. A quorum has confirmed every acknowledged commit, and any two quorums share an honest member. A
 /// Byzantine member that reports too high an index is left out of the quorum. Concurrent callers share rounds, but
-/// never one that was sent before they called. Thread-safe.
+/// never one that was sent before they called. A round goes only to the last quorum, unless a caller has waited for that
+/// in vain. Thread-safe.
 ///   message = kind(u8) round(u64) index(u64; 0 in a probe)
 class ReadQuorum final : public PeerHandler {
   public:
@@ -53,9 +54,10 @@ class ReadQuorum final : public PeerHandler {
     PeerNetwork& network_;
     std::mutex mutex_;
     std::list<Waiter*> waiters_;
-    std::uint64_t round_;          // the last round of probes sent
-    std::set<RaftNode> answered_;  // nodes that have answered round_
-    bool is_in_flight_ = false;    // no quorum has answered round_ yet
+    std::uint64_t round_;           // the last round of probes sent
+    std::set<RaftNode> answered_;   // nodes that have answered round_
+    std::set<RaftNode> preferred_;  // the quorum that the next round asks; empty for all voters
+    bool is_in_flight_ = false;     // no quorum has answered round_ yet
     bool wants_round_ = false;
     bool stopped_ = false;
 };
