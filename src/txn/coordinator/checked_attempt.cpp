@@ -1,5 +1,7 @@
 #include "txn/coordinator/checked_attempt.h"
 
+#include <bit>
+
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
 #include "txn/byzantine/byzantine_commits.h"
@@ -36,7 +38,21 @@ GroupReads take_group_reads(CommitConditions& conditions) {
     return reads;
 }
 
+// Commits that start together share their three rounds of consensus, which cost more than the statements of a long
+// transaction. All gateways use the same boundaries, as in epoch-based group commit (Lu et al. 2021, COCO). The wait is
+// less than an eighth of the time for which the transaction has already held its locks.
+Status CheckedAttempt::await_epoch() {
+    constexpr std::size_t kMinSiblings = 4;
+    constexpr std::uint64_t kAgeInEpochs = 8, kMinMicros = 1 << 12, kMaxMicros = 1 << 16;
+    const auto age = static_cast<std::uint64_t>(locks_.age() / std::chrono::microseconds(1));
+    const std::uint64_t epoch = std::min(std::bit_floor(age / kAgeInEpochs), kMaxMicros);
+    if (id_.attempt > 0 || epoch < kMinMicros || groups_.count_running() <= kMinSiblings) return {};
+    const auto now = static_cast<std::uint64_t>(host_.runtime.clock.wall_micros());
+    return pause_for(std::chrono::microseconds(epoch - now % epoch), &cancel_);
+}
+
 Result<bool> CheckedAttempt::prepare(const std::map<GroupId, RequestGroupVote>& shares) {
+    TRY(await_epoch());
     Result<bool> is_prepared = prepare_all(shares);
     if (!is_prepared.ok() || !*is_prepared) finish(std::nullopt);
     return is_prepared;

@@ -50,6 +50,8 @@ class CheckedAttempt {
         bool was_accepted = false;
     };
 
+    /// Delays the commit of a long transaction on a busy node briefly, so that it starts together with others.
+    Status await_epoch();
     Result<bool> prepare_all(const std::map<GroupId, RequestGroupVote>& shares);
     Status add_share(GroupId group, const RequestGroupVote& share);
     /// Asks the leaders of the open shares once. Adds the groups that have logged theirs to `accepted`. Returns false

@@ -88,9 +88,9 @@ ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& ca
     return lines;
 }
 
-bool CommitGroups::has_running() {
+std::size_t CommitGroups::count_running() {
     const std::lock_guard lock(mutex_);
-    return !running_.empty();
+    return running_.size();
 }
 
 ListRunningTransactions::Answer CommitGroups::running() {

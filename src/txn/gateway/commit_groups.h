@@ -89,7 +89,7 @@ class CommitGroups {
     ListKeyLocks::Answer list_locks(bool only_waiting, CancelToken& cancel);
 
     // --- This node's running transactions, for the leaders
-    bool has_running();
+    std::size_t count_running();
     ListRunningTransactions::Answer running();
     /// Answers ReportLocks.
     std::string report_locks(GroupId group);

@@ -34,6 +34,10 @@ class GroupLocks {
 
     // --- For the commit
     GlobalTransactionId id() const { return id_; }
+    /// Returns the time since the transaction's first request for a row lock, or else since the start of its commit.
+    std::chrono::nanoseconds age() const {
+        return std::chrono::nanoseconds(current_clock().monotonic_nanos() - began_);
+    }
     std::vector<GroupId> locked_groups() const;
     /// Returns the locks for a request to the group, which ends the lease there.
     HeldKeyLocks held_in(GroupId group);
@@ -125,6 +129,7 @@ class GroupLocks {
     CommitGroups& groups_;
     LockOwner& owner_;
     CancelToken& cancel_;
+    const std::int64_t began_ = current_clock().monotonic_nanos();
     std::size_t bytes_ = 0;             // memory_of() the locks in all InGroup::held
     std::vector<std::uint16_t> order_;  // the group of each lock, oldest first
     std::size_t evicted_ = 0;           // how many leading locks of order_ are not in memory

@@ -216,7 +216,8 @@ Status GroupService::follow_leadership(GroupId group) {
 
 bool GroupService::poll_activity() {
     const std::uint64_t statements = groups_.point_statements();
-    return std::exchange(polled_statements_, statements) != statements || groups_.has_running();
+    return std::exchange(polled_statements_, statements) != statements ||
+           groups_.count_running() > 0;
 }
 
 Status GroupService::publish_resolved() {
