@@ -10,6 +10,9 @@
 #include "storage/memory_store.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/byzantine/endorsement.h"
+#include "txn/cleanup/retention.h"
+#include "txn/cleanup/slot_holds.h"
+#include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
 namespace {
@@ -113,6 +116,17 @@ struct Consortium {
         return violation.empty();
     }
 };
+
+TEST_CASE_FIXTURE(Consortium,
+                  "node authority: no node writes a system row that others cannot decode") {
+    const std::string keys[] = {
+        row(role(kAlice, "acme")).first, row(table(kOrders, kAlice)).first, slot_key("feed"),
+        with_big_endian({}, kRetentionIndex, kPostgresDatabase, kOrders + 1),
+        PreparedTransaction::head_keys().start + "name"};
+    for (const std::string& key : keys)
+        for (const std::uint64_t node : {1, 2}) CHECK(!allows(node, {{key, "?"}}));
+    for (const std::string& key : keys) CHECK(allows(2, {{key, std::nullopt}}));
+}
 
 TEST_CASE_FIXTURE(Consortium, "node authority: a node writes only the tables of its roles") {
     CHECK(allows(1, {write_to(kOrders)}, 0, kAlice));

@@ -44,6 +44,19 @@ struct Party {
     void release() { table.release_after(owner, 0); }
 };
 
+TEST_CASE("the deadlock search follows a chain of remote waits of any length") {
+    constexpr std::int32_t kLength = 100'000;
+    RemoteWaits waits;
+    for (std::int32_t process = 1; process <= kLength; ++process)
+        waits.push_back({process, 0, {process + 1}});
+    LockTable table;
+    table.set_remote_waits([&](CancelToken&) { return waits; });
+    CancelToken never;
+    CHECK_FALSE(table.check_remote_wait(1, false, never).value());
+    waits.back().blockers = {1};
+    CHECK(table.check_remote_wait(1, false, never).value());
+}
+
 TEST_CASE("the conflict tables are PostgreSQL's and symmetric") {
     for (int a = 1; a <= 8; ++a) {
         for (int b = 1; b <= 8; ++b) {

@@ -116,6 +116,8 @@ constexpr Needed kNeeded[] = {
 /// The lies against safety run without the guards of liveness, which would take most of their chances to lead.
 SigningGuards guards_without(const Needed& needed) {
     SigningGuards guards = SigningGuards::without(needed.guard);
+    // No lie here forges the contents of a snapshot, and relayed confirmations would shift the rare seeds.
+    guards.disable(SigningGuards::kConfirmedSnapshots);
     if (needed.lie >= Lie::kInflate) return guards;
     guards.disable(SigningGuards::kTerms);
     guards.disable(SigningGuards::kProgress);

@@ -23,6 +23,8 @@ bool run_cut_scenarios();
 bool are_cut_guards_needed();
 /// Checks that decisions and handover marks ahead of a group's log do harm without the fence, and none with it.
 bool is_fence_needed();
+/// Checks that a node installs a forged snapshot only without ConfirmedStream, and gets a true one without a quorum.
+bool are_confirmed_snapshots_needed();
 /// Checks that a leader is deposed if it serves requests in byzantine mode without having logged the CheckedEpoch.
 bool is_omitted_epoch_detected();
 /// Gives each node of two clusters in byzantine mode the same load. Returns whether the busiest node of the larger one

@@ -32,6 +32,7 @@ constexpr GroupFault kGroupFaults[] = {
     {"forged cut", GroupLie::kForgedCut, {}, SigningGuards::kCutSignatures},
     {"forged order", GroupLie::kForgedOrder, {}, SigningGuards::kCutOrders},
     {"false cut", GroupLie::kFalseCut, {}, SigningGuards::kOwnEntry},
+    {"garbage", GroupLie::kGarbage},
     {"grant unwritten rows", GroupLie::kGrantRows, {}, SigningGuards::kHeldLocks},
 };
 
@@ -66,6 +67,20 @@ LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, 
     if (fault.in_system_group == LeaderLie::kSkipValidation) world_.is_serializable = true;
     // Only the system group's leader guards the reads of a prepared transaction.
     if (fault.in_system_group == LeaderLie::kSkipValidation) world_.uses_all_requests = false;
+    if (fault.in_groups != GroupLie::kGarbage) return;
+    peers_.intercept = [this](const SimPeers::Message& message) {
+        if (message.caller != liar_node_ || !liar_.is_active) fuzzer_.observe(message);
+        return true;
+    };
+}
+
+Result<std::string> LyingGroupsStory::serve_state(ReplicaNode& asked, RaftNode from,
+                                                  std::string_view request) {
+    std::string answer = TRY(asked.groups().serve_state(from, request));
+    if (fault_.in_groups == GroupLie::kGarbage && asked.id() == liar_node_ && liar_.is_active &&
+        random_.below(4) == 0)
+        mutate_message(answer, random_);
+    return answer;
 }
 
 std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
@@ -188,6 +203,8 @@ void LyingGroupsStory::propose() {
     if (is_over_ || !is_whole_) return;
     liar_.is_active = true;
     if (liar_node_ != 0) check_group_sizes();
+    if (fault_.in_groups == GroupLie::kGarbage && node(liar_node_).up())
+        fuzzer_.attack(static_cast<TransactionNode&>(node(liar_node_)), count());
     if (random_.below(15) == 0) repair();
     check_accused();
     if (liar_node_ != 0 && !is_convicted_ && random_.below(6) == 0) give_liar_the_lead();

@@ -3,6 +3,7 @@
 #include "sim/transactions/commit_groups_story.h"
 #include "sim/transactions/lying_leader.h"
 #include "sim/transactions/lying_member.h"
+#include "sim/transactions/message_fuzzer.h"
 
 namespace aerolith::sim {
 
@@ -39,6 +40,8 @@ class LyingGroupsStory final : public CommitGroupsStory {
         return run_ != Run::kWithAllFaults || !is_whole_ || random_.below(6) != 0;
     }
     bool is_believed(RaftNode id) const override { return id != liar_node_; }
+    Result<std::string> serve_state(ReplicaNode& asked, RaftNode from,
+                                    std::string_view request) override;
     bool do_groups_tolerate_liar();
     /// Fails if an honest node has accepted that a group no longer tolerates the liar.
     void check_group_sizes();
@@ -53,6 +56,7 @@ class LyingGroupsStory final : public CommitGroupsStory {
     const Run run_;
     const RaftNode liar_node_;  // 0: all are honest
     LyingLeader liar_;
+    MessageFuzzer fuzzer_{random_};
     Replication mode_{ReplicationMode::kByzantine, 0, ReplicationMode::kByzantine};
     std::int64_t liar_banned_until_ = 0, wall_offset_ = 0;
     std::map<GroupId, RaftIndex> whole_since_;  // the index of a configuration with four voters

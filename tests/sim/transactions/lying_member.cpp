@@ -4,6 +4,7 @@
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_decisions.h"
 #include "cluster/state/handover_proof.h"
+#include "sim/transactions/message_fuzzer.h"
 #include "txn/byzantine/cuts.h"
 #include "txn/byzantine/decisions.h"
 
@@ -11,6 +12,11 @@ namespace aerolith::sim {
 
 Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
                                         CancelToken& cancel) {
+    if (lie_ == GroupLie::kGarbage) {
+        std::string reply = TRY(honest_.called(from, request, cancel));
+        if (tells_()) mutate_message(reply, honest_.groups().host().runtime.random);
+        return reply;
+    }
     ByteReader reader(request);
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());

@@ -25,6 +25,7 @@ enum class GroupLie : std::uint8_t {
     kEarlyErasure,    ///< releases its keys, and erases their rows before the adoption
     kRemoveVoters,    ///< removes honest voters from its group
     kShrinkGroups,    ///< as the system group's leader, makes itself the only member of a group
+    kGarbage,  ///< mutates its replies, also to requests for snapshots, and runs a MessageFuzzer
 };
 
 /// Answers the requests of PeerService::kGroups in the place of an otherwise honest node.

@@ -56,6 +56,13 @@ void ScriptedCluster::grow(ReplicaNode& node, RaftReplica& replica) {
     at(node.id()).advance_members(replica, count());
 }
 
+Result<std::string> ScriptedCluster::serve_state(ReplicaNode& asked, RaftNode from,
+                                                 std::string_view request) {
+    std::string answer = TRY(asked.groups().serve_state(from, request));
+    if (alter_snapshot) alter_snapshot(asked.id(), answer);
+    return answer;
+}
+
 std::vector<RaftNode> ScriptedCluster::voters_of(GroupId group) {
     std::vector<RaftNode> voters;
     if (ReplicaNode* first = leader(group))

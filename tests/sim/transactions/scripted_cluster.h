@@ -40,9 +40,9 @@ class ScriptedCluster final : public ReplicaStory {
 
     /// Runs the simulation until `condition` holds. Fails the script if that takes a minute.
     void run_until(std::string_view what, const std::function<bool()>& condition);
-    /// Crashes the node, and starts it again.
+    /// Crashes the node if it is running, and starts it again.
     void restart(RaftNode id) {
-        node(id).crash();
+        if (node(id).up()) node(id).crash();
         start(node(id));
     }
     /// Crashes all nodes, and starts them in another mode.
@@ -75,6 +75,8 @@ class ScriptedCluster final : public ReplicaStory {
     void release() { holds_ = nullptr; }
     /// If set, sees each message other than Raft's.
     std::function<void(const Message&)> observe;
+    /// If set, can change each node's answers to requests for snapshots.
+    std::function<void(RaftNode source, std::string& answer)> alter_snapshot;
 
     static bool is(const Message& message, Message::Kind kind, GroupMessage request);
     static bool is(const Message& message, Message::Kind kind, LeaderRequest request);
@@ -97,6 +99,8 @@ class ScriptedCluster final : public ReplicaStory {
     using ReplicaStory::grow;
     void grow(ReplicaNode& node, RaftReplica& replica) override;
     bool checks_leases() const override { return false; }
+    Result<std::string> serve_state(ReplicaNode& asked, RaftNode from,
+                                    std::string_view request) override;
     void settle_members();
     void create_shards();
 

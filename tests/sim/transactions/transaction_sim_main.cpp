@@ -9,6 +9,7 @@
 // transaction_sim --group-parallel: only the rounds and the deadlocks of commits in byzantine mode.
 // transaction_sim --group-cuts: only the cost of commits in one group for the system group in byzantine mode.
 // transaction_sim --group-cut-guards: only the scripted part of --group-liar-guards.
+// transaction_sim --snapshot-guards: only the forged snapshots of --group-scenarios.
 // transaction_sim --group-cut-load <nodes> <nodes>: compares the busiest nodes of two clusters in byzantine mode.
 // transaction_sim --group-scale: only the message counts and the loss of one quorum.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
@@ -177,7 +178,8 @@ int run_transaction_sim(int argc, char** argv) {
     if (argc == 3 && std::strcmp(argv[1], "--group-scenarios") == 0)
         return run_scale_scenarios() && run_recovery_scenarios() && run_lock_scenarios() &&
                        run_parallel_scenarios() && run_cut_scenarios() &&
-                       is_omitted_epoch_detected() && run_repair_scenarios(2) &&
+                       is_omitted_epoch_detected() && are_confirmed_snapshots_needed() &&
+                       run_repair_scenarios(2) &&
                        run_guard_scenarios(std::strtoull(argv[2], nullptr, 10))
                    ? 0
                    : 1;
@@ -190,6 +192,8 @@ int run_transaction_sim(int argc, char** argv) {
         return are_cut_guards_needed() ? 0 : 1;
     if (argc == 2 && std::strcmp(argv[1], "--group-fence-guards") == 0)
         return is_fence_needed() ? 0 : 1;
+    if (argc == 2 && std::strcmp(argv[1], "--snapshot-guards") == 0)
+        return are_confirmed_snapshots_needed() ? 0 : 1;
     if (argc == 2 && std::strcmp(argv[1], "--omitted-epoch") == 0)
         return is_omitted_epoch_detected() ? 0 : 1;
     if (argc == 4 && std::strcmp(argv[1], "--group-cut-load") == 0)

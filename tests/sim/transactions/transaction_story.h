@@ -34,6 +34,7 @@ class TransactionStory : public ReplicaStory {
 
     std::size_t part_bytes_;
     ListWorld world_;
+    SimPeers peers_;
 
   private:
     TransactionNode& transaction_node(RaftNode id) {
@@ -44,7 +45,6 @@ class TransactionStory : public ReplicaStory {
 
     static constexpr int kSessions = 2;  // at each node
 
-    SimPeers peers_;
     const std::size_t kept_bytes_;  // of the groups' logs
 };
 

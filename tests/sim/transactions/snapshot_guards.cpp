@@ -1,0 +1,115 @@
+// Scripted attacks on a node that needs a snapshot in byzantine mode.
+#include "sim/transactions/group_scenarios.h"
+#include "sim/transactions/scripted_attack.h"
+#include "sim/transactions/scripted_cluster.h"
+#include "txn/gateway/commit_groups.h"
+
+namespace aerolith::sim {
+namespace {
+
+/// Each attack returns whether it has done harm. kLiar leads all groups, and kVictim is down until the logs have
+/// been truncated.
+class SnapshotAttacks {
+  public:
+    explicit SnapshotAttacks(SigningGuards guards)
+        : cluster_(1, 4, 1, GroupGuard::kNone, ReplicationMode::kByzantine,
+                   [guards](TransactionNode& node) {
+                       node.signing_guards = guards;
+                       node.kept_bytes = 512;
+                   }) {
+        cluster_.move_leader(kGroup, kLiar);
+        cluster_.lose(kVictim);
+        cluster_.insert_decisions(kGateway, {system_key_}, kTrue);
+        cluster_.must(kGateway, [this](Transaction& transaction) -> Status {
+            TRY(transaction.begin_statement());
+            TRY(transaction.lock_row(group_key_, RowLockMode::kUpdate));
+            TRY(transaction.put(group_key_, kTrue, PutKind::kInsertNew));
+            return transaction.commit();
+        });
+        cluster_.run_until("the truncation of the logs", [this] {
+            cluster_.must(kGateway, Cluster::update({counter_}));
+            for (RaftNode id = 1; id < kVictim; ++id) cluster_.at(id).flush();
+            cluster_.run_for(100);
+            return ++updates_ >= 80;
+        });
+    }
+
+    const std::string& failure() const { return cluster_.failure(); }
+
+    bool forge_system_row() { return is_forged(system_key_); }
+    bool forge_group_row() { return is_forged(group_key_); }
+
+    /// The leader is lost, and the two other members restart with different applied indexes. They have no quorum
+    /// without the victim, which needs both of them. Returns whether the cluster recovers.
+    bool survives_power_loss() {
+        cluster_.must(kGateway, Cluster::update({counter_}));
+        cluster_.run_for(2000);
+        cluster_.at(kGateway).flush();
+        cluster_.lose(kLiar);
+        for (RaftNode id = kGateway; id <= kVictim; ++id) cluster_.restart(id);
+        if (cluster_.at(2).replica().applied_index() == cluster_.at(3).replica().applied_index())
+            cluster_.fail("the members have restarted at the same index");
+        await_row(group_key_);
+        cluster_.await_leader(kGroup);
+        cluster_.must(kGateway, Cluster::update({counter_}));
+        return failure().empty();
+    }
+
+  private:
+    using Cluster = ScriptedCluster;
+    static constexpr GroupId kGroup = kFirstCommitGroup;
+    static constexpr RaftNode kLiar = 1, kGateway = 2, kVictim = 4;
+    static constexpr char kTrue[] = "genuine", kFalse[] = "forgery";
+
+    /// Returns the victim's copy of the row, once it has installed its snapshots.
+    std::string await_row(const std::string& key) {
+        TransactionNode& victim = cluster_.at(kVictim);
+        RowBuffer row;
+        cluster_.run_until("the snapshots", [&] {
+            const auto is_complete = [](const auto& each) {
+                return each->has_rows() && !each->needs_state();
+            };
+            return std::ranges::all_of(victim.groups().all(), is_complete) &&
+                   victim.store().latest(key, row).value().found;
+        });
+        return std::string(row.view());
+    }
+
+    bool is_forged(const std::string& key) {
+        bool has_lied = false;
+        cluster_.alter_snapshot = [&](RaftNode source, std::string& answer) {
+            const std::size_t at = answer.find(kTrue, answer.find(key));
+            if (source != kLiar || at == std::string::npos) return;
+            answer.replace(at, sizeof kTrue - 1, kFalse);
+            has_lied = true;
+        };
+        cluster_.restart(kVictim);
+        const std::string row = await_row(key);
+        cluster_.alter_snapshot = nullptr;
+        if (!has_lied) cluster_.fail("the faulty node was not asked for the row");
+        return row != kTrue;
+    }
+
+    Cluster cluster_;
+    const std::string group_key_ = cluster_.key_in(kGroup), counter_ = cluster_.key_in(kGroup, 1);
+    const std::string system_key_ = decision_key(kGroup, 1'000'000);
+    int updates_ = 0;
+};
+
+}  // namespace
+
+bool are_confirmed_snapshots_needed() {
+    constexpr SigningGuards::Guard kGuard = SigningGuards::kConfirmedSnapshots;
+    if (!is_guard_needed("forged snapshot of the system group", kGuard,
+                         &SnapshotAttacks::forge_system_row) ||
+        !is_guard_needed("forged snapshot of a commit group", kGuard,
+                         &SnapshotAttacks::forge_group_row))
+        return false;
+    SnapshotAttacks attacks({});
+    const bool survives = attacks.survives_power_loss();
+    fmt::print("snapshot without a quorum: {}\n",
+               survives ? "installed" : "FAILS: " + attacks.failure());
+    return survives;
+}
+
+}  // namespace aerolith::sim
