@@ -12,7 +12,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kPageBytes = 512u << 10;
-constexpr std::uint32_t kMaxParts = 16384;  // of kDivide
+constexpr std::uint32_t kMaxSubranges = 16384;  // of kDivide
 
 Result<RowReadResponse> row(MvccStore& store, const RowReadRequest& question) {
     RowReadResponse answer;
@@ -236,7 +236,7 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
             return scan(store, question);
         case RowReadKind::kDivide:
             for (KeySpan& part :
-                 TRY(store.divide(question.span, std::clamp(question.count, 1u, kMaxParts))))
+                 TRY(store.divide(question.span, std::clamp(question.count, 1u, kMaxSubranges))))
                 answer.lines.push_back({std::move(part.start), {}, {}});
             [[fallthrough]];
         case RowReadKind::kSize:

@@ -59,6 +59,7 @@ class SnapshotAttacks {
     using Cluster = ScriptedCluster;
     static constexpr GroupId kGroup = kFirstCommitGroup;
     static constexpr RaftNode kLiar = 1, kGateway = 2, kVictim = 4;
+    static constexpr std::uint32_t kUnusedSystemIndex = 99;
     static constexpr char kTrue[] = "genuine", kFalse[] = "forgery";
 
     /// Returns the victim's copy of the row, once it has installed its snapshots.
@@ -92,7 +93,7 @@ class SnapshotAttacks {
 
     Cluster cluster_;
     const std::string group_key_ = cluster_.key_in(kGroup), counter_ = cluster_.key_in(kGroup, 1);
-    const std::string system_key_ = decision_key(kGroup, 1'000'000);
+    const std::string system_key_ = with_big_endian({}, kUnusedSystemIndex) + "a row of the system group";
     int updates_ = 0;
 };
 
