@@ -169,15 +169,21 @@ Result<std::vector<HandoverSignature>> MemberQuorum::call_signers(GroupId group,
 
 Result<Timestamp> MemberQuorum::common_horizon(GroupId group, CancelToken& cancel) {
     std::set<RaftNode> members = TRY(planned_members(group));
+    const std::size_t faults = tolerated_member_faults(members);
     // A silent node would delay every handover beyond its timeout.
     const PeerNetwork& network = groups_.host().network;
     std::erase_if(members, [&](RaftNode node) { return !network.is_responsive(node); });
-    Timestamp highest;
+    std::vector<Timestamp> horizons;
     for (const auto& [node, reply] :
          call(members, encode_fields(ReadHorizon::kKind, group), cancel))
         if (const auto horizon = decode_fields<Timestamp>(reply); horizon.ok())
-            highest = std::max(highest, *horizon);
-    return std::min(highest, groups_.host().system.visible());
+            horizons.push_back(*horizon);
+    if (horizons.empty()) return Timestamp();
+    std::ranges::sort(horizons);
+    // The highest ones may be false, and would discard history. Without them, f + 1 honest members can still sign.
+    const std::size_t spare = horizons.size() - std::min(horizons.size(), 2 * faults + 1);
+    return std::min(horizons[horizons.size() - 1 - std::min(spare, faults)],
+                    groups_.host().system.visible());
 }
 
 }  // namespace aerolith
