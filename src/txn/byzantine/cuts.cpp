@@ -174,6 +174,8 @@ void CutMaker::await_cut(GroupLeader& leader, const CutOrder& order, CancelToken
     const Deadline deadline = groups_.host().system.next_leader_deadline();
     std::unique_lock lock(mutex_);
     queue_.push_back(own);
+    if (have_orders_arrived_ && queue_.size() >= expected_orders_)
+        std::exchange(have_orders_arrived_, nullptr)->set();
     while (!own->is_done && !cancel.is_cancelled() && !deadline.passed()) {
         if (!is_busy_) {
             make_cut(lock, leader, cancel_cut);
@@ -189,6 +191,31 @@ void CutMaker::await_cut(GroupLeader& leader, const CutOrder& order, CancelToken
         std::exchange(queue_.front()->woken, nullptr)->set();
 }
 
+// Such an order is about one round trip away. If it missed this cut, it would wait for longer and need another one.
+void CutMaker::await_orders(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
+                            CancelToken& cancel) {
+    lock.unlock();
+    const auto names = read_checked_share_names(groups_.host().store, group_);
+    const auto is_undecided = [&](const std::string& name) {
+        const std::string_view id = CommitId::transaction_in(name);
+        return id.size() == 2 * sizeof(std::uint64_t) &&
+               leader.prepared({load_big<RaftNode>(id.data()),
+                                load_big<std::uint64_t>(id.data() + sizeof(RaftNode))});
+    };
+    const auto expected =
+        static_cast<std::size_t>(names.ok() ? std::ranges::count_if(*names, is_undecided) : 0);
+    lock.lock();
+    if (queue_.size() >= expected) return;
+    expected_orders_ = expected;
+    const std::shared_ptr<Event> arrived = have_orders_arrived_ = std::make_shared<Event>();
+    lock.unlock();
+    (void)wait(
+        *arrived,
+        Deadline::after(std::min<std::chrono::nanoseconds>(last_duration_, kGroupWaitSlice / 5)),
+        &cancel);
+    lock.lock();
+}
+
 void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
                         CancelToken& cancel) {
     is_busy_ = true;
@@ -197,6 +224,8 @@ void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
         Event never;
         (void)wait(never, next_cut_at_, &cancel);
         lock.lock();
+    } else {
+        await_orders(lock, leader, cancel);
     }
     CutBuilder builder(groups_.host().find(kSystemGroup)->guards());
     ConfirmCut request;
@@ -213,8 +242,8 @@ void CutMaker::make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader,
         std::vector<CommitId> ids;
         for (const CutOrder& order : request.orders) ids.push_back(order.id);
         (void)log_decided_commits(groups_, leader, ids);
-        const std::chrono::nanoseconds duration(current_clock().monotonic_nanos() - began);
-        next_cut_at_ = Deadline::after(pause_after(batch.size(), duration));
+        last_duration_ = std::chrono::nanoseconds(current_clock().monotonic_nanos() - began);
+        next_cut_at_ = Deadline::after(pause_after(batch.size(), last_duration_));
     }
     lock.lock();
     is_busy_ = false;

@@ -71,6 +71,8 @@ class CutMaker {
                    CancelToken& cancel_cut);
     /// Commits the next cut, without the mutex. REQUIRES: `lock` holds mutex_, and no cut is under way.
     void make_cut(std::unique_lock<std::mutex>& lock, GroupLeader& leader, CancelToken& cancel);
+    /// Waits briefly for the orders of the shares that are already prepared. REQUIRES: `lock` holds mutex_.
+    void await_orders(std::unique_lock<std::mutex>& lock, GroupLeader& leader, CancelToken& cancel);
     /// Returns how long to collect orders after a cut with so many of them, which has taken `duration`.
     std::chrono::nanoseconds pause_after(std::size_t orders,
                                          std::chrono::nanoseconds duration) const;
@@ -85,9 +87,12 @@ class CutMaker {
     std::mutex mutex_;
     Waiters queue_;  // the orders that are in no cut yet
     bool is_busy_ = false;
+    std::size_t expected_orders_ = 0;
+    std::shared_ptr<Event> have_orders_arrived_;  // set once queue_ has expected_orders_
     // Used only by the caller that has set `is_busy_`
     std::size_t first_signer_ = 0;
     Deadline next_cut_at_{0};
+    std::chrono::nanoseconds last_duration_{};
 };
 
 }  // namespace aerolith
