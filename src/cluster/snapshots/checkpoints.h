@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/shards/group_ownership.h"
 #include "cluster/snapshots/checkpoint_messages.h"
 #include "cluster/snapshots/group_snapshot_source.h"
 
