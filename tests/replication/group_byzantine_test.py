@@ -234,6 +234,19 @@ def test_receipts_and_digests(cluster):
     equal(cluster.sql("SELECT * FROM aerolith.digests WHERE NOT agrees"), [])
 
 
+def test_a_corrupt_store_is_replaced_by_confirmed_snapshots(cluster):
+    node = cluster.nodes[2]
+    with transfers(cluster):
+        node.stop()
+        (node.data / "store.unsound").touch()
+        node.start()
+        [(group,)] = retry(node, "SELECT DISTINCT consensus_group FROM aerolith.shards WHERE relation = 'account'::regclass")
+        wait_until(lambda: f"installed a snapshot of commit group {group}" in node.log.read_text().split("was corrupt")[1])
+    equal(retry(node, "SELECT count(*) FROM account WHERE note = repeat(md5(id::text), 50)"), [(790,)])
+    retry(node, "SELECT aerolith.scrub()")
+    assert "ignoring the snapshot" not in node.log.read_text()
+
+
 def test_a_node_has_only_the_authority_of_its_roles(cluster):
     operator, faulty = cluster.nodes[0], cluster.nodes[1]
     for role, organization in ("alice", "acme"), ("bob", "globex"):
