@@ -5,6 +5,7 @@
 #include "cluster/placement/system_voters.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/group_directory.h"
+#include "runtime/blocking.h"
 #include "runtime/timeout_scale.h"
 #include "storage/encoding/fields.h"
 
@@ -284,8 +285,15 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
                                               CancelToken& cancel) {
     ByteReader reader(request);
     switch (TRY(reader.get<MemberRequest>())) {
-        case MemberRequest::kState:
-            return groups_.serve_state(from, reader.rest());
+        case MemberRequest::kState: {
+            if (replica_.replication() != ReplicationMode::kByzantine)
+                return groups_.serve_state(from, reader.rest());
+            // A member that keeps requesting checkpoints must not occupy the network thread.
+            Result<std::string> answer = std::string();
+            run_blocking(nullptr,
+                         [&](auto&) { answer = groups_.serve_state(from, reader.rest()); });
+            return answer;
+        }
         case MemberRequest::kJoin: {
             const std::string address(TRY(reader.get_string()));
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;

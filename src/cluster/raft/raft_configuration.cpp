@@ -7,6 +7,8 @@ namespace aerolith {
 namespace {
 
 constexpr std::uint8_t kConfigurationVersion = 1;
+constexpr std::uint32_t kMaxMembers =
+    4096;  // libraft takes quadratic time to build a configuration
 
 Error malformed_configuration() {
     return Error(SqlState::kDataCorrupted, "malformed configuration of a Raft group");
@@ -25,6 +27,7 @@ Result<RaftConfiguration> decode_configuration(std::string_view bytes) {
     ByteReader reader(bytes);
     if (TRY(reader.get<std::uint8_t>()) != kConfigurationVersion) return malformed_configuration();
     const auto count = TRY(reader.get<std::uint32_t>());
+    if (count > kMaxMembers) return malformed_configuration();
     RaftConfiguration configuration;
     std::set<RaftNode> ids;
     for (std::uint32_t i = 0; i < count; ++i) {

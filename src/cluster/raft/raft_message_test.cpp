@@ -91,6 +91,9 @@ TEST_CASE("what a core could not take is refused") {
     CHECK_FALSE(decode_message(encode_message(message_of(AppendEntries{~0ull, 1, 0, {}}))).ok());
     CHECK_FALSE(decode_configuration(double_member).ok());
     CHECK_FALSE(decode_configuration(unknown_role).ok());
+    RaftConfiguration crowd;
+    for (RaftNode id = 1; id <= 5000; ++id) crowd.push_back({id, RaftRole::kSpare});
+    CHECK_FALSE(decode_configuration(encode_configuration(crowd)).ok());
 }
 
 }  // namespace aerolith

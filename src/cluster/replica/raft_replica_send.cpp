@@ -3,6 +3,20 @@
 
 namespace aerolith {
 
+/// Moves a snapshot to the last confirmed change of the configuration, if that is later. The receiver can verify only the
+/// configuration that the confirmations name.
+static void skip_configurations(RaftSnapshot& snapshot, const SigningGate& gate) {
+    for (RaftIndex index = gate.certificates().provable(); index > snapshot.index; --index) {
+        const ChainLink* link = gate.chain().at(index);
+        if (!link || link->kind != RaftEntryKind::kConfiguration) continue;
+        std::string data = snapshot.data->substr(0, sizeof(RaftNode));
+        data.append(bytes_of(link->head));
+        snapshot = {index, link->term, gate.log().configuration_at(index), index,
+                    std::make_shared<const std::string>(std::move(data))};
+        return;
+    }
+}
+
 /// Duplicate Raft messages are harmless.
 void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
@@ -133,6 +147,9 @@ void RaftReplica::send_signed_messages() {
                 bytes = 0;
             }
             bytes += size;
+            if (auto* install = std::get_if<InstallSnapshot>(&message.body);
+                install && gate_.is_byzantine_mode())
+                skip_configurations(install->snapshot, gate_);
             gate_.sender().accompany(message, frame.statements);
             frame.messages.push_back(std::move(message));
         }

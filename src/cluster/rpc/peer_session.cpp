@@ -148,7 +148,8 @@ Status PeerSession::received(proto::Envelope& envelope) {
         case proto::Envelope::kCancel:
             return take_cancel(envelope.cancel());
         case proto::Envelope::kPing:
-            queue(shared_.pong_frame(envelope.ping()));
+            if (connection_->unsent_bytes() <= kMaxUnsentBytes)
+                queue(shared_.pong_frame(envelope.ping()));
             return {};
         case proto::Envelope::kPong:
             return {};

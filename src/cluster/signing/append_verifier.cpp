@@ -21,6 +21,22 @@ std::optional<RaftConfiguration> members_of(const Certificate& proof, const std:
     return at_beginning;
 }
 
+/// Returns the part of a proof that vouches for the configuration and the term of the snapshot, which its chain head does
+/// not reveal. A term that is too low does no harm; see admit_entries().
+Certificate vouching_for(const RaftSnapshot& snapshot, Certificate proof) {
+    const auto change =
+        std::ranges::find(proof.links, RaftEntryKind::kConfiguration, &ChainLink::kind);
+    const RaftIndex last = proof.index + static_cast<RaftIndex>(change - proof.links.begin());
+    const Digest configuration = digest_of(encode_configuration(snapshot.configuration));
+    std::erase_if(proof.statements, [&](const SignedAttestation& each) {
+        const Attestation& said = each.statement;
+        const bool is_later = said.index > proof.index;
+        return said.index > last || said.configuration != configuration ||
+               snapshot.term > (is_later ? proof.links.front().term : said.term);
+    });
+    return proof;
+}
+
 }  // namespace
 
 void AppendVerifier::take_log_proofs(RaftNode from, Backing& backing) {
@@ -33,6 +49,9 @@ void AppendVerifier::take_log_proofs(RaftNode from, Backing& backing) {
 bool AppendVerifier::admit_entries(RaftMessage& message, AppendEntries& append) {
     if (member_.is_byzantine_mode()) {
         if (!follows(message, append)) return member_.refuse();
+        // The heads are equal, so the terms can differ only after a snapshot with a false one.
+        if (previous_.contains(append.prev_index) && log_.chain().head_at(append.prev_index))
+            append.prev_term = log_.chain().term_at(append.prev_index);
         if (matched_in_ != message.term) matched_ = 0;
         matched_in_ = message.term;
         leader_ = message.from;
@@ -204,8 +223,10 @@ bool AppendVerifier::is_confirmed(const RaftMessage& message,
     // Require at least one honest signer among the voters known here, even if the group has since grown by one member
     // and tolerates one more fault.
     const std::size_t known = count_voters(log_.members());
+    const Certificate vouching =
+        member_.guards(SigningGuards::kConfirmedSnapshots) ? vouching_for(snapshot, proof) : proof;
     const auto signers_in = [&](const RaftConfiguration& members) {
-        return judge.count_signers(proof, AttestationKind::kCertAck, members);
+        return judge.count_signers(vouching, AttestationKind::kCertAck, members);
     };
     // Most of those voters may have been replaced while this node was down.
     return signers_in(log_.members()) > known / 3 ||

@@ -173,9 +173,15 @@ void AttestationStore::take_segment(const SignedAttestation& segment) {
     const Attestation& said = segment.statement;
     const auto place = segments_.try_emplace({said.term, said.index, said.signer}, segment).first;
     compare_with_chain(segment);
-    // Never evict the new segment: a lagging member needs it now, even if it is the oldest.
-    while (segments_.size() > kSegments)
-        segments_.erase(place == segments_.begin() ? std::next(place) : segments_.begin());
+    if (segments_.size() <= kSegments + kSegments / 4) return;
+    // Each signer gets an equal share, so that a faulty member cannot displace the leader's segments.
+    std::map<RaftNode, std::size_t> counts;
+    for (const auto& [key, each] : segments_) ++counts[each.statement.signer];
+    const std::size_t share = std::max<std::size_t>(kSegments / counts.size(), 1);
+    std::erase_if(segments_, [&](const auto& each) {
+        // Never evict the new segment: a lagging member needs it now, even if it is the oldest.
+        return &each != &*place && counts[each.second.statement.signer]-- > share;
+    });
 }
 
 void AttestationStore::compare_with_chain(const SignedAttestation& segment) {
@@ -216,11 +222,13 @@ void AttestationStore::note(const SignedAttestation& statement) {
     if (member_.is_byzantine_mode()) compare_with_votes(said, hold_against);
     // A large group keeps more than kRemembered, and must not scan them for each attestation.
     if (is_new && said_.size() % kRemembered == 0) {
-        std::erase_if(said_, [this](const auto& each) {
+        std::map<RaftNode, std::size_t> kept;  // by signer
+        std::erase_if(said_, [&](const auto& each) {
             return std::get<2>(each.first) < member_.term ||
                    std::get<2>(each.first) > member_.term + kVotes ||
                    (std::get<1>(each.first) != AttestationKind::kVote &&
-                    std::get<3>(each.first) + kRemembered / 16 < log_.chain().last_index());
+                    std::get<3>(each.first) + kRemembered / 16 < log_.chain().last_index()) ||
+                   ++kept[std::get<0>(each.first)] > kRemembered;
         });
     }
 }

@@ -234,6 +234,15 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
         const auto node = TRY(reader.get<RaftNode>());
         evidence.certificates[node] = TRY(reader.get_string());
     }
+    // Every node repeats evidence in its gossip, so the accused must not be able to pad it.
+    constexpr std::size_t kMaxModeBytes = 64;
+    const auto is_too_long = [](const std::string& entry) {
+        return entry.size() > Evidence::kMaxEntryBytes;
+    };
+    if (evidence.replication.size() > kMaxModeBytes || evidence.entries.size() > 2 ||
+        std::ranges::any_of(evidence.entries, is_too_long) ||
+        evidence.witnesses.size() > evidence.members.size())
+        return Error(SqlState::kProtocolViolation, "evidence against a node is too long");
     return evidence;
 }
 

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/write_transaction.h"
+#include "cluster/signing/attestation_store.h"
 #include "cluster/signing/evidence.h"
 #include "cluster/signing/replication_mode.h"
 #include "common/bytes.h"
@@ -148,6 +149,43 @@ TEST_SUITE("signing") {
             Result<Evidence> result = decode_evidence(broken);
             CHECK((!result.ok() || !is_valid_evidence("test", signatures_of(4), *result)));
         }
+    }
+
+    TEST_CASE("padded evidence is rejected") {
+        const Evidence votes{say(1, AttestationKind::kVote, 1, 0, {}, 2),
+                             say(1, AttestationKind::kVote, 1, 0, {}, 3),
+                             {},
+                             {}};
+        CHECK(decode_evidence(encode_evidence(votes)).ok());
+        std::vector<Evidence> padded(3, votes);
+        padded[0].replication.resize(1000);
+        padded[1].entries.resize(3);
+        padded[2].entries.emplace_back(Evidence::kMaxEntryBytes + 1, 'x');
+        for (const Evidence& each : padded)
+            CHECK_FALSE(decode_evidence(encode_evidence(each)).ok());
+    }
+
+    TEST_CASE("one member's segments do not displace those of the leader") {
+        SigningOptions options;
+        options.cluster = "test";
+        options.replication.mode = ReplicationMode::kCrash;
+        options.signatures = std::make_shared<NodeSignatures>(
+            key_of(4), std::map<RaftNode, PublicKey>{{1, key_of(1).public_key()},
+                                                     {2, key_of(2).public_key()}});
+        SigningMember member{options, 1, 4};
+        const SignedLog log(member.context);
+        AttestationStore store(member, log);
+        const auto add_segments = [&](RaftNode signer, RaftTerm term, RaftIndex count) {
+            std::vector<Attestation> segments;
+            for (RaftIndex index = 1; index <= count; ++index)
+                segments.push_back({AttestationKind::kSegment, signer, term, index});
+            store.add_received(sign_attestations(member.context, signatures_of(signer), segments));
+        };
+        add_segments(1, 1, 10);
+        for (RaftTerm term = 1000; term < 1030; ++term) add_segments(2, term, 50);
+        CHECK(store.segment(1, 1, 1));
+        CHECK(store.segment(1029, 50, 2));
+        CHECK_FALSE(store.segment(1000, 1, 2));
     }
 
     TEST_CASE("what contradicts itself convicts, what does not does not") {

@@ -9,6 +9,10 @@
 
 namespace aerolith {
 
+constexpr std::int64_t kCheckpointWaitNanos = 1'000'000'000;
+constexpr std::size_t kMaxAnswerBytes =
+    4u << 20;  // the horizons of all answers must fit into a request
+
 static std::size_t faults_among(std::size_t voters) {
     return max_faulty_voters(ReplicationMode::kByzantine, voters);
 }
@@ -63,7 +67,8 @@ ConfirmedStream::Answers ConfirmedStream::take_answers() {
     for (const auto& [node, response] : responses_) {
         if (!response.get()->ok()) continue;
         auto answer = decode_fields<TakeCheckpoint::Answer>(**response.get());
-        if (answer.ok() && (!answer->horizons || IndexHorizons::decode(*answer->horizons).ok()))
+        if (answer.ok() && (**response.get()).size() <= kMaxAnswerBytes &&
+            (!answer->horizons || IndexHorizons::decode(*answer->horizons).ok()))
             answers[node] = std::move(*answer);
     }
     std::erase_if(nodes_, [&](RaftNode node) { return !answers.contains(node); });
@@ -96,8 +101,7 @@ Status ConfirmedStream::take_survey(const Answers& answers) {
     read_.adopted = vouched(answers, &TakeCheckpoint::Answer::adopted);
     checkpoint_.index =
         std::max(min_index_, vouched(answers, &TakeCheckpoint::Answer::applied)) + margin_;
-    constexpr std::int64_t kWaitNanos = 1'000'000'000;
-    wait_until_ = host_.clock.monotonic_nanos() + kWaitNanos;
+    reached_ = 0;
     phase_ = Phase::kCheckpoint;
     return {};
 }
@@ -110,9 +114,16 @@ Status ConfirmedStream::take_checkpoints(const Answers& answers) {
     const auto is_waiting = [&](const auto& each) {
         return !each.second.horizons && !is_late(each);
     };
-    if (std::ranges::any_of(answers, is_waiting) && host_.clock.monotonic_nanos() < wait_until_)
-        return {};
-    if (vouched(answers, &TakeCheckpoint::Answer::applied) < checkpoint_.index)
+    // A faulty node can enlarge the margin with late answers, so the wait lasts while the group approaches the index.
+    const std::int64_t now = host_.clock.monotonic_nanos();
+    if (const RaftIndex reached =
+            std::min(vouched(answers, &TakeCheckpoint::Answer::applied), checkpoint_.index);
+        reached > reached_) {
+        reached_ = reached;
+        wait_until_ = now + kCheckpointWaitNanos;
+    }
+    if (std::ranges::any_of(answers, is_waiting) && now < wait_until_) return {};
+    if (reached_ < checkpoint_.index)
         margin_ = 0;
     else if (std::ranges::any_of(answers, is_late))
         margin_ = 2 * margin_ + 1;

@@ -58,6 +58,7 @@ class ConfirmedStream final : public SnapshotStream {
     std::map<RaftNode, StateResponse> responses_;
     std::size_t needed_ = 1;  // f + 1
     RaftIndex min_index_ = 0;
+    RaftIndex reached_ = 0;        // by an honest node, up to the index of the checkpoints
     std::int64_t wait_until_ = 0;  // for the checkpoints
     TakeCheckpoint checkpoint_;
     ReadCheckpoint read_;

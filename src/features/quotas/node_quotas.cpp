@@ -98,6 +98,11 @@ Result<std::vector<QuotaClaim>> NodeQuotas::own_claims(const Request& request, b
                                                        CancelToken& cancel) {
     std::vector<QuotaClaim> claims;
     for (const Oid holder : request.holders) {
+        // A peer can name any number of holders, which must not each get an account.
+        if (const std::lock_guard lock(mutex_); is_for_peer && !accounts_.contains(holder)) {
+            claims.emplace_back();
+            continue;
+        }
         const QuotaAccountPtr own = account(holder);
         const std::lock_guard lock(own->mutex_);
         if (request.revokes_credit) own->claim_.credit = 0;

@@ -68,43 +68,45 @@ class ClusterNode::RaftFrames final : public PeerHandler {
     const ClusterMembership& membership_;
 };
 
-/// Fetches state from other nodes, one request at a time, on a thread that may block.
+/// Fetches state from other nodes. Each node gets one request at a time, from a thread of its own, so that a slow node
+/// does not delay the others.
 class ClusterNode::Fetches {
   public:
-    explicit Fetches(Scheduler& scheduler)
-        : service_(scheduler.start_service({"fetch", {}, {}}, [this] { return step(); })) {}
+    explicit Fetches(Scheduler& scheduler) : scheduler_(scheduler) {}
 
     void set_membership(ClusterMembership& membership) { membership_ = &membership; }
     void fetch(RaftNode from, std::string request, std::function<void(Result<std::string>)> done) {
-        {
-            std::lock_guard lock(mutex_);
-            queue_.push_back({from, std::move(request), std::move(done)});
-        }
-        service_->wake();
+        std::lock_guard lock(mutex_);
+        queues_[from].push_back({std::move(request), std::move(done)});
+        std::unique_ptr<Service>& service = services_[from];
+        if (!service)
+            service =
+                scheduler_.start_service({"fetch", {}, {}}, [this, from] { return step(from); });
+        service->wake();
     }
 
   private:
     struct Request {
-        RaftNode from;
         std::string content;
         std::function<void(Result<std::string>)> done;
     };
 
-    bool step() {
+    bool step(RaftNode from) {
         std::vector<Request> requests;
         {
             std::lock_guard lock(mutex_);
-            std::swap(requests, queue_);
+            std::swap(requests, queues_[from]);
         }
         for (Request& request : requests)
-            request.done(membership_->fetch_state(request.from, request.content));
+            request.done(membership_->fetch_state(from, request.content));
         return !requests.empty();
     }
 
+    Scheduler& scheduler_;
     ClusterMembership* membership_ = nullptr;
     std::mutex mutex_;
-    std::vector<Request> queue_;
-    std::unique_ptr<Service> service_;
+    std::map<RaftNode, std::vector<Request>> queues_;
+    std::map<RaftNode, std::unique_ptr<Service>> services_;
 };
 
 ClusterNode::ClusterNode(ClusterNodeOptions options, NodeConfiguration configuration,

@@ -96,13 +96,13 @@ struct Needed {
 };
 constexpr Needed kNeeded[] = {
     {SigningGuards::kSegments, "segments", Lie::kUnsignedEntries, 1},
-    {SigningGuards::kCertificates, "certificates", Lie::kFalseCommit, 2425},
-    {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 2465},
+    {SigningGuards::kCertificates, "certificates", Lie::kFalseCommit, 2573},
+    {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 2778},
     {SigningGuards::kCertified, "certified", Lie::kLongLog, 1},
-    {SigningGuards::kEvidence, "evidence", Lie::kEquivocate, 180},
-    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 5185,
+    {SigningGuards::kEvidence, "evidence", Lie::kEquivocate, 203},
+    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 5323,
      ReplicationMode::kByzantine},
-    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 34714, ReplicationMode::kByzantine},
+    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 35091, ReplicationMode::kByzantine},
     {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 1269,
      ReplicationMode::kByzantine},
     {SigningGuards::kTerms, "terms", Lie::kInflate, 1, ReplicationMode::kByzantine},

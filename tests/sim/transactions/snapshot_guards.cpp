@@ -1,4 +1,5 @@
 // Scripted attacks on a node that needs a snapshot in byzantine mode.
+#include "cluster/replica/raft_frame.h"
 #include "sim/transactions/group_scenarios.h"
 #include "sim/transactions/scripted_attack.h"
 #include "sim/transactions/scripted_cluster.h"
@@ -17,6 +18,8 @@ class SnapshotAttacks {
                        node.signing_guards = guards;
                        node.kept_bytes = 512;
                    }) {
+        for (const RaftNode leader : {kGateway, kLiar})  // raises the term
+            cluster_.move_leader(kSystemGroup, leader);
         cluster_.move_leader(kGroup, kLiar);
         cluster_.lose(kVictim);
         cluster_.insert_decisions(kGateway, {system_key_}, kTrue);
@@ -38,6 +41,25 @@ class SnapshotAttacks {
 
     bool forge_system_row() { return is_forged(system_key_); }
     bool forge_group_row() { return is_forged(group_key_); }
+
+    /// The snapshot has a true proof, but makes the leader the only voter.
+    bool forge_voters() {
+        announce([](RaftSnapshot& snapshot) {
+            snapshot.configuration = {{kLiar, RaftRole::kVoter}, {kVictim, RaftRole::kStandby}};
+        });
+        cluster_.run_for(3000);
+        return count_voters(cluster_.at(kVictim).replica().status().configuration) < 4;
+    }
+
+    /// Returns whether the victim can continue its log after a snapshot with too low a term.
+    bool survives_false_term() {
+        announce([this](RaftSnapshot& snapshot) {
+            if (std::exchange(snapshot.term, 1) == 1) cluster_.fail("the term was already 1");
+        });
+        await_row(group_key_);
+        cluster_.must(kVictim, Cluster::update({counter_}));
+        return failure().empty();
+    }
 
     /// The leader is lost, and the two other members restart with different applied indexes. They have no quorum
     /// without the victim, which needs both of them. Returns whether the cluster recovers.
@@ -76,6 +98,21 @@ class SnapshotAttacks {
         return std::string(row.view());
     }
 
+    /// Restarts the victim, and has the leader change its announcements of the system group's snapshot.
+    void announce(std::function<void(RaftSnapshot&)> change) {
+        const auto has_lied = std::make_shared<bool>();
+        cluster_.at(kLiar).twist = [=](RaftNode, std::string bytes, const RaftReplica&) {
+            RaftFrame frame = decode_frame(bytes).value();
+            for (RaftMessage& message : frame.messages) {
+                auto* install = std::get_if<InstallSnapshot>(&message.body);
+                if (install) change(install->snapshot), *has_lied = true;
+            }
+            return encode_frame(frame);
+        };
+        cluster_.restart(kVictim);
+        cluster_.run_until("the announcement", [&] { return *has_lied; });
+    }
+
     bool is_forged(const std::string& key) {
         bool has_lied = false;
         cluster_.alter_snapshot = [&](RaftNode source, std::string& answer) {
@@ -93,7 +130,8 @@ class SnapshotAttacks {
 
     Cluster cluster_;
     const std::string group_key_ = cluster_.key_in(kGroup), counter_ = cluster_.key_in(kGroup, 1);
-    const std::string system_key_ = with_big_endian({}, kUnusedSystemIndex) + "a row of the system group";
+    const std::string system_key_ =
+        with_big_endian({}, kUnusedSystemIndex) + "a row of the system group";
     int updates_ = 0;
 };
 
@@ -104,13 +142,17 @@ bool are_confirmed_snapshots_needed() {
     if (!is_guard_needed("forged snapshot of the system group", kGuard,
                          &SnapshotAttacks::forge_system_row) ||
         !is_guard_needed("forged snapshot of a commit group", kGuard,
-                         &SnapshotAttacks::forge_group_row))
+                         &SnapshotAttacks::forge_group_row) ||
+        !is_guard_needed("forged voters in a snapshot", kGuard, &SnapshotAttacks::forge_voters))
         return false;
-    SnapshotAttacks attacks({});
-    const bool survives = attacks.survives_power_loss();
-    fmt::print("snapshot without a quorum: {}\n",
-               survives ? "installed" : "FAILS: " + attacks.failure());
-    return survives;
+    const auto survives = [](std::string_view name, bool (SnapshotAttacks::*script)()) {
+        SnapshotAttacks attacks({});
+        const bool passes = (attacks.*script)();
+        fmt::print("{}: {}\n", name, passes ? "installed" : "FAILS: " + attacks.failure());
+        return passes;
+    };
+    return survives("snapshot with a false term", &SnapshotAttacks::survives_false_term) &&
+           survives("snapshot without a quorum", &SnapshotAttacks::survives_power_loss);
 }
 
 }  // namespace aerolith::sim
