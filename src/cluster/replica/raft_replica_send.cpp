@@ -110,6 +110,9 @@ void RaftReplica::prepare_messages() {
                                      ? std::min(append->commit, applied)
                                      : std::min(known, append->prev_index + append->entries.size());
             }
+            if (auto* install = std::get_if<InstallSnapshot>(&message.body);
+                install && gate_.is_byzantine_mode())
+                skip_configurations(install->snapshot, gate_);
             gate_.appends().bound(message);
             gate_.sender().prepare(message);
         }
@@ -147,9 +150,6 @@ void RaftReplica::send_signed_messages() {
                 bytes = 0;
             }
             bytes += size;
-            if (auto* install = std::get_if<InstallSnapshot>(&message.body);
-                install && gate_.is_byzantine_mode())
-                skip_configurations(install->snapshot, gate_);
             gate_.sender().accompany(message, frame.statements);
             frame.messages.push_back(std::move(message));
         }

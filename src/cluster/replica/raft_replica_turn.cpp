@@ -101,7 +101,9 @@ void RaftReplica::end_turn() {
     if (failed_) return;
     const bool had_to_wait = awaits_files_;
     if (had_to_wait) awaits_files_ = machine_.awaits_files();
-    if (const RaftIndex relayed = gate_.certificates().relayed_index(); relayed > delivered_)
+    // A follower must not get ahead of its leader, whose snapshots would then seem false.
+    if (const RaftIndex relayed = gate_.certificates().relayed_index();
+        relayed > delivered_ && core_->status().leader == 0)
         take(core_->deliver_through(relayed));
     apply_checked_entries();
     // Nested turns during a large apply may commit more entries.
