@@ -292,6 +292,9 @@ def test_a_node_has_only_the_authority_of_its_roles(cluster):
     operator.fails("0A000", "SELECT aerolith.set_cluster_setting('work_mem', '1MB')")
     operator.fails("0A000", "SELECT aerolith.set_cluster_hba('host all all all trust')")
     operator.sql("GRANT pg_operate_cluster TO alice")
+    alice.fails("42501", "SELECT aerolith.scrub()")
+    operator.sql("GRANT EXECUTE ON FUNCTION aerolith.scrub() TO pg_operate_cluster")
+    retry(alice, "SELECT aerolith.scrub()")
     alice.sql("ALTER NODE 2 DRAIN")
     faulty.database("postgres", "alice").sql("ALTER NODE 2 RESUME")
 
@@ -304,6 +307,8 @@ def test_commits_survive_changes_of_mode_and_a_crash(cluster):
             change_mode(cluster, mode)
     with transfers(cluster):
         cluster.nodes[1].kill()
+    wait_until(lambda: "--label replaces=2" in run(BINARY, "cluster", "status", "--host", WORK, "--port", outsider.port),
+               "the advice of byzantine mode")
     equal(retry(outsider, "SELECT id FROM account WHERE id = 9 FOR UPDATE SKIP LOCKED"), [])
     retry(outsider, "COMMIT PREPARED 'kept'")
     cluster.nodes[1].start()

@@ -144,15 +144,22 @@ Status print_unavailable_tables(const GroupRow& group, NodeClientOptions options
     return {};
 }
 
-void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups) {
+/// In byzantine mode, a separate addition and removal would give one operator a second node in between.
+std::string replacement_advice(const NodeRow& node, bool is_byzantine) {
+    if (is_byzantine)
+        return fmt::format(
+            "set up a successor with\n  aerolith cluster join ... --label replaces={}\n",
+            node.node);
+    return fmt::format(
+        "add a replacement node and run\n  aerolith cluster decommission --node {}\n", node.node);
+}
+
+void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups, bool is_byzantine) {
     const auto down = std::ranges::find_if(
         groups, [&](const GroupRow& group) { return !group.tolerance && group.has_voter(node); });
     if (node.state == "convicted" && node.role != "leaving")
-        fmt::print(
-            "Node {0} is proven faulty. Save the proof from aerolith.evidence, add a replacement "
-            "node and run\n"
-            "  aerolith cluster decommission --node {0}\n",
-            node.node);
+        fmt::print("Node {} is proven faulty. Save the proof from aerolith.evidence, {}", node.node,
+                   replacement_advice(node, is_byzantine));
     if (node.is_excluded()) return;
     if (down != groups.end()) {
         if (!node.connected)
@@ -164,10 +171,8 @@ void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups) {
             "  aerolith cluster decommission --node {0}\n",
             node.node);
     } else if (!node.connected && node.role != "leaving") {
-        fmt::print(
-            "Node {0} is not connected. If it does not come back, add a replacement node and run\n"
-            "  aerolith cluster decommission --node {0}\n",
-            node.node);
+        fmt::print("Node {} is not connected. If it does not come back, {}", node.node,
+                   replacement_advice(node, is_byzantine));
     }
 }
 
@@ -210,13 +215,14 @@ Status print_health(const NodeClientOptions& options, NodeClient& client) {
         if (!group.tolerance) TRY(print_unavailable_tables(group, options, client));
     const GroupRow& weakest = *std::ranges::min_element(groups, {}, &GroupRow::tolerance);
     if (weakest.tolerance) print_fault_tolerance(nodes, weakest);
-    if (groups.front().voter_count < 4 && !TRY(client.query(kByzantineModeQuery)).empty())
+    const bool is_byzantine = !TRY(client.query(kByzantineModeQuery)).empty();
+    if (groups.front().voter_count < 4 && is_byzantine)
         fmt::print(
             "With fewer than four voters, the cluster tolerates no Byzantine node, and one\n"
             "operator alone can change it. Add a node.\n");
     if (std::ranges::none_of(nodes, &NodeRow::is_leader))
         fmt::print("The queried node currently knows of no leader.\n");
-    for (const NodeRow& node : nodes) print_advice(node, groups);
+    for (const NodeRow& node : nodes) print_advice(node, groups, is_byzantine && nodes.size() >= 4);
     if (!weakest.tolerance) print_repair_advice(nodes, groups);
     return {};
 }
