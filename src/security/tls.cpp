@@ -52,6 +52,20 @@ Status verify_peers(SSL_CTX* context, const std::string& authority_file) {
     return {};
 }
 
+int select_protocol(SSL* ssl, const unsigned char** selected, unsigned char* selected_size,
+                    const unsigned char* offered, unsigned offered_size, void*) {
+    const auto* expected = static_cast<const char*>(SSL_get_app_data(ssl));
+    if (!expected) return SSL_TLSEXT_ERR_NOACK;
+    // OpenSSL has checked that the list consists of names that are prefixed with their lengths.
+    for (unsigned at = 0; at < offered_size; at += 1u + offered[at]) {
+        *selected = offered + at + 1;
+        *selected_size = offered[at];
+        if (std::string_view(reinterpret_cast<const char*>(*selected), *selected_size) == expected)
+            return SSL_TLSEXT_ERR_OK;
+    }
+    return SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
 }  // namespace
 
 TlsContext::~TlsContext() {
@@ -93,6 +107,7 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
                                                      const std::string& authority_file) {
     std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file));
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_2_VERSION);
+    SSL_CTX_set_alpn_select_cb(loaded->context_, select_protocol, nullptr);
     if (!authority_file.empty()) TRY(verify_peers(loaded->context_, authority_file));
     loaded->channel_binding_ = end_point_hash(SSL_CTX_get0_certificate(loaded->context_));
     return loaded;
@@ -143,6 +158,17 @@ TlsSession::TlsSession(std::shared_ptr<TlsContext> context, int socket, TlsSide 
 
 TlsSession::~TlsSession() {
     SSL_free(ssl_);
+}
+
+void TlsSession::expect_protocol(const char* protocol) {
+    SSL_set_app_data(ssl_, const_cast<char*>(protocol));
+}
+
+bool TlsSession::has_selected_protocol() const {
+    const unsigned char* name = nullptr;
+    unsigned size = 0;
+    SSL_get0_alpn_selected(ssl_, &name, &size);
+    return size > 0;
 }
 
 /// Cheaper than ERR_clear_error() alone, which visits every slot of the thread's error queue.
@@ -207,6 +233,15 @@ TlsSubject TlsSession::peer() const {
         if (pem.ok()) subject.certificate_pem = std::move(pem).value();
     }
     return subject;
+}
+
+std::string TlsSession::peer_distinguished_name() const {
+    const std::unique_ptr<BIO, decltype(&BIO_free)> out(BIO_new(BIO_s_mem()), BIO_free);
+    const X509_NAME* name = X509_get_subject_name(SSL_get0_peer_certificate(ssl_));
+    if (!out || X509_NAME_print_ex(out.get(), name, 0, XN_FLAG_RFC2253) <= 0) return "";
+    char* text = nullptr;
+    const long size = BIO_get_mem_data(out.get(), &text);
+    return {text, static_cast<std::size_t>(size)};
 }
 
 std::string TlsSession::exported_binding() const {

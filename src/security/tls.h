@@ -82,6 +82,13 @@ class TlsSession {
     TlsSession(const TlsSession&) = delete;
     TlsSession& operator=(const TlsSession&) = delete;
 
+    /// Makes a server session select `protocol` if the client uses ALPN (RFC 7301), and fail the handshake if the client
+    /// offers only others. Without this call ALPN is ignored. `protocol` must outlive the session.
+    /// REQUIRES: the context is from TlsContext::load(), and the handshake has not begun.
+    void expect_protocol(const char* protocol);
+    /// Returns whether ALPN has selected a protocol. REQUIRES: handshake_done().
+    bool has_selected_protocol() const;
+
     IoResult read(std::span<char> into);
     /// Returns whether bytes have been taken from the socket that read() has not returned yet.
     bool has_buffered_input() const;
@@ -95,6 +102,8 @@ class TlsSession {
     bool is_peer_verified() const;
     /// Returns the peer's identity, which is empty if the peer has no verified certificate. REQUIRES: handshake_done().
     TlsSubject peer() const;
+    /// Returns the subject of the peer's certificate in the form of RFC 2253. REQUIRES: is_peer_verified().
+    std::string peer_distinguished_name() const;
     /// Returns the tls-exporter channel binding (RFC 9266): 32 bytes that only the two ends of this connection know.
     /// REQUIRES: handshake_done(), and TLS 1.3.
     std::string exported_binding() const;

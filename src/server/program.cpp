@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include "features/list.h"
+#include "server/cancel_requests.h"
 #include "server/cli/help_format.h"
 #include "server/cli/usage_error.h"
 #include "server/commands.h"
@@ -43,6 +44,7 @@ std::vector<std::string> arguments_to_parse(int argc, char** argv) {
 
 int run_program(int argc, char** argv) {
     install_all_features();
+    install_feature(cancel_requests_feature());
     CLI::App app("AerolithDB: a PostgreSQL-compatible distributed SQL and JSON database",
                  "aerolith");
     app.footer(kExamples);

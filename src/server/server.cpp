@@ -18,6 +18,7 @@
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
 #include "server/build_info.h"
+#include "server/cancel_requests.h"
 #include "server/drain.h"
 #include "server/first_login.h"
 #include "server/http/monitoring_server.h"
@@ -94,8 +95,11 @@ class InstanceBackend final : public WireBackend {
         options.settings.insert(options.settings.begin(), defaults_.begin(), defaults_.end());
         return instance_.start_session(std::move(options), executor);
     }
-    void cancel(std::int32_t process_id, std::int32_t cancel_key) override {
-        instance_.cancel(process_id, cancel_key);
+    std::shared_ptr<const std::string> issue_long_cancel_key(std::int32_t process_id) override {
+        return instance_.parts().feature<CancelRequests>().issue_long_key(process_id);
+    }
+    void cancel(std::int32_t process_id, std::string_view cancel_key) override {
+        instance_.parts().feature<CancelRequests>().cancel(process_id, cancel_key);
     }
     Status admit(const SessionOptions& asked, Status authenticated) override {
         return instance_.admit_login(asked, std::move(authenticated));

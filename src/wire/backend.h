@@ -21,8 +21,13 @@ class WireBackend {
     /// Starts a session for an authenticated client.
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                            FiberExecutor& executor) = 0;
-    /// Handles a CancelRequest without blocking. Thread-safe.
-    virtual void cancel(std::int32_t process_id, std::int32_t cancel_key) = 0;
+    /// Returns a cancel key of 32 bytes, which replaces Session::cancel_key() until the pointer is released. Returns
+    /// nullptr if the backend has only short keys.
+    virtual std::shared_ptr<const std::string> issue_long_cancel_key(std::int32_t /*process_id*/) {
+        return nullptr;
+    }
+    /// Handles a CancelRequest. May park the fiber.
+    virtual void cancel(std::int32_t process_id, std::string_view cancel_key) = 0;
     /// Receives each rejection and accepted password before the client does, and returns the outcome to report.
     virtual Status admit(const SessionOptions&, Status authenticated) { return authenticated; }
     /// Returns the error with which a session that is between transactions ends while the server is draining, or

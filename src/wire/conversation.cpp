@@ -7,11 +7,14 @@
 
 namespace aerolith {
 
-void Conversation::begin() {
+void Conversation::begin(const std::string* long_cancel_key) {
     for (const auto& [name, value] : session_.reported_settings())
         client_.parameter_status(name, value);
     client_.append_parameter_statuses();
-    MessageWriter(output(), 'K').int32(session_.process_id()).int32(session_.cancel_key());
+    if (long_cancel_key)
+        MessageWriter(output(), 'K').int32(session_.process_id()).bytes(*long_cancel_key);
+    else
+        MessageWriter(output(), 'K').int32(session_.process_id()).int32(session_.cancel_key());
     ready_for_query();
 }
 

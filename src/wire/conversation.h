@@ -22,8 +22,9 @@ class Conversation {
           client_(session, channel),
           replication_(std::move(replication)) {}
 
-    /// Sends the initial ParameterStatus, BackendKeyData and ReadyForQuery messages.
-    void begin();
+    /// Sends the initial ParameterStatus, BackendKeyData and ReadyForQuery messages. A `long_cancel_key` is sent
+    /// instead of the session's own key.
+    void begin(const std::string* long_cancel_key = nullptr);
     /// Handles one frontend message and reports any error to the client.
     void handle(const Frame& frame);
     /// Sends `error`, which should be FATAL, and ends the conversation.

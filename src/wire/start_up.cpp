@@ -86,7 +86,7 @@ class StartUp {
                 forward_cancel(frame->body);
                 return StartedSession();
             }
-            if (code == kSslRequest && !asked_tls_ && !peer_.tls()) {
+            if (code == kSslRequest && !asked_tls_) {
                 TRY(answer_tls_request());
             } else if (code == kGssRequest && !asked_gss_) {
                 asked_gss_ = true;
@@ -105,7 +105,7 @@ class StartUp {
 
     Status answer_tls_request() {
         asked_tls_ = true;
-        if (!shared_.tls() || peer_.address().is_local) return answer('N');
+        if (!shared_.tls() || peer_.address().is_local || peer_.tls()) return answer('N');
         // Bytes that arrived before our response are unencrypted, and a man in the middle may have injected them.
         if (peer_.has_buffered_input()) {
             return Error(SqlState::kProtocolViolation,
@@ -121,14 +121,16 @@ class StartUp {
     }
 
     void forward_cancel(std::string_view body) {
-        if (body.size() != 12) return;
-        shared_.backend.cancel(load_big<std::int32_t>(body.data() + 4),
-                               load_big<std::int32_t>(body.data() + 8));
+        constexpr std::size_t kKeyOffset = 8, kMaxKeyBytes = 256;
+        if (body.size() <= kKeyOffset || body.size() > kKeyOffset + kMaxKeyBytes) return;
+        shared_.backend.cancel(load_big<std::int32_t>(body.data() + 4), body.substr(kKeyOffset));
+        peer_.channel().return_to_io_thread();
     }
 
     Result<StartedSession> open_session(StartUpPacket packet) {
         if (shared_.sessions.load() >= shared_.options.max_connections) return too_many_clients();
-        if (packet.minor_version > 0 || !packet.unknown_options.empty()) negotiate(packet);
+        if (packet.minor_version > kLatestMinorVersion || !packet.unknown_options.empty())
+            negotiate(packet);
         peer_.set_stage(FrameStage::kAuthentication);
         packet.session.client_address = peer_.address().text;
         packet.session.system_user = TRY(authenticate(peer_, shared_, packet.session));
@@ -146,13 +148,17 @@ class StartUp {
             started.replication = TRY(started.session->open_replication(
                 std::make_unique<ChannelCopyBoth>(peer_.channel())));
         peer_.channel().return_to_io_thread();
+        if (packet.minor_version >= 2)
+            started.long_cancel_key =
+                shared_.backend.issue_long_cancel_key(started.session->process_id());
         peer_.set_stage(FrameStage::kSession);
         return started;
     }
 
     void negotiate(const StartUpPacket& packet) {
         MessageWriter message(peer_.channel().output(), 'v');
-        message.int32(3 << 16).int32(static_cast<std::int32_t>(packet.unknown_options.size()));
+        message.int32(3 << 16 | std::min(packet.minor_version, kLatestMinorVersion));
+        message.int32(static_cast<std::int32_t>(packet.unknown_options.size()));
         for (const std::string& name : packet.unknown_options) message.text(name);
     }
 

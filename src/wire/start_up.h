@@ -11,7 +11,8 @@ namespace aerolith {
 /// The outcome of a successful startup.
 struct StartedSession {
     std::unique_ptr<Session> session;
-    std::unique_ptr<ReplicationCommands> replication;  ///< only with replication=database
+    std::unique_ptr<ReplicationCommands> replication;    ///< only with replication=database
+    std::shared_ptr<const std::string> long_cancel_key;  ///< only with protocol 3.2
 };
 
 /// Runs the startup phase on the connection's fiber: SSL and GSS requests, cancel requests, the startup packet and

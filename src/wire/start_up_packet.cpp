@@ -94,8 +94,8 @@ Result<StartUpPacket> parse_start_up_packet(std::string_view body) {
     auto version = load_big<std::uint32_t>(body.data());
     if (version >> 16 != 3) {
         return error(SqlState::kFeatureNotSupported,
-                     "unsupported frontend protocol {}.{}: server supports 3.0 to 3.0",
-                     version >> 16, version & 0xffff);
+                     "unsupported frontend protocol {}.{}: server supports 3.0 to 3.{}",
+                     version >> 16, version & 0xffff, kLatestMinorVersion);
     }
     StartUpPacket packet;
     packet.minor_version = static_cast<int>(version & 0xffff);

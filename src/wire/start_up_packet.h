@@ -9,6 +9,9 @@
 
 namespace aerolith {
 
+/// The newest supported protocol is 3.2, which differs from 3.0 in the length of cancel keys. 3.1 was never defined.
+inline constexpr int kLatestMinorVersion = 2;
+
 /// A parsed StartupMessage.
 struct StartUpPacket {
     int minor_version = 0;

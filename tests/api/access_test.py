@@ -13,6 +13,7 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 import console_checks
+import sql_protocol_checks
 from api import BINARY, PASSWORD, WORK, ApiCluster, Client, ConsoleNode, equal, free_port, run, run_tests, wait_until
 from probe import PATH, SCHEMA, probe, value
 
@@ -318,6 +319,9 @@ def test_revocation_and_console_on_a_cluster(_):
         equal([value(client) for client in clients], ["app"] * 3)
         node.sql("SELECT aerolith.revoke_api_token('app', 't')")
         equal([probe(client).status for client in clients], [401] * 3)
+    cluster.sql("CREATE USER wired", "SELECT aerolith.set_cluster_hba('host all wired all trust\nhost all all all md5')")
+    wait_until(lambda: sql_protocol_checks.is_trusted(cluster.nodes[2]))
+    sql_protocol_checks.check_cancel(cluster.nodes[2], entry=cluster.nodes[1])
     console_checks.check_statements(cluster.nodes[1])
     console_checks.check_outage(cluster)
     cluster.kill()

@@ -136,10 +136,10 @@ Result<std::unique_ptr<Session>> FakeBackend::start_session(SessionOptions optio
     return std::unique_ptr<Session>(std::move(session));
 }
 
-void FakeBackend::cancel(std::int32_t process_id, std::int32_t cancel_key) {
+void FakeBackend::cancel(std::int32_t process_id, std::string_view cancel_key) {
     std::lock_guard lock(mutex_);
     auto found = sessions_.find(process_id);
-    if (found != sessions_.end() && cancel_key == 42) {
+    if (found != sessions_.end() && cancel_key == std::string_view("\0\0\0\x2a", 4)) {
         found->second->cancel_token().cancel(CancelReason::kUserRequest);
     }
 }

@@ -75,7 +75,7 @@ class FakeBackend final : public WireBackend {
     Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override;
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
-    void cancel(std::int32_t process_id, std::int32_t cancel_key) override;
+    void cancel(std::int32_t process_id, std::string_view cancel_key) override;
 
     void terminate_all();
     int live_sessions();

@@ -87,7 +87,7 @@ bool Connection::has_buffered_input() const {
 }
 
 void Connection::start_tls() {
-    transport_.start_tls(shared_.tls());
+    transport_.start_tls(shared_.tls(), kAlpnProtocol);
 }
 
 void Connection::start_fiber() {
@@ -136,7 +136,8 @@ bool Connection::open_session() {
     conversation_ =
         std::make_unique<Conversation>(*session_, *this, std::move(started.replication));
     if (conversation_->replication()) shared_.replication_sessions.fetch_add(1);
-    conversation_->begin();
+    long_cancel_key_ = std::move(started.long_cancel_key);
+    conversation_->begin(long_cancel_key_.get());
     if (shared_.stopping.load()) session_->cancel_token().cancel(CancelReason::kShutdown);
     return true;
 }
@@ -176,6 +177,7 @@ void Connection::finish() {
     write_some();
     if (conversation_ && conversation_->replication()) shared_.replication_sessions.fetch_sub(1);
     conversation_.reset();
+    long_cancel_key_.reset();
     if (auto session = std::move(session_)) {
         shared_.sessions.fetch_sub(1);
         session->cancel_token().set_listener(nullptr);

@@ -8,6 +8,7 @@
 #include "common/memory_charge.h"
 #include "wire/channel.h"
 #include "wire/conversation.h"
+#include "wire/net/direct_tls.h"
 #include "wire/net/frame_buffer.h"
 #include "wire/net/io_thread.h"
 #include "wire/net/transport.h"
@@ -100,6 +101,7 @@ class Connection final : public Channel,
     IoThread& thread_;
     WireShared& shared_;
     Transport transport_;
+    DirectTls direct_tls_;
     PeerAddress address_;
     FrameStage stage_ = FrameStage::kStartUp;
     const std::int64_t accepted_nanos_;
@@ -123,6 +125,7 @@ class Connection final : public Channel,
     FrameBuffer current_;
     std::string output_;
     std::unique_ptr<Session> session_;
+    std::shared_ptr<const std::string> long_cancel_key_;
     std::unique_ptr<Conversation> conversation_;
     MemoryCharge session_charge_;  // for the memory that no message of the session allocates
     std::shared_ptr<Connection> keep_alive_;  // while the fiber runs

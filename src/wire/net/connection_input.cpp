@@ -69,7 +69,9 @@ bool Connection::read_available() {
     const std::span<char> scratch =
         thread_.scratch().first(std::min(limit, thread_.scratch().size()));
     while (incoming_.size() < limit) {
-        IoResult result = transport_.read(scratch);
+        IoResult result = direct_tls_.is_decided() || address_.is_local
+                              ? transport_.read(scratch)
+                              : direct_tls_.read(transport_, shared_, scratch);
         if (result.status == IoStatus::kClosed) closed_ = true;
         if (result.status == IoStatus::kWantWrite) arm_write();
         if (result.status != IoStatus::kDone) return false;

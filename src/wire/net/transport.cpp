@@ -42,8 +42,14 @@ IoResult Transport::write(std::string_view bytes) {
                    IoStatus::kWantWrite);
 }
 
-void Transport::start_tls(std::shared_ptr<TlsContext> context) {
+IoResult Transport::peek(char& byte) {
+    if (!socket_.is_open()) return {IoStatus::kClosed};
+    return outcome(recv(descriptor_, &byte, 1, MSG_PEEK), IoStatus::kWantRead);
+}
+
+void Transport::start_tls(std::shared_ptr<TlsContext> context, const char* protocol) {
     tls_ = std::make_unique<TlsSession>(std::move(context), descriptor_);
+    if (protocol) tls_->expect_protocol(protocol);
 }
 
 void Transport::finish_writing() {

@@ -19,7 +19,10 @@ class Transport {
 
     IoResult read(std::span<char> into);
     IoResult write(std::string_view bytes);
-    void start_tls(std::shared_ptr<TlsContext> context);
+    /// Reads the next byte without consuming it. REQUIRES: TLS has not started.
+    IoResult peek(char& byte);
+    /// For `protocol`, see TlsSession::expect_protocol().
+    void start_tls(std::shared_ptr<TlsContext> context, const char* protocol = nullptr);
     /// Returns the TLS session, or nullptr if the connection is not encrypted.
     const TlsSession* tls() const { return tls_.get(); }
     /// Shuts down the sending side. Data that was already written is still delivered.
