@@ -18,17 +18,18 @@
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
 #include "server/build_info.h"
-#include "server/cancel_requests.h"
 #include "server/drain.h"
 #include "server/first_login.h"
 #include "server/http/monitoring_server.h"
+#include "server/instance_backend.h"
 #include "server/log.h"
 #include "server/restart.h"
 #include "session/instance_parts.h"
 #include "sysviews/list.h"
+#include "sysviews/pg_catalog/pg_ident_file_mappings.h"
 #include "txn/placement/write_load.h"
 #include "wire/auth/hba_listing.h"
-#include "wire/backend.h"
+#include "wire/auth/ident_maps.h"
 #include "wire/wire_server.h"
 
 namespace aerolith {
@@ -80,41 +81,25 @@ Result<uid_t> owner_of(const std::string& directory) {
     return status.st_uid;
 }
 
-/// Implements the protocol server's WireBackend interface on top of an Instance.
-class InstanceBackend final : public WireBackend {
-  public:
-    /// `defaults` are the initial settings of every session. Settings that the client sends override them.
-    InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults)
-        : instance_(instance), defaults_(std::move(defaults)) {}
-
-    Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override {
-        return instance_.password_verifier(asked);
-    }
-    Result<std::unique_ptr<Session>> start_session(SessionOptions options,
-                                                   FiberExecutor& executor) override {
-        options.settings.insert(options.settings.begin(), defaults_.begin(), defaults_.end());
-        return instance_.start_session(std::move(options), executor);
-    }
-    std::shared_ptr<const std::string> issue_long_cancel_key(std::int32_t process_id) override {
-        return instance_.parts().feature<CancelRequests>().issue_long_key(process_id);
-    }
-    void cancel(std::int32_t process_id, std::string_view cancel_key) override {
-        instance_.parts().feature<CancelRequests>().cancel(process_id, cancel_key);
-    }
-    Status admit(const SessionOptions& asked, Status authenticated) override {
-        return instance_.admit_login(asked, std::move(authenticated));
-    }
-    Status check_may_stay(std::int32_t process_id) override {
-        return Drain::check_may_stay(instance_.parts(), process_id);
-    }
-
-  private:
-    Instance& instance_;
-    std::vector<std::pair<std::string, std::string>> defaults_;
-};
-
 std::string hba_file(const ServerOptions& options) {
     return options.data_directory + "/pg_hba.conf";
+}
+
+std::string ident_file(const ServerOptions& options) {
+    return options.data_directory + "/pg_ident.conf";
+}
+
+Result<std::vector<IdentFileRow>> list_ident_file(const std::string& file) {
+    const std::vector<AuthLine> lines = TRY(read_ident_file(file));
+    std::vector<IdentFileRow> rows;
+    for (const AuthLine& line : lines) {
+        if (const Result<IdentMapping> parsed = IdentMapping::parse(line); parsed.ok())
+            rows.push_back({line.number, parsed->map, parsed->system_user.word().text,
+                            parsed->role.word().text});
+        else
+            rows.push_back({.line = line.number, .error = parsed.error().message()});
+    }
+    return rows;
 }
 
 WireOptions wire_options(const ServerOptions& options, uid_t owner) {
@@ -124,6 +109,7 @@ WireOptions wire_options(const ServerOptions& options, uid_t owner) {
     wire.socket_directory = choose_socket_directory(options);
     wire.hba_file = hba_file(options);
     wire.cluster_hba_file = options.data_directory + kClusterHbaFile;
+    wire.ident_file = ident_file(options);
     wire.owner_user_id = owner;
     wire.certificate_file = options.certificate_file;
     wire.key_file = options.key_file;
@@ -138,7 +124,8 @@ std::uint64_t memory_limit(const ServerOptions& options) {
     return options.memory_bytes > 0 ? options.memory_bytes : machine_memory_bytes() / 5 * 4;
 }
 
-InstanceOptions instance_options(const ServerOptions& options) {
+InstanceOptions instance_options(const ServerOptions& options,
+                                 const std::atomic<Instance*>& opened) {
     InstanceOptions instance;
     instance.data_directory = options.data_directory;
     instance.port = options.port;
@@ -173,6 +160,7 @@ InstanceOptions instance_options(const ServerOptions& options) {
     }
     instance.shown_options = {
         {"hba_file", hba_file(options)},
+        {"ident_file", ident_file(options)},
         {"unix_socket_directories", instance.socket_directory},
         {"shared_buffers", std::to_string(instance.storage.block_cache_bytes / 8192)},
         {"ssl", options.certificate_file.empty() ? "off" : "on"},
@@ -189,7 +177,14 @@ InstanceOptions instance_options(const ServerOptions& options) {
                              cluster_file = options.data_directory + kClusterHbaFile] {
         return list_access_rules(file, cluster_file);
     };
-    instance.parse_cluster_rules = parse_cluster_rules;
+    instance.parse_cluster_rules = [&opened](std::string_view text, const SessionOptions* client) {
+        return parse_cluster_rules(text, client, [&](std::string_view group) -> Result<bool> {
+            if (!opened)
+                return Error(SqlState::kCannotConnectNow, "the database system is starting up");
+            const MembershipTest is_member = TRY(local_memberships(*opened, client->user));
+            return is_member(group);
+        });
+    };
     if (options.no_history) instance.storage.history_retention = {};
     if (options.tiny_storage) {
         instance.storage.log_segment_bytes = 128 << 10;
@@ -230,8 +225,9 @@ LocalServer describe_server(const ServerOptions& options, bool has_http) {
 }
 
 Result<std::unique_ptr<Instance>> open_node(const ServerOptions& options, const LocalServer& local,
-                                            const std::string& given_password) {
-    InstanceOptions instance = instance_options(options);
+                                            const std::string& given_password,
+                                            const std::atomic<Instance*>& opened) {
+    InstanceOptions instance = instance_options(options, opened);
     instance.directory_claimed = [local] {
         if (const Status published = publish_local_server(local); !published.ok())
             write_log(Severity::kWarning, published.error().message());
@@ -343,6 +339,7 @@ Status run_server(ServerOptions options) {
     // Build the parser tables while the storage opens, so that the first statement is not slower than later ones.
     const std::jthread parser_tables(Parser::warm_up);
     install_system_views();
+    install_ident_file_reader(std::bind_front(list_ident_file, ident_file(options)));
     std::unique_ptr<Instance> instance;
     std::atomic<Instance*> open_instance = nullptr;
     // Start HTTP first, because recovery and waiting for other nodes can take a long time.
@@ -350,7 +347,8 @@ Status run_server(ServerOptions options) {
     if (!TRY(enrol_node(options.data_directory, options.join, [] { return !stop_requested(); })))
         return {};
     const LocalServer local = describe_server(options, http != nullptr);
-    Result<std::unique_ptr<Instance>> opened = open_node(options, local, given_password);
+    Result<std::unique_ptr<Instance>> opened =
+        open_node(options, local, given_password, open_instance);
     if (restart_requested()) return restart_process();
     instance = TRY(std::move(opened));
     uid_t owner = TRY(owner_of(options.data_directory));

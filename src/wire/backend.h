@@ -7,6 +7,7 @@
 
 #include "common/result.h"
 #include "session/session.h"
+#include "wire/auth/name_pattern.h"
 
 namespace aerolith {
 
@@ -18,6 +19,8 @@ class WireBackend {
     /// Returns the stored password of the role `asked.user` (SCRAM-SHA-256$... or md5...; empty if unset or expired),
     /// or `nullopt` if there is no such role.
     virtual Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) = 0;
+    /// Returns the memberships of the role `asked.user`, after this node has applied all committed role changes.
+    virtual Result<MembershipTest> memberships(const SessionOptions& asked) = 0;
     /// Starts a session for an authenticated client.
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                            FiberExecutor& executor) = 0;

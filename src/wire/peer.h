@@ -34,6 +34,8 @@ class Peer {
     virtual bool has_buffered_input() const = 0;
     virtual void start_tls() = 0;
     virtual void set_stage(FrameStage stage) = 0;
+    /// Returns a token that is cancelled when the login is abandoned, as at the authentication timeout.
+    virtual CancelToken& login_token() = 0;
     virtual Channel& channel() = 0;
     virtual FiberExecutor& executor() = 0;
 };

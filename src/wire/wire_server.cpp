@@ -27,7 +27,10 @@ Result<std::shared_ptr<const HbaRules>> load_rules(const WireOptions& options) {
         TRY(system_disk().replace_file(file, HbaRules::default_text()));
     }
     std::string text = TRY(system_disk().read_file(file));
-    const auto rules = std::make_shared<HbaRules>(TRY(HbaRules::parse(text, file)));
+    const auto rules =
+        std::make_shared<HbaRules>(TRY(HbaRules::parse(text, file, AuthIncludes::kRead)));
+    const std::vector<AuthLine> mappings = TRY(read_ident_file(options.ident_file));
+    rules->maps = TRY(IdentMaps::parse(mappings));
     if (!cluster_file.empty() && TRY(system_disk().exists(cluster_file)))
         rules->apply(TRY(HbaRules::parse_of_cluster(TRY(system_disk().read_file(cluster_file)))));
     return std::shared_ptr<const HbaRules>(rules);

@@ -22,6 +22,8 @@ struct WireOptions {
     std::string hba_file;
     /// If this file exists and has rules, they replace those of `hba_file` for TCP.
     std::string cluster_hba_file;
+    /// The path of pg_ident.conf, which need not exist.
+    std::string ident_file;
     /// The UID of the data directory's owner, whom peer authentication accepts as role postgres.
     std::uint32_t owner_user_id = 0;
     /// The TLS certificate and its private key. Set both or neither.
@@ -45,7 +47,7 @@ class WireServer {
     static Result<std::unique_ptr<WireServer>> start(WireOptions options, WireBackend& backend);
     ~WireServer();
 
-    /// Reloads pg_hba.conf. On failure the old rules stay in effect.
+    /// Reloads pg_hba.conf and pg_ident.conf. On failure the old contents of both stay in effect.
     Status reload();
     /// Reloads the TLS certificate for new connections. On failure the old one stays in use.
     /// REQUIRES: the server was started with a certificate.

@@ -16,6 +16,7 @@ import console_checks
 import sql_protocol_checks
 from api import BINARY, PASSWORD, WORK, ApiCluster, Client, ConsoleNode, equal, free_port, run, run_tests, wait_until
 from probe import PATH, SCHEMA, probe, value
+from servers import Database
 
 SECRET = b"s" * 32
 ISSUER_PORT = free_port()
@@ -321,6 +322,11 @@ def test_revocation_and_console_on_a_cluster(_):
         equal([probe(client).status for client in clients], [401] * 3)
     cluster.sql("CREATE USER wired", "SELECT aerolith.set_cluster_hba('host all wired all trust\nhost all all all md5')")
     wait_until(lambda: sql_protocol_checks.is_trusted(cluster.nodes[2]))
+    over_tcp = Database([cluster.nodes[2].port], user="wired")
+    over_tcp.conninfo += " host=127.0.0.1"
+    cluster.sql("ALTER ROLE wired SUPERUSER", "CREATE ROLE barred ROLE wired")
+    for sqlstate, rule in [("55000", "host all +barred localhost reject"), ("F0000", "include pg_hba.conf")]:
+        over_tcp.fails(sqlstate, f"SELECT aerolith.set_cluster_hba('{rule}\nhost all all all trust')")
     sql_protocol_checks.check_cancel(cluster.nodes[2], entry=cluster.nodes[1])
     console_checks.check_statements(cluster.nodes[1])
     console_checks.check_outage(cluster)

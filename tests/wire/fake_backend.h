@@ -73,6 +73,10 @@ class FakeSession final : public Session {
 class FakeBackend final : public WireBackend {
   public:
     Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override;
+    Result<MembershipTest> memberships(const SessionOptions& asked) override {
+        return MembershipTest(
+            [user = asked.user](std::string_view group) { return group == user; });
+    }
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
     void cancel(std::int32_t process_id, std::string_view cancel_key) override;

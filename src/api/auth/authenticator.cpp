@@ -224,7 +224,7 @@ Status Authenticator::verify_bearer(std::string_view authorization, const Catalo
 
 Status Authenticator::verify_basic(const std::string& password, const Catalog& catalog,
                                    Login& login) {
-    const HbaRule& rule = *TRY(find_admitting_rule(login));
+    const HbaRule& rule = *TRY(find_admitting_rule(login, catalog));
     const bool uses_ldap = rule.method == HbaMethod::kLdap;
     const std::hash<std::string> hash;
     FairShare place(waiting_checks_);
@@ -244,7 +244,7 @@ Status Authenticator::verify_basic(const std::string& password, const Catalog& c
         });
         if (checked.ok()) return {};
         wire_.log(Severity::kLog, checked.error().message());
-        return ldap_rejection(login.role, checked.error());
+        return external_rejection("LDAP", login.role, checked.error());
     }
     // A `trust` rule also needs the password, because browsers and proxies send requests on behalf of strangers.
     const RoleDescriptor* role = catalog.find_role(login.role);

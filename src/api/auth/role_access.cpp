@@ -82,11 +82,27 @@ Status check_role_may_connect(const Login& login, const RoleDescriptor& role,
 
 }  // namespace
 
-Result<const HbaRule*> find_admitting_rule(const Login& login) {
-    const HbaRule* rule = login.rules->find({.is_encrypted = login.client.is_encrypted,
-                                             .address = ip_address_bytes(login.client.host),
-                                             .database = login.session.database,
-                                             .user = login.role});
+bool belongs_to_group(const Catalog& catalog, std::string_view user, std::string_view group) {
+    const RoleDescriptor *member = catalog.find_role(user), *found = catalog.find_role(group);
+    return member && found &&
+           AccessChecker(catalog, kInvalidOid).belongs_to(member->oid, found->oid);
+}
+
+Result<const HbaRule*> find_admitting_rule(const Login& login, const Catalog& catalog) {
+    const auto is_member = [&](std::string_view group) {
+        return belongs_to_group(catalog, login.role, group);
+    };
+    // Skipping such a rule could admit a client that it rejects.
+    const auto host_name = [] {
+        return Error(kLoginRejected,
+                     "pg_hba.conf requires a host name, which the API does not look up");
+    };
+    const HbaRule* rule = TRY(login.rules->find({.is_encrypted = login.client.is_encrypted,
+                                                 .address = ip_address_bytes(login.client.host),
+                                                 .database = login.session.database,
+                                                 .user = login.role,
+                                                 .is_member = is_member,
+                                                 .host_name = host_name}));
     if (!rule || rule->method == HbaMethod::kReject)
         return error(kLoginRejected, "{} host \"{}\", user \"{}\", database \"{}\", {}",
                      rule ? "pg_hba.conf rejects connection for" : "no pg_hba.conf entry for",
@@ -99,7 +115,7 @@ Result<const HbaRule*> find_admitting_rule(const Login& login) {
 }
 
 Status derive_role_access(Login& login, const Catalog& catalog, const SettingFiles& files) {
-    const HbaRule& rule = *TRY(find_admitting_rule(login));
+    const HbaRule& rule = *TRY(find_admitting_rule(login, catalog));
     const RoleDescriptor* role = catalog.find_role(login.role);
     if (!role || (login.role_id != kInvalidOid && login.role_id != role->oid))
         return error(kLoginRejected, "role \"{}\" does not exist", login.role);

@@ -6,43 +6,44 @@ namespace aerolith {
 
 namespace {
 
-bool names_database(const std::vector<HbaRule::Word>& words, const HbaRequest& request) {
-    for (const HbaRule::Word& word : words) {
-        if (word.is("all")) return true;
-        if (word.is("replication")) continue;
-        if (request.database == (word.is("sameuser") ? request.user : std::string_view(word.text)))
-            return true;
+Result<bool> names_database(const NamePattern& name, const HbaRequest& request) {
+    const AuthWord& word = name.word();
+    if (word.is("all")) return true;
+    if (word.is("replication")) return false;  // stands for physical replication
+    if (word.is("sameuser")) return request.database == request.user;
+    if (word.is("samerole") || word.is("samegroup")) return request.is_member(request.database);
+    return name.matches(request.database);
+}
+
+Result<bool> names_database_and_role(const HbaRule& rule, const HbaRequest& request) {
+    for (const NamePattern& database : rule.databases) {
+        if (!TRY(names_database(database, request))) continue;
+        for (const NamePattern& user : rule.users)
+            if (TRY(user.matches_role(request.user, request.is_member))) return true;
+        break;
     }
     return false;
 }
 
-bool is_in_network(std::string_view address, std::string_view network, std::string_view mask) {
-    if (address.size() != network.size()) return false;
-    for (std::size_t i = 0; i < address.size(); ++i) {
-        if ((address[i] & mask[i]) != (network[i] & mask[i])) return false;
-    }
-    return true;
-}
-
 }  // namespace
 
-bool HbaRule::matches(const HbaRequest& request) const {
+Result<bool> HbaRule::matches(const HbaRequest& request) const {
     if (request.is_local != (kind == Kind::kLocal)) return false;
     if (kind == Kind::kHostSsl && !request.is_encrypted) return false;
     if (kind == Kind::kHostNoSsl && request.is_encrypted) return false;
-    if (kind != Kind::kLocal && !any_address && !is_in_network(request.address, network, mask))
-        return false;
-    const auto names_user = [&](const Word& word) {
-        return word.is("all") || word.text == request.user;
-    };
-    return names_database(databases, request) && std::ranges::any_of(users, names_user);
+    // A host name is the most costly condition, so it comes last.
+    if (address.kind == HbaAddress::Kind::kHostName)
+        return TRY(names_database_and_role(*this, request)) &&
+               TRY(address.matches(request.address, request.host_name));
+    return TRY(address.matches(request.address, request.host_name)) &&
+           TRY(names_database_and_role(*this, request));
 }
 
-const HbaRule* HbaRules::find(const HbaRequest& request) const {
+Result<const HbaRule*> HbaRules::find(const HbaRequest& request) const {
     for (const HbaRule& rule : rules_) {
-        if (rule.matches(request)) return &rule;
+        if (TRY(rule.matches(request))) return &rule;
     }
-    return nullptr;
+    return static_cast<const HbaRule*>(nullptr);
 }
 
 void HbaRules::apply(const HbaRules& cluster) {

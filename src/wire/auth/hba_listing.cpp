@@ -1,7 +1,5 @@
 #include "wire/auth/hba_listing.h"
 
-#include <arpa/inet.h>
-
 #include "common/uri_text.h"
 #include "runtime/disk.h"
 #include "wire/auth/hba.h"
@@ -9,15 +7,10 @@
 namespace aerolith {
 namespace {
 
-std::string address_text(std::string_view bytes) {
-    char text[INET6_ADDRSTRLEN];
-    return inet_ntop(bytes.size() == 4 ? AF_INET : AF_INET6, bytes.data(), text, sizeof text);
-}
-
-std::vector<std::string> texts_of(const std::vector<HbaRule::Word>& words) {
+std::vector<std::string> texts_of(const std::vector<NamePattern>& names) {
     std::vector<std::string> texts;
-    texts.reserve(words.size());
-    for (const HbaRule::Word& word : words) texts.push_back(word.text);
+    texts.reserve(names.size());
+    for (const NamePattern& name : names) texts.push_back(name.word().text);
     return texts;
 }
 
@@ -28,24 +21,21 @@ AccessRule described(const HbaRule& rule) {
                      .users = texts_of(rule.users),
                      .method = std::string(kHbaMethodNames[static_cast<int>(rule.method)]),
                      .options = rule.options};
-    if (rule.any_address) shown.address = "all";
-    if (!rule.network.empty()) {
-        shown.address = address_text(rule.network);
-        shown.netmask = address_text(rule.mask);
+    shown.address = rule.address.text;
+    if (rule.address.kind == HbaAddress::Kind::kNetwork) {
+        shown.address = ip_address_text(rule.address.network);
+        shown.netmask = ip_address_text(rule.address.mask);
     }
     return shown;
 }
 
-Result<std::vector<AccessRule>> list_hba_lines(const std::string& file) {
-    const std::string text = TRY(system_disk().read_file(file));
+std::vector<AccessRule> list_hba_lines(const std::vector<AuthLine>& lines) {
     std::vector<AccessRule> rules;
-    std::string_view rest = text;
-    for (int line = 1; !rest.empty(); ++line) {
-        const Result<std::optional<HbaRule>> rule = parse_hba_line(take_before(rest, "\n"));
-        if (rule.ok() && !*rule) continue;
-        rules.push_back(rule.ok() ? described(**rule)
+    for (const AuthLine& line : lines) {
+        const Result<HbaRule> rule = HbaRule::parse(line);
+        rules.push_back(rule.ok() ? described(*rule)
                                   : AccessRule{.error = std::string(rule.error().message())});
-        rules.back().line = line;
+        rules.back().line = line.number;
     }
     return rules;
 }
@@ -54,9 +44,10 @@ Result<std::vector<AccessRule>> list_hba_lines(const std::string& file) {
 
 Result<std::vector<AccessRule>> list_access_rules(const std::string& file,
                                                   const std::string& cluster_file) {
-    std::vector<AccessRule> rules = TRY(list_hba_lines(file));
+    std::vector<AccessRule> rules = list_hba_lines(TRY(read_auth_file(file)));
     if (!TRY(system_disk().exists(cluster_file))) return rules;
-    const std::vector<AccessRule> of_cluster = TRY(list_hba_lines(cluster_file));
+    const std::vector<AccessRule> of_cluster =
+        list_hba_lines(split_cluster_rules(TRY(system_disk().read_file(cluster_file))));
     if (!of_cluster.empty())
         std::erase_if(rules, [](const AccessRule& rule) { return rule.type.starts_with("host"); });
     rules.insert(rules.end(), of_cluster.begin(), of_cluster.end());
@@ -64,23 +55,24 @@ Result<std::vector<AccessRule>> list_access_rules(const std::string& file,
 }
 
 Result<std::vector<AccessRule>> parse_cluster_rules(std::string_view text,
-                                                    const SessionOptions* client) {
+                                                    const SessionOptions* client,
+                                                    const MembershipTest& is_member) {
     const HbaRules parsed = TRY(HbaRules::parse_of_cluster(text));
     std::vector<AccessRule> rules;
     if (!client) {
         std::ranges::transform(parsed.rules(), std::back_inserter(rules), described);
         return rules;
     }
-    const bool is_ipv6 = client->client_address.find(':') != std::string::npos;
-    std::string address(is_ipv6 ? 16 : 4, '\0');
-    if (inet_pton(is_ipv6 ? AF_INET6 : AF_INET, client->client_address.c_str(), address.data()) !=
-        1)
-        address.clear();
-    if (const HbaRule* rule = parsed.find({.is_encrypted = client->encryption.has_value(),
-                                           .address = address,
-                                           .database = client->database,
-                                           .user = client->user}))
-        rules.push_back(described(*rule));
+    const std::string address = ip_address_bytes(client->client_address);
+    CancelToken never;
+    const HbaRule* rule =
+        TRY(parsed.find({.is_encrypted = client->encryption.has_value(),
+                         .address = address,
+                         .database = client->database,
+                         .user = client->user,
+                         .is_member = is_member,
+                         .host_name = [&] { return look_up_host_name(address, never); }}));
+    if (rule) rules.push_back(described(*rule));
     return rules;
 }
 

@@ -5,6 +5,8 @@
 #include <memory>
 #include <sstream>
 
+#include "wire/auth/method_options.h"
+
 namespace aerolith {
 namespace {
 
@@ -77,23 +79,19 @@ Result<std::string> find_user(LDAP* directory, const LdapOptions& options,
 
 }  // namespace
 
-bool LdapOptions::set(std::string_view name, std::string value) {
-    for (const auto& [known, field] : {std::pair("ldapserver", &server),
-                                       {"ldapport", &port},
-                                       {"ldapscheme", &scheme},
-                                       {"ldaptls", &tls},
-                                       {"ldapprefix", &prefix},
-                                       {"ldapsuffix", &suffix},
-                                       {"ldapbasedn", &base_dn},
-                                       {"ldapbinddn", &bind_dn},
-                                       {"ldapbindpasswd", &bind_password},
-                                       {"ldapsearchattribute", &search_attribute},
-                                       {"ldapsearchfilter", &search_filter}}) {
-        if (name != known) continue;
-        *field = std::move(value);
-        return true;
-    }
-    return false;
+bool LdapOptions::set(std::string_view name, const std::string& value) {
+    return set_named_option(name, value,
+                            {{"ldapserver", &server},
+                             {"ldapport", &port},
+                             {"ldapscheme", &scheme},
+                             {"ldaptls", &tls},
+                             {"ldapprefix", &prefix},
+                             {"ldapsuffix", &suffix},
+                             {"ldapbasedn", &base_dn},
+                             {"ldapbinddn", &bind_dn},
+                             {"ldapbindpasswd", &bind_password},
+                             {"ldapsearchattribute", &search_attribute},
+                             {"ldapsearchfilter", &search_filter}});
 }
 
 Status LdapOptions::check() const {
@@ -140,14 +138,6 @@ Status check_ldap_password(const LdapOptions& options, const std::string& user,
     if (bound.ok() || LDAP_API_ERROR(code) || code == LDAP_BUSY || code == LDAP_UNAVAILABLE)
         return bound;
     return Error(SqlState::kInvalidPassword, std::string(bound.error().message()));
-}
-
-Error ldap_rejection(std::string_view user, const Error& cause) {
-    Error rejection = error(SqlState::kInvalidAuthorizationSpecification,
-                            "LDAP authentication failed for user \"{}\"", user);
-    if (cause.state() == SqlState::kConnectionFailure)
-        return std::move(rejection).detail("The LDAP server could not check the password.");
-    return std::move(rejection).because(ErrorReason::kWrongCredential);
 }
 
 }  // namespace aerolith

@@ -14,7 +14,7 @@ struct LdapOptions {
     std::string base_dn, bind_dn, bind_password, search_attribute, search_filter;  // search+bind
 
     /// Sets the option `name`, such as "ldapserver". Returns false if there is no such option.
-    bool set(std::string_view name, std::string value);
+    bool set(std::string_view name, const std::string& value);
     /// Fails with F0000 if an option is invalid, a required one is missing, or two conflict.
     Status check() const;
 };
@@ -23,8 +23,5 @@ struct LdapOptions {
 /// sent to the client. Blocks the calling thread; each connection attempt and operation times out after 10 seconds.
 Status check_ldap_password(const LdapOptions& options, const std::string& user,
                            const std::string& password);
-/// Returns the client's error for a failure of check_ldap_password(). It has a detail only if the LDAP server gave no
-/// verdict on the password; the throttling of logins does not count such a failure.
-Error ldap_rejection(std::string_view user, const Error& cause);
 
 }  // namespace aerolith

@@ -56,6 +56,7 @@ void Connection::start() {
 void Connection::abandon_unless_session() {
     if (conversation_ || finished_) return;
     closed_ = true;
+    login_token_.cancel(CancelReason::kUserRequest);
     if (!fiber_running_) {
         close_hard();
     } else if (input_event_) {

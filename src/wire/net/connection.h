@@ -58,6 +58,7 @@ class Connection final : public Channel,
     bool has_buffered_input() const override;
     void start_tls() override;
     void set_stage(FrameStage stage) override { stage_ = stage; }
+    CancelToken& login_token() override { return login_token_; }
     Channel& channel() override { return *this; }
     FiberExecutor& executor() override { return thread_; }
 
@@ -72,7 +73,6 @@ class Connection final : public Channel,
     bool read_available();
     void dispatch_input();
     void notice_closed();
-    void resume_reading();
 
     // Methods that write to the socket. They run on the I/O thread.
     void hand_over();
@@ -118,6 +118,7 @@ class Connection final : public Channel,
     bool sent_terminate_ = false;
     bool idle_expired_ = false;
     bool login_expired_ = false;
+    CancelToken login_token_;
     Event* input_event_ = nullptr;
     Event* output_event_ = nullptr;
     TimerId timer_ = 0;

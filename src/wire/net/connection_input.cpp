@@ -4,6 +4,7 @@
 #include "common/statement_boundary.h"
 #include "common/wait_event.h"
 #include "runtime/fiber.h"
+#include "wire/auth/login_call.h"
 #include "wire/net/connection.h"
 
 namespace aerolith {
@@ -57,12 +58,6 @@ void Connection::await_input() {
     take_input();
 }
 
-/// Reads without waiting for the socket, because received data may be buffered in the TLS session.
-void Connection::resume_reading() {
-    read_paused_ = false;
-    boost::asio::post(thread_.io(), [self = shared_from_this()] { self->on_readable(); });
-}
-
 /// Returns true if it stopped because the input buffer is full.
 bool Connection::read_available() {
     const std::size_t limit = conversation_ ? kInputLimit : kLoginInputLimit;
@@ -107,7 +102,9 @@ void Connection::notice_closed() {
 bool Connection::merge_incoming() {
     if (incoming_.empty()) return false;
     current_.append(incoming_, stage_, session_use());
-    if (read_paused_) resume_reading();
+    // Resume without waiting for the socket, because received data may be buffered in the TLS session.
+    if (std::exchange(read_paused_, false))
+        boost::asio::post(thread_.io(), [self = shared_from_this()] { self->on_readable(); });
     return true;
 }
 
@@ -129,9 +126,7 @@ Result<std::optional<Frame>> Connection::wait_for_input(CancelToken* token) {
     return_to_io_thread();
     for (;;) {
         if (auto frame = TRY(buffered_frame())) return frame;
-        if (login_expired_ && stage_ == FrameStage::kAuthentication) {
-            return Error(SqlState::kQueryCanceled, "canceling authentication due to timeout");
-        }
+        if (login_expired_ && stage_ == FrameStage::kAuthentication) return login_timeout_error();
         if (closed_) return std::optional<Frame>();
         TRY(send(token));
         // send() may have parked the fiber, and input may have arrived meanwhile.
