@@ -82,6 +82,7 @@ nav:
       - operations/repair.md
       - operations/destructive-commands.md
       - operations/access.md
+      - operations/single-sign-on.md
       - operations/resource-groups.md
       - operations/quotas.md
       - operations/organizations.md

@@ -1,10 +1,8 @@
 #include "security/md5_password.h"
 
-#include <openssl/evp.h>
-
-#include "common/assert.h"
 #include "security/digest.h"
 #include "security/hash.h"
+#include "security/md5.h"
 #include "security/scram.h"
 
 namespace aerolith {
@@ -15,12 +13,7 @@ bool is_md5_password(std::string_view text) {
 }
 
 std::string md5_password(std::string_view secret, std::string_view salt) {
-    const std::string input = std::string(secret).append(salt);
-    unsigned char hash[EVP_MAX_MD_SIZE];
-    unsigned size = 0;
-    const int hashed = EVP_Digest(input.data(), input.size(), hash, &size, EVP_md5(), nullptr);
-    ASSERT(hashed == 1);
-    return "md5" + to_hex(std::string_view(reinterpret_cast<const char*>(hash), size));
+    return "md5" + to_hex(md5_hash(std::string(secret).append(salt)));
 }
 
 bool matches_password(std::string_view stored, std::string_view role, std::string_view password) {

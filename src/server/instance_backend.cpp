@@ -1,9 +1,12 @@
 #include "server/instance_backend.h"
 
+#include "api/auth/oauth_validator.h"
 #include "api/auth/role_access.h"
 #include "server/cancel_requests.h"
 #include "server/drain.h"
+#include "server/log.h"
 #include "session/instance_parts.h"
+#include "session/settings/setting_files.h"
 
 namespace aerolith {
 
@@ -13,6 +16,16 @@ Result<MembershipTest> local_memberships(Instance& instance, std::string user) {
         [catalog = std::move(catalog), user = std::move(user)](std::string_view group) {
             return api::belongs_to_group(*catalog, user, group);
         });
+}
+
+InstanceBackend::InstanceBackend(Instance& instance,
+                                 std::vector<std::pair<std::string, std::string>> defaults)
+    : instance_(instance),
+      defaults_(std::move(defaults)),
+      oauth_validator_(api::make_oauth_validator(write_connection_log)) {}
+
+std::string InstanceBackend::kerberos_key_file() {
+    return instance_.parts().setting_files->value("krb_server_keyfile");
 }
 
 Result<std::optional<std::string>> InstanceBackend::password_verifier(const SessionOptions& asked) {

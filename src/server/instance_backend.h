@@ -9,11 +9,12 @@ namespace aerolith {
 class InstanceBackend final : public WireBackend {
   public:
     /// `defaults` are the initial settings of every session. Settings that the client sends override them.
-    InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults)
-        : instance_(instance), defaults_(std::move(defaults)) {}
+    InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults);
 
     Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) override;
     Result<MembershipTest> memberships(const SessionOptions& asked) override;
+    OAuthValidator oauth_validator() override { return oauth_validator_; }
+    std::string kerberos_key_file() override;
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
     std::shared_ptr<const std::string> issue_long_cancel_key(std::int32_t process_id) override;
@@ -24,6 +25,7 @@ class InstanceBackend final : public WireBackend {
   private:
     Instance& instance_;
     std::vector<std::pair<std::string, std::string>> defaults_;
+    const OAuthValidator oauth_validator_;
 };
 
 /// Returns the memberships of the role `user` in this node's latest catalog, without waiting for the leader.

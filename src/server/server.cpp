@@ -110,6 +110,7 @@ WireOptions wire_options(const ServerOptions& options, uid_t owner) {
     wire.hba_file = hba_file(options);
     wire.cluster_hba_file = options.data_directory + kClusterHbaFile;
     wire.ident_file = ident_file(options);
+    wire.kerberos_replay_file = options.data_directory + "/krb5.rcache";
     wire.owner_user_id = owner;
     wire.certificate_file = options.certificate_file;
     wire.key_file = options.key_file;

@@ -8,6 +8,7 @@
 #include "common/result.h"
 #include "session/session.h"
 #include "wire/auth/name_pattern.h"
+#include "wire/auth/oauth_options.h"
 
 namespace aerolith {
 
@@ -21,6 +22,10 @@ class WireBackend {
     virtual Result<std::optional<std::string>> password_verifier(const SessionOptions& asked) = 0;
     /// Returns the memberships of the role `asked.user`, after this node has applied all committed role changes.
     virtual Result<MembershipTest> memberships(const SessionOptions& asked) = 0;
+    /// Returns a validator that may outlive the backend.
+    virtual OAuthValidator oauth_validator() = 0;
+    /// Returns the setting krb_server_keyfile. An empty string selects the system's keytab.
+    virtual std::string kerberos_key_file() = 0;
     /// Starts a session for an authenticated client.
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                            FiberExecutor& executor) = 0;

@@ -24,6 +24,8 @@ struct WireOptions {
     std::string cluster_hba_file;
     /// The path of pg_ident.conf, which need not exist.
     std::string ident_file;
+    /// The file in which Kerberos records recent authenticators, to detect a replay.
+    std::string kerberos_replay_file;
     /// The UID of the data directory's owner, whom peer authentication accepts as role postgres.
     std::uint32_t owner_user_id = 0;
     /// The TLS certificate and its private key. Set both or neither.

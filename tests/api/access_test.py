@@ -1,36 +1,19 @@
 """Tests the authentication methods, the limits of roles, the isolation of pooled sessions, and the console."""
 
-import base64
-import hmac
 import http.server
-import json
 import socketserver
 import threading
 import time
 
-from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa, utils
-from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 import console_checks
 import sql_protocol_checks
 from api import BINARY, PASSWORD, WORK, ApiCluster, Client, ConsoleNode, equal, free_port, run, run_tests, wait_until
+from issuer import ISSUER, SECRET, encode, jwt, published_keys
 from probe import PATH, SCHEMA, probe, value
 from servers import Database
-
-SECRET = b"s" * 32
-ISSUER_PORT = free_port()
-ISSUER = f"http://127.0.0.1:{ISSUER_PORT}"
-published_keys = []
-
-
-class Provider(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.send_response_only(200)
-        self.end_headers()
-        documents = {"/.well-known/openid-configuration": {"issuer": ISSUER, "jwks_uri": ISSUER + "/keys"},
-                     "/keys": {"keys": published_keys}}
-        self.wfile.write(json.dumps(documents[self.path]).encode())
 
 
 class Directory(socketserver.BaseRequestHandler):
@@ -38,24 +21,6 @@ class Directory(socketserver.BaseRequestHandler):
         """Answers an LDAP simple bind with success or invalidCredentials (RFC 4511)."""
         result = 0 if self.request.recv(1000).endswith(b"from-ldap") else 49
         self.request.sendall(bytes.fromhex(f"300c 020101 6107 0a01{result:02x} 0400 0400"))
-
-
-def encode(data):
-    return base64.urlsafe_b64encode(data).decode().rstrip("=")
-
-
-def jwt(key=SECRET, header=None, **claims):
-    claims = {"iss": ISSUER, "aud": "shop", "exp": time.time() + 86400, "role": "member"} | claims
-    claims = {name: claim for name, claim in claims.items() if claim is not None}
-    text = ".".join(encode(json.dumps(part).encode()) for part in (header or {"alg": "HS256"}, claims)).encode()
-    if isinstance(key, bytes):
-        signature = hmac.digest(key, text, "sha256")
-    elif isinstance(key, rsa.RSAPrivateKey):
-        signature = key.sign(text, padding.PKCS1v15(), SHA256())
-    else:
-        numbers = utils.decode_dss_signature(key.sign(text, ec.ECDSA(SHA256())))
-        signature = b"".join(number.to_bytes(32, "big") for number in numbers)
-    return f"{text.decode()}.{encode(signature)}"
 
 
 def create_token(node, role, name="t", expires="infinity"):
@@ -320,7 +285,8 @@ def test_revocation_and_console_on_a_cluster(_):
         equal([value(client) for client in clients], ["app"] * 3)
         node.sql("SELECT aerolith.revoke_api_token('app', 't')")
         equal([probe(client).status for client in clients], [401] * 3)
-    cluster.sql("CREATE USER wired", "SELECT aerolith.set_cluster_hba('host all wired all trust\nhost all all all md5')")
+    cluster.sql("CREATE USER wired",
+                "SELECT aerolith.set_cluster_hba('host all wired all trust\nhost all all all md5')")
     wait_until(lambda: sql_protocol_checks.is_trusted(cluster.nodes[2]))
     over_tcp = Database([cluster.nodes[2].port], user="wired")
     over_tcp.conninfo += " host=127.0.0.1"
@@ -333,7 +299,6 @@ def test_revocation_and_console_on_a_cluster(_):
     cluster.kill()
 
 
-threading.Thread(target=http.server.HTTPServer(("127.0.0.1", ISSUER_PORT), Provider).serve_forever, daemon=True).start()
 (WORK / "secret").write_bytes(SECRET + b"\n")
 # With one I/O thread, all connections share their sessions.
 server = ConsoleNode("--io-threads=1", "--api-anonymous-role=guest", "--api-jwt-secret-file", WORK / "secret",

@@ -1,41 +1,23 @@
 """Tests the logins of the SQL port that need more than libpq 15, and what their rules mean for the API."""
 
-import contextlib
 import getpass
+import hashlib
+import hmac
 import http.client
-
-import psycopg2
+import json
+import socketserver
+import struct
+import threading
 
 import sql_protocol_checks
-from api import BINARY, PASSWORD, WORK, ApiNode, equal, run, run_tests, wait_until
+from api import BINARY, PASSWORD, WORK, ApiNode, equal, run, run_tests
+from issuer import ISSUER, jwt, publish_new_key
 from probe import SCHEMA, probe
-from sql_client import tls_context
+from sql_client import SqlClient, tls_context
+from sql_logins import configure, log_in, reload
 
-
-def reload(node):
-    """Reloads the configuration. Returns whether the node has accepted the rules."""
-    start = len(node.log.read_text())
-    node.sql("SELECT pg_reload_conf()")
-    wait_until(lambda: " pg_hba.conf" in node.log.read_text()[start:])
-    return "reloaded pg_hba.conf" in node.log.read_text()[start:]
-
-
-def configure(node, *rules, maps=()):
-    (node.data / "pg_ident.conf").write_text("\n".join(maps))
-    (node.data / "pg_hba.conf").write_text("\n".join(["local all postgres peer", *rules, ""]))
-    assert reload(node)
-
-
-def log_in(node, user, password=PASSWORD, **options):
-    """Returns system_user, or the text of the error."""
-    options = {"host": "127.0.0.1", "dbname": "postgres", "sslmode": "disable"} | options
-    try:
-        connection = psycopg2.connect(port=node.port, user=user, password=password, **options)
-    except psycopg2.OperationalError as error:
-        return str(error).split("FATAL:  ")[1].strip()
-    with contextlib.closing(connection), connection.cursor() as cursor:
-        cursor.execute("SELECT system_user")
-        return cursor.fetchone()[0]
+OAUTH = f'oauth issuer={ISSUER} audience=shop scope="openid sql"'
+KEY = publish_new_key()
 
 
 def api_status(node, user, token=None):
@@ -72,12 +54,14 @@ def test_included_files(node):
     folder = node.data / "hba.d"
     folder.mkdir()
     for name, text in {"1.conf": "host all @nobody all reject\nhost all @names all trust", "nobody": "# none",
-                       "2.conf": "host all all all reject", "names": "x, @more", "more": "y\nbob", "3.off": "?"}.items():
+                       "2.conf": "host all all all reject", "names": "x, @more", "more": "y\nbob",
+                       "3.off": "?"}.items():
         (folder / name).write_text(text)
     configure(node, "include_if_exists missing", "include_dir hba.d")
     equal(log_in(node, "bob"), None)
     assert "rejects connection" in log_in(node, "ann")
-    equal(node.sql("SELECT user_name FROM pg_hba_file_rules WHERE type = 'host'"), [([],), (["x", "y", "bob"],), (["all"],)])
+    equal(node.sql("SELECT user_name FROM pg_hba_file_rules WHERE type = 'host'"),
+          [([],), (["x", "y", "bob"],), (["all"],)])
     for text, error in [("include 0.conf", "maximum nesting depth"), ("include missing", "missing"),
                         ("include_dir missing", "missing"), ("local all @missing trust", "missing")]:
         (folder / "0.conf").write_text(text)
@@ -105,10 +89,108 @@ def test_maps(node):
     equal(log_in(node, "postgres", **certificate), 'certificate authentication failed for user "postgres"')
 
 
+def token(key=KEY, **claims):
+    return jwt(key, {"alg": "ES256"}, **{"sub": "ann", "scope": "other sql"} | claims)
+
+
+def send_oauth(node, user, message):
+    client = SqlClient(node.port).start_up(user)
+    equal([client.until(b"R"), client.received[b"R"][4:]], [None, b"OAUTHBEARER\0\0"])
+    return client.send(b"p", b"OAUTHBEARER\0" + struct.pack("!I", len(message)) + message.encode())
+
+
+def oauth(node, user, bearer):
+    """Returns system_user, or None if the server rejects the token."""
+    client = send_oauth(node, user, f"n,,\1host=x\1auth={bearer and 'Bearer ' + bearer}\1\1")
+    equal(client.until(b"R"), None)
+    if client.received[b"R"] == bytes(4):
+        equal(client.until(b"Z"), None)
+        return client.value("SELECT system_user")
+    equal(json.loads(client.received[b"R"][4:]), {"status": "invalid_token", "scope": "openid sql",
+                                                  "openid-configuration": ISSUER + "/.well-known/openid-configuration"})
+    equal(client.send(b"p", b"\1").until(b"Z"), "28000")
+    return None
+
+
+def test_oauth(node):
+    configure(node, f"host all all all {OAUTH}")
+    failures = "SELECT count(*) FROM aerolith.audit_log WHERE command = 'LOGIN FAILED'"
+    node.sql("ALTER ROLE ann SET pgaudit.log = 'login'")
+    before = node.value(failures)
+    equal([oauth(node, "ann", ""), node.value(failures)], [None, before])
+    for good in [token(), token(scope=None, scp=["sql"]), token(padding="x" * 11000)]:
+        equal(oauth(node, "ann", good), "oauth:ann")
+    header, _, signature = token().split(".")
+    for bad in [token(sub="bob"), token(sub=None), token(sub=["ann"]), token(aud="x"), token(aud=None),
+                token(iss=ISSUER + "/"), token(exp=1), token(exp=None), token(scope="sqlx"), token(scope=None), "x",
+                jwt(b"", sub="ann", scope="sql"), f"{header}.{token(jti='x').split('.')[1]}.{signature}"]:
+        equal(oauth(node, "ann", bad), None)
+    assert node.value(failures) > before
+    for message in ["", "n,,\1", "n,,\1\1", "p=x,,\1auth=\1\1", "n,,\1auth=\1", "n,,\1auth=\1auth=\1\1",
+                    "n,,\1auth=\1\1x"]:
+        equal(send_oauth(node, "ann", message).until(b"Z"), "08P01")
+    equal(send_oauth(node, "ann", "n,a=bob,\1auth=\1\1").until(b"Z"), "0A000")
+    configure(node, f"host all all all oauth issuer=https://id.invalid jwks_url={ISSUER}/keys audience=shop scope=sql")
+    equal(oauth(node, "ann", token(iss="https://id.invalid")), "oauth:ann")
+
+
+def test_oauth_groups_and_second_factor(node):
+    configure(node, f'host all bob all {OAUTH} groups_claim=realm.groups group_map=teams require_amr="otp hwk"',
+              f"host all ann all {OAUTH} user_claim=email map=mail require_acr=gold",
+              maps=["teams analysts bob", r"mail /^(.*)@shop$ \1"])
+    member = {"realm": {"groups": ["x", "analysts"]}}
+    equal(oauth(node, "bob", token(amr=["pwd", "hwk"], **member)), "oauth:ann")
+    for bad in [token(**member), token(amr=["pwd"], **member), token(amr=["otp"], realm={"groups": ["bob"]}),
+                token(amr=["otp"], sub="bob"), token(amr=["otp"], sub="analysts")]:
+        equal(oauth(node, "bob", bad), None)
+    claims = {"email": "ann@shop", "email_verified": True, "acr": "gold"}
+    equal(oauth(node, "ann", token(**claims)), "oauth:ann@shop")
+    for change in [{"email_verified": False}, {"email_verified": None}, {"acr": "tin"}, {"email": "bob@shop"}]:
+        equal(oauth(node, "ann", token(**claims | change)), None)
+
+
+class Radius(socketserver.BaseRequestHandler):
+    """Sends the responses that the first 16 bytes of the password spell. The first valid one decides."""
+
+    def handle(self):
+        request, connection = self.request
+        pad = hashlib.md5(b"a, b" + request[4:20]).digest()
+        for kind in bytes(a ^ b for a, b in zip(request[-16:], pad)).rstrip(b"\0").decode():
+            attributes = {"u": b"", "z": b"\x12\0"}.get(kind, b"\x50\x12" + bytes(16))
+            head = struct.pack("!BBH", {"r": 3, "c": 11}.get(kind, 2), request[1] ^ (kind == "i"), 20 + len(attributes))
+            if len(attributes) == 18 and kind != "m":
+                attributes = attributes[:2] + hmac.digest(b"a, b", head + request[4:20] + attributes, "md5")
+            authenticator = hashlib.md5(head + request[4:20] + attributes + (b"x" if kind == "f" else b"a, b")).digest()
+            connection.sendto(head + authenticator + attributes, self.client_address)
+
+
+def test_radius(node):
+    listener = socketserver.UDPServer(("127.0.0.1", 0), Radius)
+    threading.Thread(target=listener.serve_forever, daemon=True).start()
+    rule = (f'radius radiusservers="127.0.0.1, 127.0.0.1" radiusports="1,{listener.server_address[1]}" '
+            'radiussecrets="x,""a, b"""')
+    configure(node, f"host all bob all {rule} radiusrequirema=0", f"host all all all {rule}")
+    equal([log_in(node, "ann", "a"), log_in(node, "ann", "fmiza"), log_in(node, "bob", "u")],
+          ["radius:ann", "radius:ann", "radius:bob"])
+    assert "could not check the password" in log_in(node, "ann", "u")
+    for password in ["r", "c", "fmizr", "a" * 129]:
+        equal(log_in(node, "ann", password), 'RADIUS authentication failed for user "ann"')
+    node.sql("CREATE USER guessed")
+    assert "too many failed" in [log_in(node, "guessed", password) for password in "r" * 10 + "a"][-1]
+
+
+def test_the_api_does_not_bypass_a_method(node):
+    api_token = node.value("SELECT aerolith.create_api_token('bob', 't')")
+    for method, status in [("md5", 200), (OAUTH, 401), ("gss", 401), ("pam", 401),
+                           ("radius radiusservers=127.0.0.1 radiussecrets=x", 401)]:
+        configure(node, f"host all all all {method}")
+        equal([api_status(node, "bob"), api_status(node, None, api_token)], [status] * 2)
+
+
 run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/O=shop/CN=ann Smith",
     "-keyout", WORK / "client.key", "-out", WORK / "client.crt")
 run(BINARY, "cert", "--out", WORK / "tls", "--name", "localhost")
 server = ApiNode("--certificate", WORK / "tls/server.crt", "--key", WORK / "tls/server.key",
-                 "--client-ca", WORK / "client.crt")
+                 "--client-ca", WORK / "client.crt", "-c", "aerolith.failed_login_window=1h", "--timeout-scale=20")
 server.sql(SCHEMA, f"CREATE USER ann PASSWORD '{PASSWORD}'", f"CREATE USER bob PASSWORD '{PASSWORD}'")
 run_tests(server)

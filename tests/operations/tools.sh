@@ -176,14 +176,20 @@ collector() {
     await shown && ! grep 'could not export traces' "$work/log"
 }
 
-# Logical replication with JDBC, Node.js and PostgreSQL 18. PG_BIN names an existing installation.
+# Sets PG_BIN, unless it already names an installation.
+postgresql_18() {
+    [[ -z ${PG_BIN:-} ]] || return 0
+    export PG_BIN=$work/pg18/bin
+    chmod a+x "$work" # PostgreSQL does not run as root.
+    [[ -d $PG_BIN ]] || micromamba create --quiet --yes --prefix "$work/pg18" --override-channels --channel conda-forge postgresql=18
+}
+
+sign_on() (postgresql_18 && /usr/bin/python3 -B tests/api/clients/sign_on.py "$build/aerolith")
+
+# Logical replication with JDBC, Node.js and PostgreSQL 18.
 replication() (
     /usr/bin/python3 -B tests/replication/drivers.py "$build/aerolith" || exit
-    if [[ -z ${PG_BIN:-} ]]; then
-        export PG_BIN=$work/pg18/bin
-        chmod a+x "$work" # PostgreSQL does not run as root.
-        micromamba create --quiet --yes --prefix "$work/pg18" --override-channels --channel conda-forge postgresql=18 || exit
-    fi
+    postgresql_18 || exit
     for suite in publisher subscription; do
         /usr/bin/python3 -B "tests/replication/${suite}_test.py" "$build/aerolith" || exit
     done
@@ -203,7 +209,7 @@ await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/
 psql -c "ALTER ROLE postgres PASSWORD '$PGPASSWORD'" -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
-[[ $# -gt 0 ]] || set -- badger prometheus checks activity maintenance pooler balancer pgadmin collector ldap s3 replication api package
+[[ $# -gt 0 ]] || set -- badger prometheus checks activity maintenance pooler balancer pgadmin collector ldap sign_on s3 replication api package
 for name in "$@"; do
     if "$name" >"$work/output" 2>&1; then
         passed=$((passed + 1))

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <latch>
 #include <map>
 
 #include "runtime/wait.h"
@@ -77,6 +78,14 @@ class FakeBackend final : public WireBackend {
         return MembershipTest(
             [user = asked.user](std::string_view group) { return group == user; });
     }
+    OAuthValidator oauth_validator() override {
+        return [state = validator](const OAuthOptions&, std::string_view token) {
+            state->is_called = true;
+            state->may_return.wait();
+            return OAuthIdentity{std::string(token)};
+        };
+    }
+    std::string kerberos_key_file() override { return {}; }
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
     void cancel(std::int32_t process_id, std::string_view cancel_key) override;
@@ -86,6 +95,13 @@ class FakeBackend final : public WireBackend {
     /// Returns whether a live session has started a "wait".
     bool has_waiting_session();
     SessionOptions last_options();
+
+    /// The OAuth validator blocks until the test lets it return.
+    struct ValidatorState {
+        std::atomic<bool> is_called{false};
+        std::latch may_return{1};
+    };
+    const std::shared_ptr<ValidatorState> validator = std::make_shared<ValidatorState>();
 
   private:
     std::mutex mutex_;

@@ -12,6 +12,7 @@
 #include "runner/messages.h"
 #include "runner/raw_connection.h"
 #include "security/certificate.h"
+#include "wire/protocol/message_writer.h"
 
 using namespace aerolith;
 using testing::eventually;
@@ -133,6 +134,23 @@ TEST_CASE("a login that does not come to an end is cut off") {
                         "ErrorResponse FATAL 57014 'canceling authentication due to timeout'") &&
                slow.next(kHangTimeout) == "closed";
     }));
+}
+
+TEST_CASE("a login gives up on a call that does not return") {
+    Running running("host all all all oauth issuer=https://a scope=a audience=a\n", 300ms);
+    const std::string token = "n,,\1auth=Bearer ann\1\1";
+    std::string response;
+    MessageWriter(response, 'p')
+        .text("OAUTHBEARER")
+        .int32(static_cast<std::int32_t>(token.size()))
+        .bytes(token);
+    // The timeout can also expire before the validator is called: try again.
+    CHECK(eventually([&] {
+        RawConnection slow = running.session();
+        slow.send(message("StartUp user=ann database=shop") + response);
+        return wait_for(slow, "ErrorResponse FATAL 57014") && running.backend.validator->is_called;
+    }));
+    running.backend.validator->may_return.count_down();
 }
 
 TEST_CASE("bytes slipped in before TLS are refused") {

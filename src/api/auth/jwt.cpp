@@ -34,14 +34,6 @@ bool claim_contains(const Json* claim, std::string_view wanted) {
     return claim && (matches(*claim) || std::ranges::any_of(claim->items, matches));
 }
 
-/// Tries the whole path first, because the names of custom claims are often URLs.
-const Json* find_claim(const Json& claims, std::string_view path) {
-    if (const Json* claim = find_member(claims, path)) return claim;
-    const std::size_t dot = path.find('.');
-    const Json* parent = find_member(claims, path.substr(0, dot));
-    return parent ? find_claim(*parent, path.substr(dot + 1)) : nullptr;
-}
-
 Result<std::string> role_of_claims(const Json& claims, const JwtOptions& options) {
     const Json* claim = find_claim(claims, options.role_claim);
     if (!claim && !options.default_role.empty()) return options.default_role;
@@ -52,6 +44,14 @@ Result<std::string> role_of_claims(const Json& claims, const JwtOptions& options
 }
 
 }  // namespace
+
+/// Tries the whole path first, because the names of custom claims are often URLs.
+const Json* find_claim(const Json& claims, std::string_view path) {
+    if (const Json* claim = find_member(claims, path)) return claim;
+    const std::size_t dot = path.find('.');
+    const Json* parent = find_member(claims, path.substr(0, dot));
+    return parent ? find_claim(*parent, path.substr(dot + 1)) : nullptr;
+}
 
 Error invalid_jwt(std::string_view reason) {
     return error(SqlState::kInvalidAuthorizationSpecification, "JWT is not valid: {}", reason);
@@ -79,8 +79,8 @@ Result<Jwt> decode_jwt(std::string_view text) {
                text.substr(0, second), text.substr(second + 1)};
 }
 
-Result<VerifiedJwt> check_jwt_claims(const Json& claims, const JwtOptions& options,
-                                     std::int64_t now_micros) {
+Result<std::int64_t> check_jwt_validity(const Json& claims, const JwtOptions& options,
+                                        std::int64_t now_micros) {
     const std::int64_t expiry = TRY(time_claim(claims, "exp", INT64_MAX));
     if (expiry <= now_micros) return invalid_jwt("it has expired");
     if (TRY(time_claim(claims, "nbf", 0)) > now_micros + kIssuerClockSkewMicros)
@@ -92,6 +92,12 @@ Result<VerifiedJwt> check_jwt_claims(const Json& claims, const JwtOptions& optio
     }
     if (!options.audience.empty() && !claim_contains(find_member(claims, "aud"), options.audience))
         return invalid_jwt("it is for another audience");
+    return expiry;
+}
+
+Result<VerifiedJwt> check_jwt_claims(const Json& claims, const JwtOptions& options,
+                                     std::int64_t now_micros) {
+    const std::int64_t expiry = TRY(check_jwt_validity(claims, options, now_micros));
     std::string role = TRY(role_of_claims(claims, options));
     return VerifiedJwt{std::move(role), json_text(claims), expiry};
 }

@@ -31,7 +31,12 @@ Error invalid_jwt(std::string_view reason);
 std::string decode_base64url(std::string_view text);
 
 Result<Jwt> decode_jwt(std::string_view text);
-/// Checks the validity period, the issuer and the audience at the Unix time `now_micros`, and selects the role.
+/// Returns the claim with the name or dotted `path`, or nullptr.
+const Json* find_claim(const Json& claims, std::string_view path);
+/// Checks the validity period, the issuer and the audience at the Unix time `now_micros`. Returns the expiry.
+Result<std::int64_t> check_jwt_validity(const Json& claims, const JwtOptions& options,
+                                        std::int64_t now_micros);
+/// Like check_jwt_validity(), and selects the role.
 Result<VerifiedJwt> check_jwt_claims(const Json& claims, const JwtOptions& options,
                                      std::int64_t now_micros);
 

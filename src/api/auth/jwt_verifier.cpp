@@ -5,6 +5,7 @@
 #include "runtime/blocking.h"
 #include "runtime/disk.h"
 #include "runtime/http_client.h"
+#include "wire/auth/oauth_options.h"
 
 namespace aerolith::api {
 namespace {
@@ -13,15 +14,6 @@ constexpr std::size_t kMinJwtSecretBytes = 32, kMaxKeySetBytes = 1 << 20;
 constexpr std::chrono::minutes kKeySetLifetime{5};
 /// Limits the downloads that forged tokens can cause.
 constexpr std::chrono::seconds kMinKeyDownloadInterval{1};
-
-Status check_key_url(std::string_view url) {
-    if (url.starts_with("https://")) return {};
-    for (const std::string_view loopback :
-         {"http://127.0.0.1:", "http://localhost:", "http://[::1]:"})
-        if (url.starts_with(loopback) && url.find('@') == std::string_view::npos) return {};
-    return error(SqlState::kConfigFileError, "cannot trust JWT keys from \"{}\"", url)
-        .hint("Use https://, or http:// with a loopback address and a port.");
-}
 
 Result<Json> download_json(const std::string& url) {
     const HttpReply reply = TRY(HttpClient().send({.url = url,
@@ -61,11 +53,22 @@ Status JwtVerifier::open() {
                  options_.secret_file, kMinJwtSecretBytes);
 }
 
-Result<VerifiedJwt> JwtVerifier::verify(std::string_view text) {
-    const Jwt token = TRY(decode_jwt(text));
+Result<Json> JwtVerifier::signed_claims(std::string_view text) {
+    Jwt token = TRY(decode_jwt(text));
     if (!TRY(has_valid_signature(token)))
         return invalid_jwt("no key of this server matches its signature");
-    return check_jwt_claims(token.claims, options_, system_clock().wall_micros());
+    return std::move(token.claims);
+}
+
+Result<VerifiedJwt> JwtVerifier::verify(std::string_view text) {
+    const Json claims = TRY(signed_claims(text));
+    return check_jwt_claims(claims, options_, system_clock().wall_micros());
+}
+
+Result<Json> JwtVerifier::verified_claims(std::string_view text) {
+    Json claims = TRY(signed_claims(text));
+    TRY(check_jwt_validity(claims, options_, system_clock().wall_micros()));
+    return claims;
 }
 
 Result<bool> JwtVerifier::has_valid_signature(const Jwt& token) {

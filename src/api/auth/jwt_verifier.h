@@ -20,11 +20,14 @@ class JwtVerifier {
     Status open();
     /// Fails with 28000 for an invalid token, and with 08001 if no keys could be downloaded. May park the fiber.
     Result<VerifiedJwt> verify(std::string_view text);
+    /// Like verify(), but selects no role. Needs no open() if the options have no secret and their URLs are safe.
+    Result<Json> verified_claims(std::string_view text);
 
   private:
     using Keys = std::shared_ptr<const std::vector<JwtPublicKey>>;
 
     bool uses_public_keys() const { return !options_.jwks_url.empty() || !options_.issuer.empty(); }
+    Result<Json> signed_claims(std::string_view text);
     Result<bool> has_valid_signature(const Jwt& token);
     Keys cached_keys();
     Keys reload_keys();

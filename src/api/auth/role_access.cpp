@@ -111,6 +111,12 @@ Result<const HbaRule*> find_admitting_rule(const Login& login, const Catalog& ca
     if (rule->method == HbaMethod::kCertificate || rule->certificate != ClientCertificate::kNone)
         return Error(kLoginRejected,
                      "pg_hba.conf requires a client certificate, which the API does not support");
+    // Neither a stored password nor a token proves what another method requires, such as a second factor.
+    if (!uses_stored_password(rule->method) && rule->method != HbaMethod::kTrust &&
+        rule->method != HbaMethod::kLdap)
+        return error(kLoginRejected,
+                     "pg_hba.conf requires the method \"{}\", which the API does not support",
+                     kHbaMethodNames[static_cast<int>(rule->method)]);
     return rule;
 }
 

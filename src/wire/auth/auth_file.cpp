@@ -12,7 +12,7 @@ constexpr int kMaxIncludeDepth = 10;
 constexpr std::string_view kAuthBlanks = " \t\r\f";
 
 /// Removes one word from `rest`. Quotes may enclose any part of it, and "" within quotes is a quote.
-Result<AuthWord> take_auth_word(std::string_view& rest) {
+Result<AuthWord> take_auth_word(std::string_view& rest, std::string_view ends) {
     AuthWord word{.quoted = rest.starts_with('"')};
     bool in_quotes = false;
     for (; !rest.empty(); rest.remove_prefix(1)) {
@@ -22,7 +22,8 @@ Result<AuthWord> take_auth_word(std::string_view& rest) {
             rest.remove_prefix(1);
         } else if (c == '"') {
             in_quotes = !in_quotes;
-        } else if (in_quotes || (c != ',' && c != '#' && kAuthBlanks.find(c) == kAuthBlanks.npos)) {
+        } else if (in_quotes ||
+                   (ends.find(c) == ends.npos && kAuthBlanks.find(c) == kAuthBlanks.npos)) {
             word.text += c;
         } else {
             break;
@@ -41,7 +42,7 @@ Result<std::vector<AuthField>> split_auth_fields(std::string_view rest) {
             rest.remove_prefix(1);
         if (rest.empty() || rest[0] == '#') return fields;
         if (!continues) fields.emplace_back();
-        fields.back().push_back(TRY(take_auth_word(rest)));
+        fields.back().push_back(TRY(take_auth_word(rest, ",#")));
     }
 }
 
@@ -147,6 +148,20 @@ Result<AuthWord> take_single_word(std::span<const AuthField>& fields, std::strin
     if (field.size() > 1) return invalid_auth_line("multiple values specified for {}", repeated);
     fields = fields.subspan(1);
     return field.front();
+}
+
+Result<std::vector<std::string>> split_option_list(std::string_view text) {
+    const auto skip_blanks = [&] {
+        text.remove_prefix(std::min(text.find_first_not_of(kAuthBlanks), text.size()));
+    };
+    for (std::vector<std::string> list;; text.remove_prefix(1)) {
+        skip_blanks();
+        list.push_back(TRY(take_auth_word(text, ",")).text);
+        skip_blanks();
+        if (list.back().empty() || (!text.empty() && text[0] != ','))
+            return invalid_auth_line("invalid list syntax");
+        if (text.empty()) return list;
+    }
 }
 
 Error AuthLine::locate(Error failure) const {

@@ -44,6 +44,10 @@ Result<std::vector<AuthLine>> read_auth_file(const std::string& file);
 Result<AuthWord> take_single_word(std::span<const AuthField>& fields, std::string_view missing,
                                   std::string_view repeated);
 
+/// Splits the value of an option at commas. An element may be quoted like a word. Fails with F0000 if one is empty or has
+/// blanks outside quotes.
+Result<std::vector<std::string>> split_option_list(std::string_view text);
+
 /// Returns the F0000 error for an invalid line.
 template <class... Arguments>
 Error invalid_auth_line(fmt::format_string<Arguments...> format, Arguments&&... arguments) {

@@ -10,6 +10,7 @@
 #include "security/tls.h"
 #include "wire/auth/login_attempt.h"
 #include "wire/auth/login_call.h"
+#include "wire/auth/oauth_login.h"
 #include "wire/protocol/message_reader.h"
 #include "wire/protocol/message_writer.h"
 
@@ -96,13 +97,28 @@ Result<std::string> authenticate_externally(LoginAttempt& attempt, const char* s
     static LoginCalls calls(service);  // one for each type of `check`
     const std::string& user = attempt.asked.user;
     const std::string password = TRY(attempt.ask_for_password());
+    // The response time of the service would show a throttled client whether its guess is right.
+    if (Status admitted = attempt.admit({}); !admitted.ok()) {
+        attempt.is_settled = true;
+        return admitted.take_error();
+    }
     Status checked = calls.run(attempt.peer.login_token(), std::bind_front(check, user, password));
     if (checked.ok()) return user;
-    if (checked.error().state() == SqlState::kQueryCanceled ||
-        checked.error().state() == SqlState::kTooManyConnections)
-        return checked.take_error();
+    if (is_unfinished_call(checked.error())) return checked.take_error();
     attempt.shared.log(Severity::kLog, std::string(checked.error().message()));
     return external_rejection(service, user, checked.error());
+}
+
+Result<std::string> authenticate_pam(LoginAttempt& attempt, const PamOptions& options) {
+    const PeerAddress& address = attempt.peer.address();
+    std::string host;
+    if (!address.is_local && options.use_host_name == "1") host = TRY(attempt.host_name());
+    if (!address.is_local && host.empty()) host = address.text;
+    return authenticate_externally(
+        attempt, "PAM",
+        [service = options.service, host](const std::string& user, const std::string& password) {
+            return check_pam_password(service, host, user, password);
+        });
 }
 
 /// Runs the part of a method that does not need the role. Returns the name that the method has verified.
@@ -118,6 +134,17 @@ Result<std::string> identify_client(LoginAttempt& attempt, const HbaRule& rule) 
                                            [options = rule.ldap](Text user, Text password) {
                                                return check_ldap_password(options, user, password);
                                            });
+        case HbaMethod::kRadius:
+            return authenticate_externally(
+                attempt, "RADIUS", [options = rule.radius](Text user, Text password) {
+                    return check_radius_password(options, user, password);
+                });
+        case HbaMethod::kPam:
+            return authenticate_pam(attempt, rule.pam);
+        case HbaMethod::kGss:
+            return authenticate_gss(attempt, rule);
+        case HbaMethod::kOAuth:
+            return authenticate_oauth(attempt, rule);
         case HbaMethod::kTrust:
         case HbaMethod::kScram:
         case HbaMethod::kPassword:
@@ -154,6 +181,7 @@ Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOp
     Result<const HbaRule*> rule = attempt.find_rule();
     Result<std::string> identity =
         rule.ok() ? run_hba_method(attempt, **rule) : Result<std::string>(rule.take_error());
+    if (!identity.ok() && attempt.is_settled) return identity;
     // Wrong passwords must not lock out a method that cannot be guessed, or another user of the Unix socket.
     if (identity.ok() && !uses_stored_password((*rule)->method) &&
         !uses_external_password((*rule)->method))

@@ -66,6 +66,7 @@ std::string_view HbaRules::default_text() {
            "only\n"
            "#          ldap           a cleartext password, checked by LDAP "
            "(docs/operations/access.md)\n"
+           "#          oauth, gss, pam, radius  see docs/operations/single-sign-on.md\n"
            "#          trust          no authentication\n"
            "#          reject         reject the connection\n"
            "#\n"

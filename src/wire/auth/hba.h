@@ -5,10 +5,14 @@
 #include <vector>
 
 #include "common/result.h"
+#include "wire/auth/gss_login.h"
 #include "wire/auth/hba_address.h"
 #include "wire/auth/ident_maps.h"
 #include "wire/auth/ldap_login.h"
 #include "wire/auth/method_options.h"
+#include "wire/auth/oauth_options.h"
+#include "wire/auth/pam_login.h"
+#include "wire/auth/radius_login.h"
 
 namespace aerolith {
 
@@ -21,11 +25,16 @@ enum class HbaMethod : std::uint8_t {
     kPassword,
     kCertificate,
     kLdap,
-    kMd5  ///< SCRAM, or MD5 if the role's password is stored as an MD5 hash
+    kMd5,  ///< SCRAM, or MD5 if the role's password is stored as an MD5 hash
+    kOAuth,
+    kGss,
+    kPam,
+    kRadius
 };
 /// The keywords of the methods, in the order of HbaMethod.
 inline constexpr std::string_view kHbaMethodNames[] = {
-    "trust", "reject", "peer", "scram-sha-256", "password", "cert", "ldap", "md5"};
+    "trust", "reject", "peer",  "scram-sha-256", "password", "cert",
+    "ldap",  "md5",    "oauth", "gss",           "pam",      "radius"};
 
 /// Returns whether the method checks the password that is stored with the role.
 inline bool uses_stored_password(HbaMethod method) {
@@ -34,7 +43,7 @@ inline bool uses_stored_password(HbaMethod method) {
 }
 /// Returns whether the method passes a password to another service.
 inline bool uses_external_password(HbaMethod method) {
-    return method == HbaMethod::kLdap;
+    return method == HbaMethod::kLdap || method == HbaMethod::kPam || method == HbaMethod::kRadius;
 }
 
 /// The client certificate that a rule requires in addition to its method: none, any that the CA has signed (verify-ca),
@@ -65,6 +74,10 @@ struct HbaRule {
     std::string certificate_name;  ///< "CN", "DN", or empty for the common name
     std::string map;               ///< of pg_ident.conf
     LdapOptions ldap;
+    OAuthOptions oauth;
+    GssOptions gss;
+    PamOptions pam;
+    RadiusOptions radius;
     std::vector<std::string> options;  // "name=value", for pg_hba_file_rules
     int line = 0;
 

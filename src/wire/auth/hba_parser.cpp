@@ -20,12 +20,14 @@ Result<HbaMethod> parse_method(const std::string& word, HbaRule::Kind kind) {
     if (word == "ident" && is_local) return HbaMethod::kPeer;
     if (word == "peer" && !is_local)
         return invalid_auth_line("peer authentication is only supported on local sockets");
+    if (word == "gss" && is_local)
+        return invalid_auth_line("gssapi authentication is not supported on local sockets");
     if (word == "cert" && kind != HbaRule::Kind::kHostSsl)
         return invalid_auth_line("cert authentication is only supported on hostssl connections");
     if (const auto* name = std::ranges::find(kHbaMethodNames, std::string_view(word));
         name != std::end(kHbaMethodNames))
         return static_cast<HbaMethod>(name - kHbaMethodNames);
-    for (const char* known : {"ident", "gss", "sspi", "pam", "bsd", "radius", "oauth"}) {
+    for (const char* known : {"ident", "sspi", "bsd"}) {
         if (word == known)
             return invalid_auth_line("authentication method \"{}\" is not supported", word);
     }
@@ -64,6 +66,14 @@ bool set_method_option(HbaRule& rule, const std::string& name, const std::string
             return set_map();
         case HbaMethod::kLdap:
             return rule.ldap.set(name, value);
+        case HbaMethod::kOAuth:
+            return set_map() || rule.oauth.set(name, value);
+        case HbaMethod::kGss:
+            return set_map() || rule.gss.set(name, value);
+        case HbaMethod::kPam:
+            return rule.pam.set(name, value);
+        case HbaMethod::kRadius:
+            return rule.radius.set(name, value);
         default:
             return false;
     }
@@ -92,6 +102,10 @@ Status check_rule_options(const HbaRule& rule) {
     if (!rule.certificate_name.empty() && rule.certificate != ClientCertificate::kOfUser)
         return invalid_auth_line("clientname requires the method cert or clientcert=verify-full");
     if (rule.method == HbaMethod::kLdap) return rule.ldap.check();
+    if (rule.method == HbaMethod::kOAuth) return rule.oauth.check();
+    if (rule.method == HbaMethod::kGss) return rule.gss.check();
+    if (rule.method == HbaMethod::kPam) return rule.pam.check();
+    if (rule.method == HbaMethod::kRadius) return rule.radius.check();
     return {};
 }
 

@@ -99,12 +99,10 @@ Status LdapOptions::check() const {
         return Error(SqlState::kConfigFileError, std::move(text));
     };
     const bool names = !(prefix + suffix).empty();
-    if (server.empty())
-        return wrong("authentication method \"ldap\" requires argument \"ldapserver\" to be set");
+    if (server.empty()) return missing_method_option("ldap", "ldapserver");
     if (!scheme.empty() && scheme != "ldap" && scheme != "ldaps")
         return wrong(fmt::format("invalid ldapscheme value: \"{}\"", scheme));
-    if (!tls.empty() && tls != "0" && tls != "1")
-        return wrong(fmt::format("invalid ldaptls value: \"{}\"", tls));
+    if (!tls.empty()) TRY(check_flag_option("ldaptls", tls));
     if (port.find_first_not_of("0123456789") != port.npos)
         return wrong(fmt::format("invalid LDAP port number: \"{}\"", port));
     if (names && !(base_dn + bind_dn + bind_password + search_attribute + search_filter).empty())
@@ -123,8 +121,7 @@ Status LdapOptions::check() const {
 Status check_ldap_password(const LdapOptions& options, const std::string& user,
                            const std::string& password) {
     // A bind with an empty password is an anonymous bind, which would succeed.
-    if (password.empty())
-        return Error(SqlState::kInvalidPassword, "empty password returned by client");
+    if (password.empty()) return empty_password_error();
     // These characters are special in LDAP filters or distinguished names.
     if (user.find_first_of("*()\\/,+\"<>;=") != user.npos)
         return Error(SqlState::kInvalidAuthorizationSpecification,

@@ -56,6 +56,8 @@ class LoginAttempt {
     const SessionOptions& asked;
     /// Sent only if the client is admitted, because it reveals that the password is right.
     std::string last_message;
+    /// Set before a failure that must not be passed to admit().
+    bool is_settled = false;
 
   private:
     MembershipTest membership_test();

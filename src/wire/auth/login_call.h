@@ -35,5 +35,10 @@ class LoginCalls {
 
 /// Returns the error of a login that has exceeded the authentication timeout.
 Error login_timeout_error();
+/// Returns whether an error of LoginCalls::run() is its own rather than that of the call.
+inline bool is_unfinished_call(const Error& failure) {
+    return failure.state() == SqlState::kQueryCanceled ||
+           failure.state() == SqlState::kTooManyConnections;
+}
 
 }  // namespace aerolith

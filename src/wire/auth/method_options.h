@@ -21,6 +21,20 @@ inline bool set_named_option(
     return false;
 }
 
+inline Error missing_method_option(std::string_view method, std::string_view name) {
+    return error(SqlState::kConfigFileError,
+                 "authentication method \"{}\" requires argument \"{}\" to be set", method, name);
+}
+
+inline Status check_flag_option(std::string_view name, std::string_view value) {
+    if (value == "0" || value == "1") return {};
+    return error(SqlState::kConfigFileError, "invalid {} value: \"{}\"", name, value);
+}
+
+inline Error empty_password_error() {
+    return Error(SqlState::kInvalidPassword, "empty password returned by client");
+}
+
 /// Returns the client's error for a password that `service`, such as "LDAP", has not accepted. A `cause` with 08006
 /// means that the service gave no verdict; the throttling of logins does not count such a failure.
 inline Error external_rejection(std::string_view service, std::string_view user,

@@ -126,7 +126,8 @@ Result<std::optional<Frame>> Connection::wait_for_input(CancelToken* token) {
     return_to_io_thread();
     for (;;) {
         if (auto frame = TRY(buffered_frame())) return frame;
-        if (login_expired_ && stage_ == FrameStage::kAuthentication) return login_timeout_error();
+        if (login_expired_ && stage_ != FrameStage::kStartUp && stage_ != FrameStage::kSession)
+            return login_timeout_error();
         if (closed_) return std::optional<Frame>();
         TRY(send(token));
         // send() may have parked the fiber, and input may have arrived meanwhile.

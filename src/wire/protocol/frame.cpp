@@ -31,7 +31,8 @@ Result<std::optional<std::size_t>> start_up_size(std::string_view input) {
 Result<std::optional<std::size_t>> frame_size(std::string_view input, FrameStage stage) {
     if (stage == FrameStage::kStartUp) return start_up_size(input);
     if (input.empty()) return std::optional<std::size_t>();
-    std::size_t largest = kMaxUnauthenticatedFrame;
+    std::size_t largest =
+        stage == FrameStage::kAuthenticationToken ? kMaxTokenFrame : kMaxUnauthenticatedFrame;
     if (stage == FrameStage::kSession) {
         const MessageKind* kind = find_message(input[0]);
         if (!kind) {

@@ -17,9 +17,15 @@ struct Frame {
 };
 
 /// The phase of a connection, which determines the valid message types and their maximum length.
-enum class FrameStage : std::uint8_t { kStartUp, kAuthentication, kSession };
+enum class FrameStage : std::uint8_t {
+    kStartUp,
+    kAuthentication,
+    kAuthenticationToken,  ///< allows the size of an OAuth token or a Kerberos ticket
+    kSession
+};
 
 inline constexpr std::size_t kMaxUnauthenticatedFrame = 10'000;
+inline constexpr std::size_t kMaxTokenFrame = 65'535;
 inline constexpr std::size_t kMaxSmallFrame = 10'000;
 inline constexpr std::size_t kMaxLargeFrame = 0x3fffffff - 1;
 
