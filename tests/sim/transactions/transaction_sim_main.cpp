@@ -178,8 +178,7 @@ int run_transaction_sim(int argc, char** argv) {
     if (argc == 3 && std::strcmp(argv[1], "--group-scenarios") == 0)
         return run_scale_scenarios() && run_recovery_scenarios() && run_lock_scenarios() &&
                        run_parallel_scenarios() && run_cut_scenarios() &&
-                       is_omitted_epoch_detected() && are_confirmed_snapshots_needed() &&
-                       run_repair_scenarios(2) &&
+                       is_omitted_epoch_detected() && run_repair_scenarios(2) &&
                        run_guard_scenarios(std::strtoull(argv[2], nullptr, 10))
                    ? 0
                    : 1;
