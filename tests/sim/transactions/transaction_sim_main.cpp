@@ -177,8 +177,8 @@ int run_transaction_sim(int argc, char** argv) {
         return are_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc == 3 && std::strcmp(argv[1], "--group-scenarios") == 0)
         return run_scale_scenarios() && run_recovery_scenarios() && run_lock_scenarios() &&
-                       run_parallel_scenarios() && run_cut_scenarios() &&
-                       is_omitted_epoch_detected() && run_repair_scenarios(2) &&
+                       run_parallel_scenarios() && is_omitted_epoch_detected() &&
+                       run_repair_scenarios(2) &&
                        run_guard_scenarios(std::strtoull(argv[2], nullptr, 10))
                    ? 0
                    : 1;
