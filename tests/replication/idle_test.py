@@ -85,8 +85,12 @@ def test_many_shards_add_no_traffic_and_survive_a_restart(cluster):
 
 
 def test_a_group_for_each_node_stays_within_the_limit(cluster):
+    # The size of a small shard is an estimate: before a flush it covers 64 rows, and afterwards whole blocks of 16 kB.
     cluster.sql("CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (sharding = hash, shards = 120)",
-                "INSERT INTO wide SELECT n, md5(n::text) || md5((-n)::text) FROM generate_series(1, 20000) n")
+                "INSERT INTO wide SELECT n, encode(sha512(n::text::bytea), 'hex') FROM generate_series(1, 20000) n")
+    sizes = "SELECT count(*) FILTER (WHERE bytes > 0), sum(bytes) FROM aerolith.shards WHERE consensus_group > 1"
+    wait_until(lambda: cluster.value("SELECT count(*) FROM aerolith.group_health") == 7,
+               lambda: f"a group for each node; the nodes estimate {[node.sql(sizes) for node in cluster.nodes]}")
     cluster.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 7)
     await_quiet(cluster)
 
