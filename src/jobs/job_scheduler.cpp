@@ -57,6 +57,11 @@ Status JobScheduler::step() {
             finished.push_back(&job.record);
         else if (job.record.state != JobState::kPaused && TRY(is_left(job)))
             TRY(take_over(job));
+        // With organizations, the node that has changed the state cannot interrupt the job.
+        const JobState state = job.record.state;
+        if ((state == JobState::kPaused || state == JobState::kCancelling) &&
+            jobs().is_running(job.record.number) && TRY(has_organizations()))
+            jobs().cancel(job.record.number);
     }
     if (!host_.leads()) {
         if (!TRY(has_organizations())) return {};

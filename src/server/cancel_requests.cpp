@@ -57,7 +57,8 @@ void CancelRequests::cancel(std::int32_t process_id, std::string_view key) {
                 Deadline::after(kCancelForwardTimeout * failure_timeout_scale), &never);
 }
 
-Result<std::string> CancelRequests::serve(std::string_view request, Instance::Parts& node) {
+Result<std::string> CancelRequests::serve(std::uint64_t, std::string_view request,
+                                          Instance::Parts& node) {
     const std::lock_guard lock(node.open_mutex);
     if (!node.is_open || request.size() < 4) return std::string();
     TRY(check_may_stop_across_nodes(*node.storage));

@@ -18,7 +18,8 @@ class CancelRequests final : public NodeHooks {
     /// Cancels the statement of a session on any node if `key` is that session's key. May park the fiber.
     void cancel(std::int32_t process_id, std::string_view key);
     /// Handles a request that another node has forwarded: the process id (i32), followed by the key.
-    static Result<std::string> serve(std::string_view request, Instance::Parts& node);
+    static Result<std::string> serve(std::uint64_t caller, std::string_view request,
+                                     Instance::Parts& node);
 
   private:
     void cancel_local(std::int32_t process_id, std::string_view key);

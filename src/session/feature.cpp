@@ -38,12 +38,17 @@ std::string NodeService::request(std::string_view body) const {
     return fmt::format("{}{}:{}", static_cast<char>(SessionRequest::kNodeService), name, body);
 }
 
-Result<std::string> serve_node_service(std::string_view request, Instance::Parts& node) {
+Result<std::string> serve_node_service(std::uint64_t caller, std::string_view request,
+                                       Instance::Parts& node) {
     const std::string_view name = request.substr(0, request.find(':'));
     for (const Feature& feature : installed_features())
-        for (const NodeService& service : feature.node_services)
-            if (service.name == name && name.size() < request.size())
-                return service.serve(request.substr(name.size() + 1), node);
+        for (const NodeService& service : feature.node_services) {
+            if (service.name != name || name.size() == request.size()) continue;
+            if (request.size() > service.max_request_bytes)
+                return error(SqlState::kProgramLimitExceeded,
+                             "a request to the service \"{}\" of another node is too long", name);
+            return service.serve(caller, request.substr(name.size() + 1), node);
+        }
     return error(SqlState::kProtocolViolation, "another node has called an unknown service");
 }
 

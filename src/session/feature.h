@@ -37,9 +37,12 @@ struct JobKind {
 };
 
 /// Answers the requests that a feature sends to its instances on other nodes, also while the node starts or stops.
+/// `caller` is the number of the node that has sent the request.
 struct NodeService {
     std::string_view name;
-    Result<std::string> (*serve)(std::string_view body, Instance::Parts& node);
+    Result<std::string> (*serve)(std::uint64_t caller, std::string_view body,
+                                 Instance::Parts& node);
+    std::size_t max_request_bytes = 1 << 20;  ///< a longer request fails with 54000
 
     /// Returns the message for PeerService::kSessions that calls `serve` with `body`.
     std::string request(std::string_view body) const;
@@ -86,7 +89,8 @@ Pointer find_feature_part(Pointer Feature::*member) {
 /// Returns the entry for a kind of statement, or nullptr.
 const FeatureStatement* find_feature_statement(ast::StatementKind kind);
 /// Serves SessionRequest::kNodeService. Fails with 08P01 if no feature has the service.
-Result<std::string> serve_node_service(std::string_view request, Instance::Parts& node);
+Result<std::string> serve_node_service(std::uint64_t caller, std::string_view request,
+                                       Instance::Parts& node);
 
 /// Implements Feature::node_hooks or Feature::session_hooks with the constructor of `Hooks`.
 template <class Hooks>

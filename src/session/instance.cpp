@@ -498,17 +498,15 @@ Status Instance::Parts::check_connection_limits(const RoleDescriptor& role,
             .detail(
                 "A role or resource group can use three quarters of the slots that others leave.")
             .hint("Close idle sessions, or raise --max-connections.");
-    if (role.connection_limit < 0 && database.connection_limit < 0) return {};
     CancelToken never;
-    const std::vector<ActivityRecord> sessions = cluster_sessions.list(never);
-    const auto exceeds = [&](std::int32_t limit, Oid ActivityRecord::*of, Oid who) {
-        return limit >= 0 && std::ranges::count(sessions, who, of) > limit;
+    const auto exceeds = [&](std::int32_t limit, Oid ActivityRecord::*of, Oid who) -> Result<bool> {
+        return limit >= 0 && TRY(cluster_sessions.count(of, who, never)) > limit;
     };
-    if (exceeds(role.connection_limit, &ActivityRecord::role, role.oid)) {
+    if (TRY(exceeds(role.connection_limit, &ActivityRecord::role, role.oid))) {
         return error(SqlState::kTooManyConnections, "too many connections for role \"{}\"",
                      role.name);
     }
-    if (exceeds(database.connection_limit, &ActivityRecord::database, database.oid)) {
+    if (TRY(exceeds(database.connection_limit, &ActivityRecord::database, database.oid))) {
         return error(SqlState::kTooManyConnections, "too many connections for database \"{}\"",
                      database.name);
     }

@@ -9,10 +9,11 @@
 namespace aerolith {
 namespace {
 
+// The text may come from a faulty node, which must neither stop this one nor hide the rows of the others.
 Value read_value(const Type& type, std::string_view text) {
     static const FormatSettings kPlain;
     Result<Value> value = parse_typed(text, {type.oid}, kPlain);
-    ASSERT(value.ok());
+    if (!value.ok()) return Value::null(type);
     value->set_type(type);
     return std::move(*value);
 }

@@ -16,7 +16,7 @@ class RowBuilder {
   public:
     RowBuilder(std::string_view schema, std::string_view table, const VirtualTable::Emit& emit);
 
-    /// Sets a column from `text`. For a non-text column, `text` must be valid input for the column's type.
+    /// Sets a column from `text`. The column is NULL if `text` is not valid input for its type.
     RowBuilder& set(std::string_view column, std::string_view text);
     RowBuilder& set(std::string_view column, const char* text) {
         return set(column, std::string_view(text));

@@ -5,8 +5,9 @@ import io
 
 import psycopg2
 
+from byzantine import ByzantineCluster, armed
 from libpq_pipeline import run_pipeline
-from servers import PG_BIN, WORK, Node, TrustingCluster, equal, run, run_tests, wait_until
+from servers import PG_BIN, WORK, Node, equal, run, run_tests, wait_until
 
 SCHEMA = """
     CREATE TABLE account (id int PRIMARY KEY, holder name DEFAULT current_user, balance int CHECK (balance >= 0))
@@ -19,25 +20,6 @@ SCHEMA = """
         INSERT INTO movement (account, note) VALUES (new.id, current_setting('app.note', true)); RETURN new; END $$;
     CREATE TRIGGER noted AFTER UPDATE ON account FOR EACH ROW EXECUTE FUNCTION note_change();
     INSERT INTO account (id, balance) SELECT generate_series(1, 20), 100"""
-
-
-class ByzantineCluster(TrustingCluster):
-    def settings_of(self, number):
-        return ["replication byzantine"]
-
-
-@contextlib.contextmanager
-def armed(node, *failpoints):
-    """Yields the file of the first failpoint."""
-    (node.data / "failpoints").mkdir(exist_ok=True)
-    files = [node.data / "failpoints" / name for name in failpoints]
-    for file in files:
-        file.touch()
-    try:
-        yield files[0]
-    finally:
-        for file in files:
-            file.unlink()
 
 
 def test_statements_are_repeated(cluster):

@@ -6,6 +6,7 @@
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/group_directory.h"
 #include "runtime/blocking.h"
+#include "runtime/failpoint.h"
 #include "runtime/timeout_scale.h"
 #include "storage/encoding/fields.h"
 
@@ -25,6 +26,13 @@ void promote_one(RaftReplica& replica, const AddressBook& members) {
     }
 }
 
+/// A new node knows no members yet, and goes by the peers in its configuration.
+std::size_t count_faulty_peers(const Result<AddressBook>& members, const NodeConfiguration& own) {
+    const bool has_members = members.ok() && !members->empty();
+    return max_faulty_voters(own.replication.mode,
+                             has_members ? members->size() : own.peers.size() + 1);
+}
+
 }  // namespace
 
 ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups,
@@ -40,6 +48,7 @@ ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGro
       admitted_(!replica_.began_empty()),
       changes_(
           [this](const RaftReplica& group, RaftNode node) { return may_let_go(group, node); }) {
+    peer_claims_.set_faulty_peers(count_faulty_peers(members(), configuration_));
     if (!admitted_)
         joining_.emplace(jobs().begin("joining", fmt::format("node {}", configuration_.node)));
 }
@@ -80,6 +89,7 @@ Result<AddressBook> ClusterMembership::members() const {
 void ClusterMembership::run() {
     Result<AddressBook> known = members();
     if (!known.ok()) return;
+    peer_claims_.set_faulty_peers(count_faulty_peers(known, configuration_));
     follow_replication();
     recheck_quarantines();
     network_.refuse(refusals());
@@ -137,7 +147,9 @@ void ClusterMembership::dial(const AddressBook& members) {
     AddressBook book = members;
     if (!members.contains(configuration_.node))
         book.insert(configuration_.peers.begin(), configuration_.peers.end());
-    book.insert(announced_.begin(), announced_.end());
+    else
+        announced_.clear();
+    for (const auto& [peer, reported] : announced_) book.insert(reported.begin(), reported.end());
     for (const auto& [node, address] : network_.introduced()) {
         if (book.contains(node)) continue;
         const Result<bool> removed = was_removed(node);
@@ -186,27 +198,31 @@ Status ClusterMembership::join(const AddressBook& members) {
         encode_fields(MemberRequest::kJoin, address, !admitted(), to_string(configuration_.labels))
             .append(approval);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
-    // That the node's number is in use stops the node, so at least one honest node must report it.
-    std::size_t unproven =
-        replica_.replication() == ReplicationMode::kByzantine ? dialled_.size() / 3 : 0;
+    // An honest node must be among those that report the node's number as in use, and among those that do not.
+    const std::size_t faulty = peer_claims_.faulty_peers();
+    std::size_t objecting = 0, not_objecting = 0;
+    bool is_accepted = false;
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
         Status answer = ask(peer, request, Deadline::after(kAnswer));
-        if (answer.ok()) {
-            admitted_.store(true);
-            return {};
-        }
-        if (answer.error().state() == SqlState::kObjectInUse && unproven > 0) {
-            --unproven;
+        if (!answer.ok() && answer.error().state() == SqlState::kObjectInUse) {
+            if (++objecting > faulty) return answer;
             continue;
         }
+        is_accepted |= answer.ok();
+        not_objecting += answer.ok() || answer.error().state() == SqlState::kCannotConnectNow;
+        if (answer.ok() && faulty == 0) break;
         // Prefer the leader's error: the other nodes only report that they are not the leader.
-        if (answer.error().state() != SqlState::kCannotConnectNow ||
-            refused.error().state() == SqlState::kCannotConnectNow)
+        if (!answer.ok() && (answer.error().state() != SqlState::kCannotConnectNow ||
+                             refused.error().state() == SqlState::kCannotConnectNow))
             refused = answer.take_error();
         learn_members(peer);
     }
-    return refused;
+    if (!is_accepted) return refused;
+    if (not_objecting <= faulty + objecting)
+        return Error(SqlState::kCannotConnectNow, "too few of the peers in node.conf are running");
+    admitted_.store(true);
+    return {};
 }
 
 void ClusterMembership::learn_members(RaftNode peer) {
@@ -214,14 +230,17 @@ void ClusterMembership::learn_members(RaftNode peer) {
         network_.call(peer, PeerService::kMembers, encode_fields(MemberRequest::kMembers),
                       Deadline::after(kAnswer));
     if (!answer.ok()) return;
+    // Each address gets a link that keeps dialling. A faulty peer can invent them.
+    constexpr std::size_t kMaxAddresses = 256, kMaxAddressBytes = 300;
+    AddressBook& reported = announced_[peer] = {};
     ByteReader reader(*answer);
-    while (!reader.at_end()) {
+    for (std::size_t i = 0; i < kMaxAddresses && !reader.at_end(); ++i) {
         const Result<RaftNode> node = reader.get<RaftNode>();
         const Result<std::string_view> text = reader.get_string();
-        if (!node.ok() || !text.ok()) return;
+        if (!node.ok() || !text.ok() || text->size() > kMaxAddressBytes) return;
         const Result<NodeAddress> address = parse_node_address(*text);
         const Result<bool> removed = was_removed(*node);
-        if (address.ok() && removed.ok() && !*removed) announced_.insert_or_assign(*node, *address);
+        if (address.ok() && removed.ok() && !*removed) reported.emplace(*node, *address);
     }
 }
 
@@ -295,6 +314,7 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             return answer;
         }
         case MemberRequest::kJoin: {
+            if (is_failpoint_armed("lie.false_admission")) return std::string();
             const std::string address(TRY(reader.get_string()));
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
             TRY(parse_node_address(address));

@@ -6,6 +6,7 @@
 #include "cluster/membership/node_admin_state.h"
 #include "cluster/membership/node_identity.h"
 #include "cluster/membership/node_labels.h"
+#include "cluster/membership/peer_claims.h"
 #include "cluster/membership/replication_mode_change.h"
 #include "cluster/rpc/peer_network.h"
 #include "cluster/state/member_keys.h"
@@ -141,8 +142,7 @@ class ClusterMembership final : public PeerHandler {
     /// is not connected.
     Status request_replication_change(RaftNode leader, ReplicationMode mode, Deadline deadline,
                                       CancelToken* cancel);
-    /// Records that a peer announced a replication mode different from this node's. Callable from any thread.
-    void record_contact(const Replication& others);
+    PeerClaims& peer_claims() { return peer_claims_; }
     /// Returns false if the node is draining, quarantined or proven faulty, and so should not be a leader.
     bool may_lead(RaftNode node) const;
     /// Returns a connected voter that may take over the leadership of `replica`, or 0 to leave the choice to Raft.
@@ -231,7 +231,7 @@ class ClusterMembership final : public PeerHandler {
     std::atomic<bool> admitted_;
     std::optional<Job> joining_;
     AddressBook dialled_;
-    AddressBook announced_;  // members reported by the configured peers
+    std::map<RaftNode, AddressBook> announced_;  // the members that each peer has reported
     AddressBook kept_;
     MemberKeys pinned_keys_;
     bool needs_flush_ = false;
@@ -246,8 +246,7 @@ class ClusterMembership final : public PeerHandler {
     MemberChanges changes_;
     mutable std::mutex followed_mutex_;
     MemberPlan followed_;  // the last plan whose changes have been requested; under followed_mutex_
-    mutable std::mutex others_mutex_;
-    std::optional<Replication> others_;  // under others_mutex_
+    PeerClaims peer_claims_;
     bool is_to_change_ = false;
 };
 

@@ -91,26 +91,21 @@ Status ClusterMembership::persist_mode_change(const ReplicationModeChange& order
     return store_.engine().flush();
 }
 
-void ClusterMembership::record_contact(const Replication& others) {
-    std::lock_guard lock(others_mutex_);
-    others_ = others;
-}
-
 /// Returns the mode to switch to: that of a stored change which is in force or which a peer already uses. A node that
-/// has not been admitted yet adopts the peers' count of mode changes.
+/// has not been admitted yet adopts the count of mode changes that an honest peer must have reported.
 std::optional<Replication> ClusterMembership::next_replication() const {
     const Replication& now = configuration_.replication;
-    std::optional<Replication> others;
-    {
-        std::lock_guard lock(others_mutex_);
-        others = others_;
-    }
+    const std::vector<Replication> others = peer_claims_.replications();
     const auto order = read_mode_change(store_);
     if (order.ok() && *order && (*order)->changes > now.changes) {
         const Replication next{(*order)->mode, (*order)->changes, now.first};
-        if ((*order)->in_force || others == next) return next;
+        if ((*order)->in_force || std::ranges::count(others, next) > 0) return next;
     }
-    if (!admitted() && others && others->mode == now.mode && *others != now) return others;
+    if (admitted()) return std::nullopt;
+    const std::size_t faulty = peer_claims_.faulty_peers();
+    for (const Replication& other : others)
+        if (other.mode == now.mode && std::cmp_greater(std::ranges::count(others, other), faulty))
+            return other;
     return std::nullopt;
 }
 

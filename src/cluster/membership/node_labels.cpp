@@ -38,6 +38,9 @@ Status add_label(NodeLabels& labels, std::string_view name, std::string_view val
                                 "\".\". A value may also contain uppercase letters, \":\" and "
                                 "\"/\". Each is limited to {} characters.",
                                 kMaxBytes));
+    constexpr std::size_t kMaxLabels = 1000;
+    if (labels.size() >= kMaxLabels)
+        return error(SqlState::kProgramLimitExceeded, "cannot use more than {} labels", kMaxLabels);
     if (labels.emplace(name, value).second) return {};
     return error(SqlState::kInvalidParameterValue, "label \"{}\" is specified more than once",
                  name);

@@ -110,6 +110,8 @@ void RaftReplica::announce_commits() {
 }
 
 void RaftReplica::receive(RaftNode from, std::string_view bytes) {
+    // A short frame counts for more than its size, because its signatures take time to verify.
+    constexpr std::size_t kMaxQueuedBytes = 64u << 20, kMinFrameCost = 64u << 10;
     Result<RaftFrame> frame = decode_frame(bytes);
     if (!frame.ok()) return;
     {
@@ -118,6 +120,11 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
         if (can_wait(*frame)) {
             inbox_.late[from] = std::move(frame).value();
             return;
+        }
+        if (gate_.is_byzantine_mode()) {
+            std::size_t& queued = inbox_.frame_bytes[from];
+            if (queued >= kMaxQueuedBytes) return;  // as if the network had lost it
+            queued += std::max(bytes.size(), kMinFrameCost);
         }
         inbox_.late.erase(from);
         inbox_.frames.emplace_back(from, std::move(frame).value());

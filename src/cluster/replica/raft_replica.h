@@ -254,6 +254,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     struct Inbox {
         std::vector<Proposal> proposals;
         std::vector<std::pair<RaftNode, RaftFrame>> frames;
+        std::map<RaftNode, std::size_t> frame_bytes;  ///< by sender; only in byzantine mode
         std::vector<std::function<void()>> requests;
         /// Each follower's latest frame whose processing may be deferred; see can_wait().
         std::map<RaftNode, RaftFrame> late;

@@ -13,8 +13,10 @@ namespace aerolith {
 /// frame = length of the envelope (4 bytes, big-endian), envelope (rpc/envelope.proto)
 inline constexpr std::size_t kFrameHeaderBytes = 4;
 inline constexpr std::size_t kMaxEnvelopeBytes = 256 * 1024 * 1024;
+/// An upper bound on the bytes that an envelope has besides its body.
+inline constexpr std::size_t kEnvelopeOverhead = 1024;
 /// The largest message or request body that still fits into an envelope.
-inline constexpr std::size_t kMaxPeerBodyBytes = kMaxEnvelopeBytes - 1024;
+inline constexpr std::size_t kMaxPeerBodyBytes = kMaxEnvelopeBytes - kEnvelopeOverhead;
 
 /// REQUIRES: the envelope is not longer than kMaxEnvelopeBytes.
 std::string encode_frame(const proto::Envelope& envelope);

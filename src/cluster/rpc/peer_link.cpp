@@ -250,7 +250,7 @@ Status PeerLink::received(proto::Envelope& envelope) {
             answered(*envelope.mutable_response());
             return {};
         case proto::Envelope::kPing:
-            send_control(shared_.pong_frame(envelope.ping()));
+            answer_ping(envelope.ping());
             return {};
         case proto::Envelope::kCallBack:
             call_back();
@@ -262,6 +262,13 @@ Status PeerLink::received(proto::Envelope& envelope) {
             return Error(SqlState::kProtocolViolation,
                          "the peer sent an unexpected message instead of a response");
     }
+}
+
+// A peer that reads its input sees from the queued frames that this node is alive.
+void PeerLink::answer_ping(const proto::Ping& ping) {
+    std::string pong = shared_.pong_frame(ping);
+    if (const std::lock_guard lock(mutex_); !has_room(pong)) return;
+    send_control(std::move(pong));
 }
 
 void PeerLink::ponged(const proto::Pong& pong) {
@@ -277,7 +284,7 @@ Status PeerLink::greeted(const proto::Hello& hello) {
     TRY(check_hello(hello, peer_, shared_.options));
     TRY(check_replication(hello, shared_.options));
     if (hello.refusal() == static_cast<std::uint32_t>(PeerRefusal::kRemoved))
-        shared_.options.on_removed();
+        shared_.options.on_removed(peer_);
     if (hello.refusal() != 0)
         return error(SqlState::kInsufficientPrivilege, "the peer reports that this node {}",
                      reason_of(static_cast<PeerRefusal>(std::min(hello.refusal(), 255u))));
@@ -302,7 +309,11 @@ Status PeerLink::greeted(const proto::Hello& hello) {
 void PeerLink::answered(proto::Response& response) {
     std::shared_ptr<Call> call = discard(response.id());
     if (!call) return;  // the caller has stopped waiting
-    if (response.has_failure()) {
+    if (const std::size_t bytes = response.ByteSizeLong();
+        bytes > shared_.limits(call->service).response_bytes + kEnvelopeOverhead) {
+        call->answer = error(SqlState::kProgramLimitExceeded,
+                             "a response of {} bytes from node {} is too long", bytes, peer_);
+    } else if (response.has_failure()) {
         call->answer = decode_remote_error(response.failure());
     } else {
         call->answer = std::move(*response.mutable_body());

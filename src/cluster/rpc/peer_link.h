@@ -82,6 +82,7 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void dialled(const boost::system::error_code& failure, std::uint64_t attempt);
     /// Sends a frame of the network's own protocol, however full the queue is, if the peer is connected.
     void send_control(std::string frame);
+    void answer_ping(const proto::Ping& ping);
     void ponged(const proto::Pong& pong);
     /// Closes the connection or aborts the connection attempt, and schedules a reconnect.
     void lose(const std::string& why);

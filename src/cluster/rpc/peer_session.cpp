@@ -7,11 +7,11 @@ namespace aerolith {
 
 namespace {
 
-std::string remote_address(const PeerConnection::Socket& socket) {
+NodeAddress remote_address(const PeerConnection::Socket& socket) {
     boost::system::error_code failure;
     auto endpoint = socket.remote_endpoint(failure);
-    if (failure) return "an unknown address";
-    return to_string(NodeAddress{endpoint.address().to_string(), endpoint.port()});
+    if (failure) return {"unknown", 0};
+    return {endpoint.address().to_string(), endpoint.port()};
 }
 
 }  // namespace
@@ -72,7 +72,7 @@ void PeerSession::end(const std::string& why) {
         disconnect_handlers();
     } else if (!ends_silently_) {
         shared_.report(Severity::kWarning,
-                       fmt::format("refused a connection from {}: {}", address_, why));
+                       fmt::format("refused a connection from {}: {}", to_string(address_), why));
     }
     observer_.ended(*this);
 }
@@ -213,8 +213,12 @@ Error PeerSession::refuse(PeerRefusal why) {
 
 Status PeerSession::take_message(proto::Message& message) {
     // Ignore unknown services, which a newer version may have added.
-    if (PeerHandler* handler = shared_.handler(message.service()))
-        handler->received(node_, message.body());
+    PeerHandler* handler = shared_.handler(message.service());
+    if (!handler) return {};
+    if (message.body().size() >
+        shared_.limits(static_cast<PeerService>(message.service())).request_bytes)
+        return Error(SqlState::kProtocolViolation, "the peer sent a message that is too long");
+    handler->received(node_, message.body());
     return {};
 }
 
@@ -226,17 +230,27 @@ Status PeerSession::take_request(proto::Request& request) {
                      shared_.options.self, request.service()));
         return {};
     }
-    if (requests_.size() >= kMaxRequests) {
+    if (requests_.contains(request.id()))
+        return Error(SqlState::kProtocolViolation, "the peer reused a request id");
+    const auto service = static_cast<PeerService>(request.service());
+    const PeerLimits limits = shared_.limits(service);
+    const std::size_t bytes = request.body().size();
+    if (bytes > limits.request_bytes) {
+        answer(request.id(),
+               error(SqlState::kProgramLimitExceeded,
+                     "a request of {} bytes to node {} is too long", bytes, shared_.options.self));
+        return {};
+    }
+    if (!shared_.running_requests.begin(node_, service, bytes, limits)) {
         answer(request.id(), error(SqlState::kInsufficientResources,
                                    "node {} has too many concurrent requests from node {}",
                                    shared_.options.self, node_));
         return {};
     }
     auto running = std::make_shared<Running>();
-    if (!requests_.emplace(request.id(), running).second)
-        return Error(SqlState::kProtocolViolation, "the peer reused a request id");
+    requests_.emplace(request.id(), running);
     if (request.timeout_micros() > 0) arm_timeout(*running, request.timeout_micros());
-    run(request.id(), *handler, std::move(*request.mutable_body()), std::move(running));
+    run(request.id(), service, *handler, std::move(*request.mutable_body()), std::move(running));
     return {};
 }
 
@@ -251,10 +265,9 @@ void PeerSession::arm_timeout(Running& running, std::uint64_t micros) {
     });
 }
 
-void PeerSession::run(std::uint64_t id, PeerHandler& handler, std::string request,
-                      std::shared_ptr<Running> running) {
-    shared_.running_requests++;
-    auto body = [self = shared_from_this(), id, &handler, request = std::move(request),
+void PeerSession::run(std::uint64_t id, PeerService service, PeerHandler& handler,
+                      std::string request, std::shared_ptr<Running> running) {
+    auto body = [self = shared_from_this(), id, service, &handler, request = std::move(request),
                  running = std::move(running)] {
         PeerShared& shared = self->shared_;
         Result<std::string> outcome = handler.called(self->node_, request, running->cancel);
@@ -262,7 +275,8 @@ void PeerSession::run(std::uint64_t id, PeerHandler& handler, std::string reques
         if (running->timer) shared.io.cancel_timer(running->timer);
         self->requests_.erase(id);
         self->answer(id, std::move(outcome));
-        if (--shared.running_requests == 0 && shared.requests_done) shared.requests_done();
+        shared.running_requests.end(self->node_, service, request.size());
+        if (shared.running_requests.empty() && shared.requests_done) shared.requests_done();
     };
     Fiber::start_here(shared_.io, std::move(body));
 }

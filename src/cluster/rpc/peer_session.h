@@ -39,6 +39,11 @@ class PeerSession final : public PeerConnection::Owner,
     void start();
     /// Closes the session as if the peer had disconnected.
     void end(const std::string& why);
+    /// Like end(), but logs nothing.
+    void end_silently() {
+        ends_silently_ = true;
+        end({});
+    }
     /// Ends the session if another key than the peer's has been pinned since the handshake.
     void recheck_key();
 
@@ -51,12 +56,13 @@ class PeerSession final : public PeerConnection::Owner,
 
     /// Returns the peer's node id, or 0 before its certificate has been checked.
     RaftNode node() const { return node_; }
+    bool is_admitted() const { return admitted_; }
+    /// Returns the IP address of the peer.
+    const std::string& host() const { return address_.host; }
     /// Returns the listen address that the peer announced, or `nullopt` if it sent none.
     const std::optional<NodeAddress>& listens() const { return listens_; }
 
   private:
-    /// Limit on concurrent requests from one peer.
-    static constexpr std::size_t kMaxRequests = 8192;
     static constexpr std::int64_t kContactIntervalNanos = 20'000'000;
     /// The session is closed if the peer leaves more than this many response bytes unread.
     static constexpr std::size_t kMaxUnsentBytes = 256 * 1024 * 1024;
@@ -81,7 +87,7 @@ class PeerSession final : public PeerConnection::Owner,
     Status take_request(proto::Request& request);
     Status take_cancel(const proto::Cancel& cancel);
     void arm_timeout(Running& running, std::uint64_t micros);
-    void run(std::uint64_t id, PeerHandler& handler, std::string request,
+    void run(std::uint64_t id, PeerService service, PeerHandler& handler, std::string request,
              std::shared_ptr<Running> running);
     void answer(std::uint64_t id, Result<std::string> outcome);
     void queue(const std::string& frame);
@@ -90,7 +96,7 @@ class PeerSession final : public PeerConnection::Owner,
     PeerShared& shared_;
     Observer& observer_;
     const RaftNode called_;
-    std::string address_;
+    const NodeAddress address_;
     std::shared_ptr<PeerConnection> connection_;
     RaftNode node_ = 0;
     std::optional<PublicKey> key_;            // set by secured()

@@ -107,7 +107,7 @@ Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& op
         return Error(SqlState::kProtocolViolation, "the peer uses an unknown replication mode");
     theirs->first = *first;
     if (theirs == options.replication) return {};
-    if (options.on_replication_mismatch) options.on_replication_mismatch(*theirs);
+    if (options.on_replication_mismatch) options.on_replication_mismatch(hello.node(), *theirs);
     return error(SqlState::kProtocolViolation,
                  "the peer uses replication mode \"{}\", but this node uses \"{}\"",
                  hello.replication(), signed_name(options.replication));

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "cluster/rpc/node_address.h"
+#include "cluster/rpc/peer_limits.h"
 #include "cluster/rpc/peer_network.h"
 #include "cluster/rpc/peer_traffic.h"
 #include "cluster/signing/replication_mode.h"
@@ -51,9 +52,9 @@ struct PeerNetworkOptions {
     std::function<void(Severity, const std::string&)> report;
     Replication replication;
     /// Called on the I/O thread with the replication mode of a peer that is rejected for using a different one.
-    std::function<void(const Replication&)> on_replication_mismatch;
+    std::function<void(RaftNode, const Replication&)> on_replication_mismatch;
     /// Called on the I/O thread whenever a peer reports that this node has been removed.
-    std::function<void()> on_removed = [] {};
+    std::function<void(RaftNode)> on_removed = [](RaftNode) {};
     /// Called before each request or response is sent. Runs on any thread and must return quickly.
     std::function<void()> before_send = [] {};
     /// The cluster version, which peers must support; 0 until it is known. See cluster_version.h.
@@ -85,6 +86,10 @@ struct PeerShared {
     /// Returns the handler of a service, or nullptr if there is none.
     PeerHandler* handler(std::uint32_t service) const {
         return service < handlers.size() ? handlers[service] : nullptr;
+    }
+
+    PeerLimits limits(PeerService service) const {
+        return peer_limits(service, options.replication.mode);
     }
 
     /// Returns the context for a new connection.
@@ -124,7 +129,7 @@ struct PeerShared {
     std::function<void(RaftNode, boost::asio::ip::tcp::socket)> calling_back;
     std::array<PeerHandler*, 16> handlers{};
     std::unique_ptr<char[]> scratch;
-    std::size_t running_requests = 0;  // accessed only on the I/O thread
+    RunningRequests running_requests;  // accessed only on the I/O thread
     // Called on the I/O thread once the network is stopping and no request is running any more.
     std::function<void()> requests_done;
     IoExecutor io;  // declared last: its pending tasks use the other members

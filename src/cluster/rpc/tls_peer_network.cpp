@@ -162,13 +162,23 @@ void TlsPeerNetwork::accept() {
 }
 
 void TlsPeerNetwork::accepted(PeerConnection::Socket socket, RaftNode called) {
-    if (sessions_.size() - admitted_.size() >= kMaxPendingHandshakes) return;
     // A handshake is expensive, and useless if the peer has already given up.
     if (pollfd closed{socket.native_handle(), POLLRDHUP, 0}; ::poll(&closed, 1, 0) > 0) return;
     PeerSession::Observer& observer = *this;
     auto session = std::make_shared<PeerSession>(shared_, observer, std::move(socket), called);
-    sessions_.insert(session);
+    sessions_.push_back(session);
     session->start();
+    if (sessions_.size() - admitted_.size() > kMaxPendingHandshakes) evict_handshake();
+}
+
+void TlsPeerNetwork::evict_handshake() {
+    std::map<std::string_view, std::size_t> pending;
+    for (const auto& session : sessions_) pending[session->host()] += !session->is_admitted();
+    const auto share = [&](const std::shared_ptr<PeerSession>& session) {
+        return session->is_admitted() ? 0 : pending[session->host()];
+    };
+    const std::shared_ptr<PeerSession> evicted = *std::ranges::max_element(sessions_, {}, share);
+    evicted->end_silently();
 }
 
 void TlsPeerNetwork::admitted(PeerSession& session) {
@@ -212,7 +222,7 @@ void TlsPeerNetwork::shut_down(Event& done) {
     std::vector<std::shared_ptr<PeerSession>> sessions(sessions_.begin(), sessions_.end());
     for (auto& session : sessions) session->end("this node is disconnecting");
     shared_.requests_done = [&done] { done.set(); };
-    if (shared_.running_requests == 0) done.set();
+    if (shared_.running_requests.empty()) done.set();
 }
 
 std::shared_ptr<PeerLink> TlsPeerNetwork::link(RaftNode peer) const {

@@ -1,10 +1,10 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <shared_mutex>
-#include <unordered_set>
 
 #include "cluster/rpc/peer_link.h"
 #include "cluster/rpc/peer_session.h"
@@ -84,6 +84,8 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     void accept();
     /// `called` is as for PeerSession.
     void accepted(PeerConnection::Socket socket, RaftNode called = 0);
+    /// Ends the oldest unfinished handshake of the host that has the most, so that one host cannot lock out the others.
+    void evict_handshake();
     void admitted(PeerSession& session) override;
     void ended(PeerSession& session) override;
     bool called_back(RaftNode node, const std::shared_ptr<PeerConnection>& connection,
@@ -108,7 +110,7 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     AddressBook introduced_;
 
     // Accessed only on the I/O thread.
-    std::unordered_set<std::shared_ptr<PeerSession>> sessions_;
+    std::list<std::shared_ptr<PeerSession>> sessions_;  // oldest first
     std::map<RaftNode, PeerSession*> admitted_;
     std::int64_t intervals_ = 0;
     RaftNode last_pinged_ = shared_.options.self;

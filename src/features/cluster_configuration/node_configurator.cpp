@@ -122,7 +122,8 @@ ConfigurationReport NodeConfigurator::report() {
     return report;
 }
 
-Result<std::string> NodeConfigurator::serve(std::string_view, Instance::Parts& node) {
+Result<std::string> NodeConfigurator::serve(std::uint64_t, std::string_view,
+                                            Instance::Parts& node) {
     const std::lock_guard lock(node.open_mutex);
     if (!node.is_open)
         return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");

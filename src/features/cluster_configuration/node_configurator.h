@@ -40,7 +40,8 @@ class NodeConfigurator final : public NodeHooks {
     /// Thread-safe.
     ConfigurationReport report();
     /// Returns report() to another node.
-    static Result<std::string> serve(std::string_view request, Instance::Parts& node);
+    static Result<std::string> serve(std::uint64_t caller, std::string_view request,
+                                     Instance::Parts& node);
     void stop() override { service_.reset(); }
 
   private:

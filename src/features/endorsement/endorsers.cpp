@@ -75,16 +75,18 @@ Result<Endorsement> accept_endorsement(Result<std::string> reply, RaftNode node,
     return endorsement;
 }
 
-Result<std::string> endorse_message(std::string_view message, Instance::Parts& node) {
+Result<std::string> endorse_message(RaftNode gateway, std::string_view message,
+                                    Instance::Parts& node) {
     Ed25519Signature signature{};
     const std::string_view encoded = message.substr(std::min(message.size(), signature.size()));
     message.copy(reinterpret_cast<char*>(signature.data()), signature.size());
-    const EndorsementRequest request = TRY(decode_fields<EndorsementRequest>(encoded));
-    // Otherwise a node could run statements here as the roles of another.
-    const std::optional<PublicKey> key =
-        TRY(read_member_key(node.storage->store(), request.gateway));
+    const std::optional<PublicKey> key = TRY(read_member_key(node.storage->store(), gateway));
     if (!key || !is_signed_by(*key, signed_bytes_of_request(encoded), signature))
         return Error(SqlState::kProtocolViolation, "the gateway has not signed its request");
+    const EndorsementRequest request = TRY(decode_fields<EndorsementRequest>(encoded));
+    // Otherwise a node could run statements here as the roles of another.
+    if (request.gateway != gateway)
+        return Error(SqlState::kProtocolViolation, "the request names another gateway");
     Endorsement endorsement = TRY(repeat_and_endorse(request, node));
     if (is_failpoint_armed("lie.false_endorsement")) endorsement.signature[0] ^= 1;
     return encode_fields(endorsement);
@@ -162,42 +164,43 @@ Result<std::vector<Endorsement>> Endorsers::collect(const EndorsementRequest& re
     return endorsements;
 }
 
-Result<std::string> Endorsers::serve(std::string_view message, Instance::Parts& node) {
+Result<std::string> Endorsers::serve(RaftNode gateway, std::string_view message,
+                                     Instance::Parts& node) {
     Endorsers* self = nullptr;
     // Other holders of the mutex can be slow, and this is a thread of the network.
     if (const std::unique_lock lock(node.open_mutex, std::try_to_lock); lock) {
-        self = accepting(node);
+        self = accepting(node, gateway);
     } else {
         run_blocking(nullptr, [&](std::atomic<bool>&) {
             const std::lock_guard waited(node.open_mutex);
-            self = accepting(node);
+            self = accepting(node, gateway);
         });
     }
     if (!self) return Error(SqlState::kCannotConnectNow, "the node is busy, starting or stopping");
     Fiber& fiber = *Fiber::current();
     FiberExecutor& home = fiber.executor();
     fiber.move_to(*node.workers);
-    Result<std::string> reply = endorse_message(message, node);
+    Result<std::string> reply = endorse_message(gateway, message, node);
     fiber.move_to(home);
     const std::lock_guard lock(self->mutex_);
-    --self->running_;
+    if (--self->running_.at(gateway) == 0) self->running_.erase(gateway);
     self->has_ended_.notify_all();
     return reply;
 }
 
-Endorsers* Endorsers::accepting(Instance::Parts& node) {
+Endorsers* Endorsers::accepting(Instance::Parts& node, RaftNode gateway) {
     if (!node.is_open) return nullptr;
     Endorsers& self = node.feature<Endorsers>();
     const std::lock_guard lock(self.mutex_);
-    if (self.is_stopped_ || self.running_ >= node.options.max_connections) return nullptr;
-    ++self.running_;
+    if (self.is_stopped_ || self.running_[gateway] >= node.options.max_connections) return nullptr;
+    ++self.running_[gateway];
     return &self;
 }
 
 void Endorsers::stop() {
     std::unique_lock lock(mutex_);
     is_stopped_ = true;
-    has_ended_.wait(lock, [this] { return running_ == 0; });
+    has_ended_.wait(lock, [this] { return running_.empty(); });
 }
 
 }  // namespace aerolith

@@ -18,24 +18,25 @@ class Endorsers final : public NodeHooks {
     Result<std::vector<Endorsement>> collect(const EndorsementRequest& request,
                                              const EndorsedCommit& commit, CancelToken& cancel);
     /// Implements the NodeService. Returns an encoded Endorsement.
-    static Result<std::string> serve(std::string_view message, Instance::Parts& node);
+    static Result<std::string> serve(RaftNode gateway, std::string_view message,
+                                     Instance::Parts& node);
     void stop() override;
 
   private:
     /// Returns the other members, in the order in which to ask them.
     Result<std::vector<RaftNode>> candidates(RaftNode self);
-    /// Counts a request as running, or returns nullptr if the node takes no more. REQUIRES: `open_mutex` is held.
-    static Endorsers* accepting(Instance::Parts& node);
+    /// Counts a request as running, or returns nullptr if the node takes no more from `gateway`. REQUIRES: `open_mutex` is held.
+    static Endorsers* accepting(Instance::Parts& node, RaftNode gateway);
 
     Instance::Parts& node_;
     std::mutex mutex_;
     std::condition_variable has_ended_;
-    int running_ = 0;
+    std::map<RaftNode, int> running_;  // by gateway; without zeros
     bool is_stopped_ = false;
     std::size_t turn_ = 0;
     std::map<RaftNode, Deadline> avoided_until_;  // the nodes that failed where another succeeded
 };
 
-inline constexpr NodeService kEndorsementService{"endorse", Endorsers::serve};
+inline constexpr NodeService kEndorsementService{"endorse", Endorsers::serve, SIZE_MAX};
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 
 #include "backup/object_store.h"
 #include "features/support/ledger_access.h"
+#include "jobs/durable_job.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "replication/ledger/ledger_sealer.h"
 #include "runtime/blocking.h"
@@ -121,7 +122,8 @@ Result<std::string> request_ledger_signature(RaftNode voter, const LedgerCheckpo
     constexpr std::chrono::seconds kLimit{5};
     constexpr std::chrono::milliseconds kPause{5};
     ClusterNode& cluster = *task.node.storage->cluster();
-    if (voter == cluster.configuration().node) return sign_ledger_checkpoint(request, task.node);
+    if (voter == cluster.configuration().node)
+        return sign_ledger_checkpoint(node_of(*task.node.storage), request, task.node);
     const Deadline deadline = Deadline::after(kLimit * failure_timeout_scale);
     while (cluster.connected(voter) && !deadline.passed()) {
         const std::string line = TRY(cluster.network().call(voter, PeerService::kSessions,
@@ -147,7 +149,9 @@ Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next,
     const std::string request =
         encode_fields(task.database, task.node.storage->transactions().visible(), text);
     ClusterNode* cluster = task.node.storage->cluster();
-    if (!cluster) return text + '\n' + TRY(sign_ledger_checkpoint(request, task.node));
+    if (!cluster)
+        return text + '\n' +
+               TRY(sign_ledger_checkpoint(node_of(*task.node.storage), request, task.node));
     const RaftConfiguration members = cluster->replica().status().configuration;
     std::uint64_t signers = 0;
     for (const RaftMember& member : members) {
@@ -205,7 +209,8 @@ Result<SigningStep> sign_next_checkpoint(const CheckpointTask& task) {
 
 }  // namespace
 
-Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::Parts& node) {
+Result<std::string> sign_ledger_checkpoint(std::uint64_t, std::string_view request,
+                                           Instance::Parts& node) {
     Result<std::string> line =
         Error(SqlState::kCannotConnectNow, "the node is starting or stopping");
     run_blocking(nullptr, [&](std::atomic<bool>&) {

@@ -24,7 +24,8 @@ Status publish_ledger_checkpoint(const std::string& text, std::string_view uri,
                                  CancelToken& cancel);
 /// Returns a signature line if this node's own entries yield the proposed checkpoint, and an empty string if it has
 /// not applied them yet.
-Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::Parts& node);
+Result<std::string> sign_ledger_checkpoint(std::uint64_t caller, std::string_view request,
+                                           Instance::Parts& node);
 inline constexpr NodeService kLedgerSigning{"ledger_signing", sign_ledger_checkpoint};
 
 }  // namespace aerolith

@@ -113,7 +113,8 @@ void NodeHistory::stop() {
     writer_.reset();
 }
 
-Result<std::string> NodeHistory::serve(std::string_view request, Instance::Parts& node) {
+Result<std::string> NodeHistory::serve(std::uint64_t, std::string_view request,
+                                       Instance::Parts& node) {
     const auto [kind, since] = TRY(decode_fields<RecentRequest>(request));
     const std::lock_guard lock(node.open_mutex);
     if (!node.is_open)

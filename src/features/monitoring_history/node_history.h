@@ -19,7 +19,8 @@ class NodeHistory final : public NodeHooks {
     /// Returns the records of all nodes. Those that are only in the memory of an unreachable node are missing.
     Result<Records> read(RecordKind kind, CancelToken& cancel);
     /// Returns this node's recent records to another node.
-    static Result<std::string> serve(std::string_view request, Instance::Parts& node);
+    static Result<std::string> serve(std::uint64_t caller, std::string_view request,
+                                     Instance::Parts& node);
 
     void before_stop() override;
     void stop() override;

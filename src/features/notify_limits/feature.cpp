@@ -4,8 +4,10 @@
 
 #include "common/tenant.h"
 #include "common/unmetered.h"
+#include "runtime/failpoint.h"
 #include "runtime/timeout_scale.h"
 #include "session/instance_parts.h"
+#include "session/monitor/distrusted_nodes.h"
 #include "storage/encoding/fields.h"
 #include "txn/journal/notification_queue.h"
 #include "txn/node/cluster_node.h"
@@ -26,6 +28,15 @@ struct NotifyDemand {
     std::int64_t bytes = 0;  ///< of all channels
     /// The bytes that the sender's share is committing in other transactions, which no queue shows yet.
     std::int64_t concurrent_bytes = 0;
+
+    /// Returns whether no sum of the sizes can overflow.
+    bool is_plausible() const {
+        const auto is_size = [](std::int64_t n) { return n >= 0 && n < std::int64_t{1} << 34; };
+        return is_size(bytes) && is_size(concurrent_bytes) &&
+               std::ranges::all_of(channels, [&](const Channel& channel) {
+                   return is_size(channel.count) && is_size(channel.bytes);
+               });
+    }
     void fields(auto& archive) { archive(database, channels, bytes, concurrent_bytes); }
 };
 
@@ -55,12 +66,14 @@ NotifyAnswer answer_notify_demand(const NotifyDemand& demand, NotificationHub& h
     return {queue::has_room_for(growths), queue::usage() > 0.125};
 }
 
-Result<std::string> serve_notify_demand(std::string_view request, Instance::Parts& node) {
+Result<std::string> serve_notify_demand(RaftNode, std::string_view request, Instance::Parts& node) {
     const NotifyDemand demand = TRY(decode_fields<NotifyDemand>(request));
+    if (!demand.is_plausible()) return FieldReader::corrupt();
+    if (is_failpoint_armed("lie.false_reports")) return encode_fields(NotifyAnswer{false, true});
     return encode_fields(answer_notify_demand(demand, node.notifications));
 }
 
-constexpr NodeService kNotifyDemands{"notify_demands", serve_notify_demand};
+constexpr NodeService kNotifyDemands{"notify_demands", serve_notify_demand, 16 << 20};
 
 Error notify_queue_is_full() {
     return Error(SqlState::kProgramLimitExceeded, "too many notifications in the NOTIFY queue")
@@ -85,7 +98,8 @@ class NotifySenders final : public NodeHooks {
         return std::exchange(bytes, bytes + change);
     }
 
-    /// Fails with 54000 if the queue of a node has no room. A node that does not respond is left out.
+    /// Fails with 54000 if the queue of a node has no room. A node that does not respond is left out, and so are
+    /// distrusted_nodes() nodes without room. Their listeners can lose their connections.
     Status admit(const NotifyDemand& demand, CancelToken& cancel) {
         // While all queues are nearly empty, most commits need no message.
         constexpr std::int64_t kBytesBetweenRequests = 256 * 1024;
@@ -95,6 +109,7 @@ class NotifySenders final : public NodeHooks {
         if (!cluster || (unreported_bytes_ += demand.bytes) < kBytesBetweenRequests) return {};
         const std::string request = kNotifyDemands.request(encode_fields(demand));
         bool is_filling = false;
+        std::size_t unproven = TRY(distrusted_nodes(*node_.storage));
         for (const RaftNode other : cluster->connected_members()) {
             const Result<std::string> response = cluster->network().call(
                 other, PeerService::kSessions, request,
@@ -103,7 +118,7 @@ class NotifySenders final : public NodeHooks {
             if (!response.ok()) continue;
             const Result<NotifyAnswer> answer = decode_fields<NotifyAnswer>(*response);
             if (!answer.ok()) continue;
-            if (!answer->has_room) return notify_queue_is_full();
+            if (!answer->has_room && unproven-- == 0) return notify_queue_is_full();
             is_filling |= answer->is_filling;
         }
         if (!is_filling) unreported_bytes_ = 0;

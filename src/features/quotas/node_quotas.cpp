@@ -4,13 +4,17 @@
 
 #include "common/unmetered.h"
 #include "runtime/clock.h"
+#include "runtime/failpoint.h"
+#include "runtime/timeout_scale.h"
 #include "session/instance_parts.h"
+#include "session/monitor/distrusted_nodes.h"
 
 namespace aerolith {
 namespace {
 
 /// Bounds the overshoot while a node is unreachable, and the error from changes that no meter sees.
 constexpr std::int64_t kMaxQuotaCredit = 16 << 20;
+constexpr std::int64_t kMaxReportedClaim = std::int64_t{1} << 50;
 
 std::string quota_size_text(std::int64_t bytes) {
     constexpr std::string_view kUnits[] = {"bytes", "kB", "MB", "GB", "TB"};
@@ -114,7 +118,8 @@ Result<std::vector<QuotaClaim>> NodeQuotas::own_claims(const Request& request, b
     return claims;
 }
 
-Result<std::string> NodeQuotas::serve(std::string_view request, Instance::Parts& node) {
+Result<std::string> NodeQuotas::serve(std::uint64_t, std::string_view request,
+                                      Instance::Parts& node) {
     const Request decoded = TRY(decode_fields<Request>(request));
     std::unique_lock lock(node.open_mutex);
     if (!node.is_open || node.feature<NodeQuotas>().stop_.is_cancelled())
@@ -124,7 +129,10 @@ Result<std::string> NodeQuotas::serve(std::string_view request, Instance::Parts&
     const std::unique_ptr<std::atomic<int>, decltype(end)> serving(&self.serving_, end);
     ++self.serving_;
     lock.unlock();
-    return encode_fields(TRY(self.own_claims(decoded, true, self.stop_)));
+    std::vector<QuotaClaim> claims = TRY(self.own_claims(decoded, true, self.stop_));
+    if (is_failpoint_armed("lie.false_reports"))
+        for (QuotaClaim& claim : claims) claim.open = claim.temporary = kMaxReportedClaim;
+    return encode_fields(claims);
 }
 
 Result<std::vector<QuotaClaim>> NodeQuotas::all_claims(const Request& request,
@@ -133,22 +141,26 @@ Result<std::vector<QuotaClaim>> NodeQuotas::all_claims(const Request& request,
     ClusterNode* cluster = node_.storage->cluster();
     if (!cluster) return sums;
     const std::string message = kQuotaClaims.request(encode_fields(request));
+    const std::size_t distrusted = TRY(distrusted_nodes(*node_.storage));
+    // An honest node that stalls is disconnected, which ends the call.
+    const std::chrono::seconds timeout(distrusted > 0 ? 2 * failure_timeout_scale : 60);
+    std::vector<std::vector<QuotaClaim>> reports;
     for (const RaftNode other : cluster->connected_members()) {
-        // A node that stalls is disconnected, which ends the call.
-        const Result<std::string> answer =
-            cluster->network().call(other, PeerService::kSessions, message,
-                                    Deadline::after(std::chrono::minutes(1)), &cancel);
+        const Result<std::string> answer = cluster->network().call(
+            other, PeerService::kSessions, message, Deadline::after(timeout), &cancel);
         TRY(cancel.check());
         if (!answer.ok()) continue;
-        const auto claims = decode_fields<std::vector<QuotaClaim>>(*answer);
-        if (!claims.ok() || claims->size() != sums.size()) continue;
-        const auto add = [](std::int64_t& sum, std::int64_t bytes) {
-            sum += std::clamp<std::int64_t>(bytes, 0, std::int64_t{1} << 50);
-        };
-        for (std::size_t i = 0; i < sums.size(); ++i)
-            for (const auto part : {&QuotaClaim::open, &QuotaClaim::committing, &QuotaClaim::credit,
-                                    &QuotaClaim::temporary})
-                add(sums[i].*part, (*claims)[i].*part);
+        auto claims = decode_fields<std::vector<QuotaClaim>>(*answer);
+        if (claims.ok() && claims->size() == sums.size()) reports.push_back(std::move(*claims));
+    }
+    for (std::size_t i = 0; i < sums.size(); ++i) {
+        for (const auto part : {&QuotaClaim::open, &QuotaClaim::committing, &QuotaClaim::credit,
+                                &QuotaClaim::temporary}) {
+            std::vector<std::int64_t> amounts;
+            for (const std::vector<QuotaClaim>& claims : reports)
+                amounts.push_back(std::clamp<std::int64_t>(claims[i].*part, 0, kMaxReportedClaim));
+            sums[i].*part += sum_of_reports(std::move(amounts), distrusted);
+        }
     }
     return sums;
 }

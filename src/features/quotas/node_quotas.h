@@ -66,7 +66,8 @@ class NodeQuotas final : public NodeHooks {
     Result<StorageUsage::Measurement> measure(const std::vector<Oid>& objects, CancelToken& cancel);
 
     /// Returns the claims of this node to another one.
-    static Result<std::string> serve(std::string_view request, Instance::Parts& node);
+    static Result<std::string> serve(std::uint64_t caller, std::string_view request,
+                                     Instance::Parts& node);
     void add_metrics(MetricList& list) override;
     void add_tenant_metrics(MetricList& list) override;
     void stop() override;

@@ -185,12 +185,20 @@ CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
     return sums;
 }
 
-void ClusterSessions::send_to_other_nodes(SessionRequest what, const auto& body) {
-    for (RaftNode node : other_nodes()) (void)send(node, statement_cancel_token(), what, body);
+void ClusterSessions::send_to_other_nodes(SessionRequest what, const auto& body, RaftNode except) {
+    for (RaftNode node : other_nodes())
+        if (node != except) (void)send(node, statement_cancel_token(), what, body);
 }
 
-void ClusterSessions::reset_counts_on_other_nodes(const std::vector<CountReset>& resets) {
-    if (!resets.empty()) send_to_other_nodes(SessionRequest::kResetCounts, resets);
+void ClusterSessions::reset_counts_on_other_nodes(const std::vector<CountReset>& resets,
+                                                  RaftNode except) {
+    constexpr std::size_t kPerRequest = kMaxRequestBytes / 2 / sizeof(CountReset);
+    for (std::span<const CountReset> rest = resets; !rest.empty();) {
+        const auto batch = rest.first(std::min(rest.size(), kPerRequest));
+        send_to_other_nodes(SessionRequest::kResetCounts, std::vector(batch.begin(), batch.end()),
+                            except);
+        rest = rest.subspan(batch.size());
+    }
 }
 
 void ClusterSessions::end_prepared_counts(const PreparedCounts::Key& key, bool committed) {
@@ -208,8 +216,7 @@ void ClusterSessions::end_prepared_counts(const PreparedCounts::Key& key, bool c
         reader(resets);
         if (!reader.finish().ok() || resets.empty()) return;
         apply_count_resets(resets, parts_.counts);
-        for (RaftNode node : other_nodes())
-            if (node != holder) (void)send(node, cancel, SessionRequest::kResetCounts, resets);
+        reset_counts_on_other_nodes(resets, holder);
         return;
     }
 }
@@ -230,6 +237,7 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
         case SessionRequest::kCancelJob: {
             std::uint64_t number = 0;
             request(number);
+            TRY(check_remote_control());
             answer(jobs().cancel(number));
             break;
         }
@@ -244,7 +252,9 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
             std::uint64_t number = 0;
             JobState state{};
             request(number, state);
-            answer(request.finish().ok() && jobs().request_state(number, state));
+            TRY(check_remote_control());
+            answer(request.finish().ok() && state >= JobState::kRunning &&
+                   state <= JobState::kCancelled && jobs().request_state(number, state));
             break;
         }
         case SessionRequest::kMetrics:

@@ -4,8 +4,11 @@
 
 #include "common/unmetered.h"
 #include "parser/hide_secrets.h"
+#include "runtime/failpoint.h"
+#include "runtime/random.h"
 #include "session/feature.h"
 #include "session/instance_parts.h"
+#include "session/monitor/distrusted_nodes.h"
 #include "session/monitor/stop_privilege.h"
 
 namespace aerolith {
@@ -73,6 +76,9 @@ std::vector<ActivityRecord> ClusterSessions::ask_for_list(RaftNode node, CancelT
     std::vector<ActivityRecord> records;
     reader(records);
     if (!reader.finish().ok()) records.clear();
+    std::erase_if(records, [node](const ActivityRecord& record) {
+        return !TransactionManager::may_belong_to(record.process_id, node);
+    });
     return records;
 }
 
@@ -84,6 +90,15 @@ std::vector<ActivityRecord> ClusterSessions::list(CancelToken& cancel) {
     }
     std::ranges::sort(records, {}, &ActivityRecord::process_id);
     return records;
+}
+
+Result<std::int64_t> ClusterSessions::count(Oid ActivityRecord::*field, Oid oid,
+                                            CancelToken& cancel) {
+    std::vector<std::int64_t> reported;
+    for (RaftNode node : other_nodes())
+        reported.push_back(std::ranges::count(ask_for_list(node, cancel), oid, field));
+    return std::ranges::count(own(), oid, field) +
+           sum_of_reports(std::move(reported), TRY(distrusted_nodes(*parts_.storage)));
 }
 
 std::optional<ActivityRecord> ClusterSessions::find(std::int32_t process_id, CancelToken& cancel) {
@@ -117,23 +132,33 @@ bool ClusterSessions::stop(std::int32_t process_id, CancelReason reason, CancelT
     return false;
 }
 
-Result<std::string> ClusterSessions::answer(std::string_view request) {
+Status ClusterSessions::check_remote_control() {
+    const std::lock_guard lock(parts_.open_mutex);
+    if (!parts_.is_open)
+        return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");
+    return check_may_stop_across_nodes(*parts_.storage);
+}
+
+Result<std::string> ClusterSessions::answer(RaftNode from, std::string_view request) {
+    std::string response = TRY(serve(from, request));
+    if (!response.empty() && is_failpoint_armed("lie.garbled_reports")) {
+        SeededRandom random(static_cast<std::uint64_t>(system_clock().monotonic_nanos()));
+        for (std::uint64_t changes = 1 + random.below(3); changes > 0; --changes)
+            response[random.below(response.size())] = static_cast<char>(random.next());
+    }
+    return response;
+}
+
+Result<std::string> ClusterSessions::serve(RaftNode from, std::string_view request) {
     ByteReader reader(request);
     const auto kind = TRY(reader.get<SessionRequest>());
-    if (kind == SessionRequest::kList) {
-        FieldWriter answer;
-        answer(own());
-        return answer.take();
-    }
-    if (kind == SessionRequest::kNodeService) return serve_node_service(reader.rest(), parts_);
+    if (kind == SessionRequest::kList) return encode_fields(own());
+    if (kind == SessionRequest::kNodeService)
+        return serve_node_service(from, reader.rest(), parts_);
+    if (request.size() > kMaxRequestBytes) return FieldReader::corrupt();
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
         return serve_report_request(kind, reader.rest());
-    {
-        const std::lock_guard lock(parts_.open_mutex);
-        if (!parts_.is_open)
-            return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");
-        TRY(check_may_stop_across_nodes(*parts_.storage));
-    }
+    TRY(check_remote_control());
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),
                                   kind == SessionRequest::kCancel ? CancelReason::kUserRequest
                                                                   : CancelReason::kAdministrator);

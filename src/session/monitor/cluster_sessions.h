@@ -73,6 +73,9 @@ class ClusterSessions final : public SessionRequests {
 
     /// Returns the sessions of all nodes, ordered by process id. Waits for the other nodes.
     std::vector<ActivityRecord> list(CancelToken& cancel);
+    /// Returns the number of sessions of all nodes whose `field` is `oid`. Leaves out the distrusted_nodes() nodes
+    /// that report the most.
+    Result<std::int64_t> count(Oid ActivityRecord::*field, Oid oid, CancelToken& cancel);
     /// Returns the session with `process_id`, on any node, or nullopt if there is none.
     std::optional<ActivityRecord> find(std::int32_t process_id, CancelToken& cancel);
     /// Cancels the statement of a session on any node (kUserRequest) or terminates the session. Returns false if there
@@ -104,22 +107,28 @@ class ClusterSessions final : public SessionRequests {
     /// Returns the statistics counters summed over all nodes. The entry of a database includes the row counters
     /// (kRowCounts) of its relations.
     CountsByObject summed_counts(CancelToken& cancel);
-    /// Applies `resets` on all other nodes. Ignores nodes that do not respond.
-    void reset_counts_on_other_nodes(const std::vector<CountReset>& resets);
+    /// Applies `resets` on all other nodes but `except`. Ignores nodes that do not respond.
+    void reset_counts_on_other_nodes(const std::vector<CountReset>& resets, RaftNode except = 0);
     /// Reports the outcome of a prepared transaction to the node that holds its counters, if that node responds.
     void end_prepared_counts(const PreparedCounts::Key& key, bool committed);
     /// Resets the pg_stat_statements entries that match `pattern` on all nodes.
     void reset_statements(const StatementRecord::Key& pattern);
 
   private:
+    /// Limit on a request that is not for a NodeService. The thread of the network serves it.
+    static constexpr std::size_t kMaxRequestBytes = 16 * 1024;
+
     template <class Record>
     FromNodes<Record> collect_from_all_nodes(SessionRequest what, std::vector<Record> own,
                                              CancelToken& cancel);
     Result<std::string> send(RaftNode node, CancelToken& cancel, const auto&... fields);
     bool any_other_node_confirms(CancelToken& cancel, const auto&... fields);
-    void send_to_other_nodes(SessionRequest what, const auto& body);
+    void send_to_other_nodes(SessionRequest what, const auto& body, RaftNode except = 0);
     Result<std::string> serve_report_request(SessionRequest what, std::string_view body);
-    Result<std::string> answer(std::string_view request) override;
+    Result<std::string> answer(RaftNode from, std::string_view request) override;
+    Result<std::string> serve(RaftNode from, std::string_view request);
+    /// Fails if the node is not open, or must not let other nodes control its sessions and jobs.
+    Status check_remote_control();
     std::vector<ActivityRecord> own();
     std::vector<EncryptedSession> own_encrypted();
     bool own_has_exported(Oid database, const std::string& snapshot);

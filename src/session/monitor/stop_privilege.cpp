@@ -29,9 +29,10 @@ Status check_may_stop_across_nodes(NodeStorage& storage) {
     if (!cluster || cluster->replica().replication() != ReplicationMode::kByzantine) return {};
     if (TRY(read_node_organizations(storage.store())).empty()) return {};
     return error(SqlState::kInsufficientPrivilege,
-                 "permission denied to cancel or terminate a session of another node")
-        .detail("In byzantine mode with organizations, each node controls its own sessions.")
-        .hint("Connect to the node of the session, or ask that node's operator.");
+                 "permission denied to cancel or terminate a session or job of another node")
+        .detail(
+            "In byzantine mode with organizations, each node controls its own sessions and jobs.")
+        .hint("Connect to the node of the session or job, or ask that node's operator.");
 }
 
 Status check_may_stop_at_its_node(std::int32_t process_id, NodeStorage& storage) {

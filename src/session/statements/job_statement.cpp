@@ -3,6 +3,7 @@
 #include "parser/ast/job.h"
 #include "replication/feeds/feed_name.h"
 #include "runtime/job_names.h"
+#include "session/monitor/stop_privilege.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -49,6 +50,7 @@ Status steer_non_durable_job(std::uint64_t number, JobVerb verb, SessionContext&
         if (job == listed.end()) continue;
         TRY(check_owner(kInvalidOid, session));
         if (job->has_ended()) return wrong_state(*job);
+        if (node != node_of(session.storage())) TRY(check_may_stop_across_nodes(session.storage()));
         if (nodes.steer_job(number, state_after(verb), session.cancel_token())) return {};
         if (verb != JobVerb::kCancel)
             return error(SqlState::kWrongObjectType, "job {} cannot be paused", number)

@@ -244,12 +244,13 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     peers.check_enrolled = [this](RaftNode node, const std::optional<PublicKey>& key) {
         return enrolment_->check_enrolled(node, key);
     };
-    peers.on_replication_mismatch = [this](const Replication& others) {
-        membership().record_contact(others);
+    peers.on_replication_mismatch = [this](RaftNode peer, const Replication& replication) {
+        membership().peer_claims().record_replication(peer, replication);
     };
-    peers.on_removed = [note = RemovalMarker(runtime.disk, options_.data_directory)] {
-        note.write();
-    };
+    peers.on_removed =
+        [this, note = RemovalMarker(runtime.disk, options_.data_directory)](RaftNode peer) {
+            if (membership().peer_claims().record_removal(peer)) note.write();
+        };
     peers.before_send = [this] { replica().announce_commits(); };
     network_ = std::make_unique<TlsPeerNetwork>(std::move(peers));
     fetches_ = std::make_unique<Fetches>(runtime.scheduler);

@@ -10,14 +10,14 @@ namespace aerolith {
 class SessionRequests : public PeerHandler {
   public:
     void received(RaftNode, std::string_view) final {}
-    Result<std::string> called(RaftNode, std::string_view request, CancelToken&) final {
-        return answer(request);
+    Result<std::string> called(RaftNode from, std::string_view request, CancelToken&) final {
+        return answer(from, request);
     }
     void disconnected(RaftNode) final {}
 
   protected:
     /// Handles a request from another node. Must return quickly and must tolerate malformed input.
-    virtual Result<std::string> answer(std::string_view request) = 0;
+    virtual Result<std::string> answer(RaftNode from, std::string_view request) = 0;
 
     /// Sends a request to node `whom` and returns its response. Times out after about two seconds.
     static Result<std::string> ask(ClusterNode& from, RaftNode whom, std::string request,
