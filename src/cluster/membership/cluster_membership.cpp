@@ -14,6 +14,8 @@ namespace aerolith {
 
 namespace {
 constexpr std::chrono::seconds kAnswer{10};
+/// In byzantine mode, the answer to a join request from a node that knows no members.
+constexpr SqlState kAlsoJoining = SqlState::kConnectionDoesNotExist;
 
 /// Used by a leader that has not yet applied the entries of earlier terms. Those may need transaction parts from a
 /// group in which the new node already votes, and the new node depends on this leader to learn of that.
@@ -24,6 +26,14 @@ void promote_one(RaftReplica& replica, const AddressBook& members) {
             [id = member.id](RaftCore& core) { return core.change_role(id, RaftRole::kVoter); },
             [](RaftOutcome) {});
     }
+}
+
+/// Answers a join request on a follower in byzantine mode, where the leader's answer alone proves nothing.
+Result<std::string> confirm_admission(const AddressBook& members, RaftNode node,
+                                      const std::string& address, Error not_yet) {
+    if (members.empty()) return Error(kAlsoJoining, "the node has not joined the cluster either");
+    if (members.contains(node) && to_string(members.at(node)) == address) return std::string();
+    return not_yet;
 }
 
 /// A new node knows no members yet, and goes by the peers in its configuration.
@@ -198,29 +208,36 @@ Status ClusterMembership::join(const AddressBook& members) {
         encode_fields(MemberRequest::kJoin, address, !admitted(), to_string(configuration_.labels))
             .append(approval);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
-    // An honest node must be among those that report the node's number as in use, and among those that do not.
+    // An honest node must be among those that confirm the admission, and among those that stop this node. The peers that
+    // a faulty one has invented raise only the second threshold, or it could keep this node out.
+    const bool is_byzantine = replica_.replication() == ReplicationMode::kByzantine;
     const std::size_t faulty = peer_claims_.faulty_peers();
-    std::size_t objecting = 0, not_objecting = 0;
-    bool is_accepted = false;
+    const std::size_t unproven = is_byzantine ? std::max(faulty, dialled_.size() / 3) : 0;
+    std::size_t accepting = 0, objecting = 0, also_joining = 0;
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
         Status answer = ask(peer, request, Deadline::after(kAnswer));
-        if (!answer.ok() && answer.error().state() == SqlState::kObjectInUse) {
-            if (++objecting > faulty) return answer;
-            continue;
-        }
-        is_accepted |= answer.ok();
-        not_objecting += answer.ok() || answer.error().state() == SqlState::kCannotConnectNow;
-        if (answer.ok() && faulty == 0) break;
-        // Prefer the leader's error: the other nodes only report that they are not the leader.
-        if (!answer.ok() && (answer.error().state() != SqlState::kCannotConnectNow ||
-                             refused.error().state() == SqlState::kCannotConnectNow))
+        if (answer.ok()) {
+            ++accepting;
+            if (!is_byzantine) break;
+        } else if (answer.error().state() == SqlState::kObjectInUse) {
+            if (++objecting > unproven) return answer;
+        } else if (answer.error().state() == kAlsoJoining) {
+            ++also_joining;
+        } else if (answer.error().state() != SqlState::kCannotConnectNow ||
+                   refused.error().state() == SqlState::kCannotConnectNow) {
+            // Prefer the leader's error: the other nodes only report that they are not the leader.
             refused = answer.take_error();
+        }
         learn_members(peer);
     }
-    if (!is_accepted) return refused;
-    if (not_objecting <= faulty + objecting)
-        return Error(SqlState::kCannotConnectNow, "too few of the peers in node.conf are running");
+    // The founder is the only member that can confirm the first admissions.
+    if (accepting == 0 || accepting + also_joining <= faulty + objecting) {
+        if (accepting == 0 || refused.error().state() != SqlState::kCannotConnectNow)
+            return refused;
+        return error(SqlState::kCannotConnectNow, "{} of the peers in node.conf must be running",
+                     faulty + 1);
+    }
     admitted_.store(true);
     return {};
 }
@@ -323,6 +340,8 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             if (begins_empty && !TRY(was_removed(from))) TRY(check_may_begin_empty(from));
             TRY(governance_.note_join_request(from, address, begins_empty ? labels : NodeLabels(),
                                               host_.key_of(from)));
+            if (!leads() && replica_.replication() == ReplicationMode::kByzantine)
+                return confirm_admission(TRY(members()), from, address, not_leader_error());
             if (!leads()) return not_leader_error();
             TRY(take_in(from, address, begins_empty, labels, reader.rest()));
             return std::string();

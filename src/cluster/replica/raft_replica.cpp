@@ -123,8 +123,9 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
         }
         if (gate_.is_byzantine_mode()) {
             std::size_t& queued = inbox_.frame_bytes[from];
-            if (queued >= kMaxQueuedBytes) return;  // as if the network had lost it
-            queued += std::max(bytes.size(), kMinFrameCost);
+            const std::size_t cost = std::max(bytes.size(), kMinFrameCost);
+            if (queued > 0 && queued + cost > kMaxQueuedBytes) return;  // as if it had been lost
+            queued += cost;
         }
         inbox_.late.erase(from);
         inbox_.frames.emplace_back(from, std::move(frame).value());

@@ -9,6 +9,7 @@
 #include "jobs/job_scheduler.h"
 #include "parser/ast/subscription.h"
 #include "replication/stream/lsn.h"
+#include "session/monitor/stop_privilege.h"
 #include "session/state/session_hooks.h"
 #include "session/state/statement_support.h"
 #include "session/statements/session_statements.h"
@@ -244,8 +245,13 @@ class SubscriptionCommand {
                 "Use ALTER SUBSCRIPTION ... DISABLE to disable the subscription, and then use "
                 "ALTER SUBSCRIPTION ... SET (slot_name = NONE) to disassociate it from the slot.");
         // The job must release the slot. Its successor waits for the lock on the subscription.
-        if (const auto status = TRY(store_.find<SubscriptionStatus>(record_.oid)))
-            session_.parts().cluster_sessions.cancel_job(status->job, session_.cancel_token());
+        const auto status = TRY(store_.find<SubscriptionStatus>(record_.oid));
+        if (status &&
+            !session_.parts().cluster_sessions.cancel_job(status->job, session_.cancel_token()) &&
+            record_.enabled) {
+            if (Status allowed = check_may_stop_across_nodes(session_.storage()); !allowed.ok())
+                return allowed.take_error().hint("Use ALTER SUBSCRIPTION ... DISABLE first.");
+        }
         if (TRY(publisher->drop_slot()))
             session_.notice(
                 Severity::kNotice,
