@@ -116,9 +116,7 @@ const ast::Expr* typed_builtin(BuildContext& b, Cursor& c) {
         return named(b, c);
     }
     auto* type = b.make<ast::TypeName>(location);
-    builtin_type(b, c.enter(), *type);
-    bool no_length = type->name.base() == "bpchar" && single_word;  // char 'abc' has no length
-    if (no_length) type->type_modifiers = {};
+    builtin_type(b, c.enter(), *type, true);
     return make_cast(b, string_constant(b, c.take_token()), type, -1);
 }
 

@@ -83,7 +83,7 @@ const ast::TypeName* type_name(BuildContext& b, Cursor c) {
     return type;
 }
 
-void builtin_type(BuildContext& b, Cursor c, ast::TypeName& type) {
+void builtin_type(BuildContext& b, Cursor c, ast::TypeName& type, bool is_of_literal) {
     std::uint32_t keyword = c.symbol();
     int location = b.place(c.take_token());
     if (keyword == sql::K_NATIONAL) c.skip();
@@ -103,7 +103,7 @@ void builtin_type(BuildContext& b, Cursor c, ast::TypeName& type) {
     bool is_bit = keyword == sql::K_BIT;
     set_system_type(b, type,
                     is_bit ? (varying ? "varbit" : "bit") : (varying ? "varchar" : "bpchar"));
-    if (!varying && type.type_modifiers.empty()) {
+    if (!varying && !is_of_literal && type.type_modifiers.empty()) {
         type.type_modifiers =
             b.one<const ast::Expr*>(integer_constant(b, 1, is_bit ? location : -1));
     }

@@ -12,7 +12,8 @@ const ast::TypeName* system_type(BuildContext& b, std::string_view name);
 /// Builds a type with its modifiers and array bounds.
 const ast::TypeName* type_name(BuildContext& b, Cursor c);
 /// Builds a type that is spelled with keywords, such as CHARACTER VARYING, into `type`.
-void builtin_type(BuildContext& b, Cursor c, ast::TypeName& type);
+/// `bit` and `character` have the length 1 by default, except as the type of a literal.
+void builtin_type(BuildContext& b, Cursor c, ast::TypeName& type, bool is_of_literal = false);
 /// Reads an INTERVAL type with its fields and precision into `type`.
 void interval_type(BuildContext& b, Cursor& c, ast::TypeName& type);
 /// Returns the type modifiers for fields such as DAY TO SECOND.
