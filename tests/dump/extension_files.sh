@@ -57,6 +57,11 @@ package drops_itself '' 'DROP EXTENSION drops_itself;'
 package circular 'requires = circular' ''
 package misspelled 'trustet = true' ''
 package library "module_pathname = 'library'" "CREATE FUNCTION f() RETURNS int LANGUAGE c AS 'MODULE_PATHNAME';"
+package spatial '' "CREATE FUNCTION f(cstring) RETURNS shape AS '\$libdir/spatial-3', 'shape_in' LANGUAGE 'c';"
+package on_spatial 'requires = spatial' ''
+package on_on_spatial 'requires = on_spatial' ''
+package pivot "module_pathname = 'unused'" "-- LANGUAGE c AS 'MODULE_PATHNAME'
+    CREATE FUNCTION pivot(text) RETURNS SETOF record AS '\$libdir/tablefunc', 'crosstab' LANGUAGE C STRICT;"
 mkdir ../tsearch_data
 printf 'ä ae\nää A\nx\n' > ../tsearch_data/german.rules
 
@@ -65,9 +70,10 @@ sql 'CREATE DATABASE first OWNER keeper'
 sql 'CREATE DATABASE second'
 export PGDATABASE=first
 for case in commits:0A000 commits_inside:2D000 nested:0A000 drops_itself:55000 circular:42P19 misspelled:42601 \
-    library:0A000; do
+    library:0A000 spatial:0A000; do
     check "CREATE EXTENSION ${case%:*} CASCADE" "${case#*:}"
 done
+check "SELECT name FROM pg_available_extensions WHERE name ~ 'library|spatial|pivot'" pivot
 check 'SET ROLE keeper; CREATE EXTENSION fixed' 42501
 check 'CREATE EXTENSION fixed SCHEMA public' 0A000
 check "CREATE EXTENSION fixed; DROP EXTENSION fixed; SELECT to_regclass('own.t'), to_regclass('own.kept')" '|own.kept'

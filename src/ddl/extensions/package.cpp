@@ -3,8 +3,10 @@
 #include <deque>
 #include <sstream>
 
+#include "catalog/library_symbols.h"
 #include "common/name_list.h"
 #include "extensions/extensions.h"
+#include "parser/library_functions.h"
 #include "runtime/disk.h"
 #include "types/text/encoding.h"
 #include "types/text/utf8.h"
@@ -62,7 +64,7 @@ Status set_control_parameter(std::string_view name, const std::string& value,
         for (std::string_view required : split_names(value))
             std::erase(control.required.emplace_back(required), '"');
     } else if (name == "module_pathname") {
-        control.has_module = true;
+        return {};  // only functions in C use it
     } else if (name != "encoding") {
         return error(SqlState::kSyntaxError, "unrecognized parameter \"{}\" in file \"{}\"", name,
                      path);
@@ -97,6 +99,13 @@ Error package_unavailable(std::string_view name) {
         .hint("Query pg_available_extensions to list the available extensions.");
 }
 
+/// `link` has the file of a function in C, and perhaps its symbol.
+bool is_built_in_symbol(const std::vector<std::string>& link) {
+    return std::ranges::any_of(kLibrarySymbols, [&](const LibrarySymbol& known) {
+        return known.library == link.front() && (link.size() == 1 || known.symbol == link[1]);
+    });
+}
+
 Status read_package(const std::string& directory, ExtensionPackage& package) {
     ExtensionControl& control = package.control;
     TRY(read_control_file(fmt::format("{}/{}.control", directory, package.name), control));
@@ -113,13 +122,11 @@ Status read_package(const std::string& directory, ExtensionPackage& package) {
         else
             package.scripts[versions.substr(0, dashes)].insert(versions.substr(dashes + 2));
     }
-    // Some control files name a library that no script uses.
-    for (const std::string& version : package.scripts[""]) {
-        if (!control.has_module) break;
-        if (TRY(package.script("", version)).find("MODULE_PATHNAME") != std::string::npos)
+    for (const std::string& version : package.scripts[""])
+        if (!std::ranges::all_of(find_library_functions(TRY(package.script("", version))),
+                                 is_built_in_symbol))
             return package_unavailable(package.name)
                 .detail("The extension needs a shared library that was built for PostgreSQL.");
-    }
     return {};
 }
 
@@ -225,6 +232,16 @@ Result<std::vector<ExtensionPackage>> available_packages(
     for (const std::string& name : names)
         if (auto package = find_package(name, directories); package.ok())
             packages.push_back(std::move(*package));
+    // An extension can be installed only together with those that it requires.
+    for (names.clear(); names.size() != packages.size();) {
+        names.clear();
+        for (const ExtensionPackage& package : packages) names.insert(package.name);
+        std::erase_if(packages, [&](const ExtensionPackage& package) {
+            return std::ranges::any_of(package.control.required, [&](const auto& name) {
+                return !names.contains(std::string(name));
+            });
+        });
+    }
     return packages;
 }
 

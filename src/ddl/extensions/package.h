@@ -16,7 +16,7 @@ struct BuiltInExtension;
 struct ExtensionControl {
     std::string default_version, comment, schema, directory;
     std::vector<std::string> required;
-    bool relocatable = false, superuser = true, trusted = false, has_module = false;
+    bool relocatable = false, superuser = true, trusted = false;
 };
 
 /// An extension that is built in, or that consists of a control file and SQL scripts.

@@ -153,6 +153,11 @@ class RoutineMaker {
                 plain.name.base() == "opaque")
                 return Type{opaque_result()};
             if (found.ok()) return Type{found->oid};
+            // The input function of a base type may come first in its script.
+            if (&type == &statement_.returns &&
+                found.error().state() == SqlState::kUndefinedObject &&
+                is_written_in(Language::Kind::kLinked) && plain.array_bounds.empty())
+                return Type{TRY(create_shell_for_result(plain, context_))};
             // PostgreSQL does not quote the type of a parameter.
             if (&type != &statement_.returns && found.error().state() == SqlState::kUndefinedObject)
                 std::erase(found.error().diagnostic().message, '"');

@@ -393,6 +393,21 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
 
 }  // namespace
 
+Result<Oid> create_shell_for_result(const ast::TypeName& name, StatementContext& context) {
+    if (!name.type_modifiers.empty())
+        return error(SqlState::kSyntaxError,
+                     "type modifier cannot be specified for shell type \"{}\"",
+                     written_name(name.name));
+    Diagnostic notice =
+        error(SqlState::kUndefinedObject, "type \"{}\" is not yet defined", written_name(name.name))
+            .detail("Creating a shell type definition.")
+            .diagnostic();
+    notice.severity = Severity::kNotice;
+    context.notice(std::move(notice));
+    TRY(put_new_type(TRY(make_shell_type(context)), name.name, {}, context));
+    return find_shell_type(name, context);
+}
+
 Result<std::string> execute_create_type(const ast::CreateTypeStatement& statement,
                                         StatementContext& context) {
     if (statement.form == ast::UserTypeForm::kBase) {
