@@ -1,4 +1,5 @@
 aerolith_library(planner DEPENDS aerolith_catalog aerolith_runtime
   PCH planner
   SPLIT_AT bind/context/ bind/masks/ cost/ physical/ rules/
-  COLD deparse/ incremental/)
+  COLD deparse/ foreign/ incremental/
+  HOT foreign/ship.cpp)

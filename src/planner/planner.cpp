@@ -3,6 +3,7 @@
 #include "common/stack_depth.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/cost/estimate.h"
+#include "planner/foreign/ship.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/cursor_rewind.h"
 #include "planner/physical/parallel.h"
@@ -65,6 +66,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     apply_rules(plan, context);
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
     Status constants = check_constants(*plan, eval);
+    ship_to_foreign_servers(plan, context);
     const bool in_turn = needs_row_at_a_time(*plan);
     const SnapshotUse snapshot_use = find_snapshot_use(*plan);
     const bool has_repeatable_joins = !has_effects_below_join(*plan);

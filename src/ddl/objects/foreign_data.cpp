@@ -172,14 +172,6 @@ Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableState
     return validate_foreign_options(table, context);
 }
 
-Result<std::string> execute_import_foreign_schema(
-    const ast::ImportForeignSchemaStatement& statement, StatementContext& context) {
-    const Oid server =
-        TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
-    TRY(creation_schema({{}, statement.local_schema, {}}, context));
-    return foreign_access_error("IMPORT FOREIGN SCHEMA", server, context.catalog());
-}
-
 Status check_foreign_partition(const RelationDescriptor& partition,
                                const RelationDescriptor& parent, const RelationDescriptor* before) {
     constexpr SqlState kWrong = SqlState::kWrongObjectType;

@@ -1,4 +1,5 @@
-#include "parser/ast/truncate.h"
+#include <fmt/ranges.h>
+
 #include "catalog/foreign_tables.h"
 #include "catalog/inheritance.h"
 #include "ddl/access/authorize.h"
@@ -12,6 +13,7 @@
 #include "executor/counts/transaction_counts.h"
 #include "executor/rows/change_capture.h"
 #include "executor/triggers/row_triggers.h"
+#include "parser/ast/truncate.h"
 #include "planner/bind/bound_statement.h"
 
 namespace aerolith {
@@ -25,12 +27,10 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
     for (const ast::RelationRef* ref : statement.relations) {
         // Check the privilege first, so that an unauthorized role cannot queue for the lock.
         RelationPtr named = TRY(find_relation(ref->name, context));
-        if (named->server)
-            return foreign_access_error("TRUNCATE of a foreign table", named->server,
-                                        context.catalog());
-        if (named->kind == RelationKind::kTable)
+        if (named->kind == RelationKind::kTable || named->server)
             TRY(require_privilege(*named, privilege::kTruncate, context));
-        tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
+        tables.push_back(
+            TRY(lock_table_or_foreign(ref->name, RelationLockMode::kAccessExclusive, context)));
         TRY(require_privilege(*tables.back(), privilege::kTruncate, context));
     }
     const auto is_skipped = [&](const RelationDescriptor& table) {
@@ -51,9 +51,6 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                              is_skipped));
         for (RelationPtr& descendant :
              descendants_of(tables[i]->oid, context.catalog(), DetachPolicy::kLeftOut)) {
-            if (descendant->server)
-                return foreign_access_error("TRUNCATE of a foreign table", descendant->server,
-                                            context.catalog());
             if (!is_skipped(*descendant) && !listed(descendant->oid))
                 tables.push_back(std::move(descendant));
         }
@@ -79,8 +76,32 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
             tables.push_back(use.table);
         }
     }
-    for (const RelationPtr& table : tables) TRY(require_unused(*table, "TRUNCATE", context));
+    for (const RelationPtr& table : tables) {
+        TRY(require_unused(*table, "TRUNCATE", context));
+        if (table->server)
+            TRY(check_foreign_change(*table, TriggerDescriptor::kTruncate, context.catalog()));
+    }
     return tables;
+}
+
+/// Sends one statement to each server, because foreign keys may link its tables.
+Status truncate_foreign_tables(const std::vector<RelationPtr>& tables,
+                               const ast::TruncateStatement& statement, StatementContext& context) {
+    std::map<Oid, std::vector<std::string>> by_server;
+    for (const RelationPtr& table : tables)
+        if (table->server)
+            by_server[table->server].push_back(remote_table_name(*table, context.catalog()));
+    for (const auto& [server, names] : by_server) {
+        const ForeignCall call{
+            .server = server,
+            .writes = true,
+            .sql =
+                fmt::format("TRUNCATE {}{}{}", fmt::join(names, ", "),
+                            statement.restart_identity ? " RESTART IDENTITY" : "",
+                            statement.behavior == ast::DropBehavior::kCascade ? " CASCADE" : "")};
+        TRY(context.eval().open_routine(foreign_scan_routine(), call.arguments()));
+    }
+    return {};
 }
 
 /// BEFORE or AFTER TRUNCATE.
@@ -117,10 +138,11 @@ Result<std::string> execute_truncate(const ast::TruncateStatement& statement,
         (statement.behavior == ast::DropBehavior::kCascade ? kTruncateCascades : 0) |
             (statement.restart_identity ? kTruncateRestartsIdentity : 0),
         context.catalog(), context.transaction()));
+    TRY(truncate_foreign_tables(tables, statement, context));
     for (const RelationPtr& locked : tables) {
         // A trigger can have renamed the table or changed its privileges.
         const RelationPtr table = context.catalog().relation(locked->oid);
-        if (!table) continue;
+        if (!table || table->server) continue;
         TRY(record_ledger_truncate(*table, context));
         const TableStatisticsPtr known = context.catalog().statistics(table->oid);
         context.counts().truncated(table->oid, known ? static_cast<std::int64_t>(known->rows) : 0);

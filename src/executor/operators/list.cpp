@@ -35,9 +35,11 @@ const Node& as(const PhysicalNode& node) {
 
 OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
     const bool changes = node.kind == PlanKind::kInsert || node.kind == PlanKind::kUpdate ||
-                         node.kind == PlanKind::kDelete;
+                         node.kind == PlanKind::kDelete || node.kind == PlanKind::kMerge;
     if (changes && as<PhysicalModify>(node).table->kind == RelationKind::kView)
         return make_instead_of(as<PhysicalModify>(node), context);
+    if (changes && node.kind != PlanKind::kInsert && as<PhysicalModify>(node).foreign)
+        return make_foreign_change(as<PhysicalModify>(node), context);
     switch (node.kind) {
         case PlanKind::kEmpty:
             return make_empty(as<PhysicalEmpty>(node), context);

@@ -79,23 +79,6 @@ class MergeOperator final : public Operator, ModifyBase {
         set_updated(std::move(updated));
     }
 
-    static Triggers::Operation operation_of(Kind kind) {
-        return kind == Kind::kInsert   ? Change::kInsert
-               : kind == Kind::kUpdate ? Change::kUpdate
-                                       : Change::kDelete;
-    }
-    /// Fires the statement-level triggers once for each kind of change that the clauses have.
-    Status for_each_operation(Status (Triggers::*fire)(Triggers::Operation)) {
-        std::array kinds{Kind::kInsert, Kind::kUpdate, Kind::kDelete};
-        if (fire == &Triggers::after_statement) std::ranges::reverse(kinds);
-        for (Kind kind : kinds) {
-            const bool has = std::ranges::any_of(
-                clauses_, [&](const auto& clause) { return clause->kind == kind; });
-            if (has) TRY((triggers_.*fire)(operation_of(kind)));
-        }
-        return {};
-    }
-
     Status run(PushTarget& target) override {
         target_ = &target;
         for (const auto& member : members_) member->target_ = &target;
@@ -105,9 +88,7 @@ class MergeOperator final : public Operator, ModifyBase {
             TRY(merge(part));
             return {};
         });
-        TRY(for_each_operation(&Triggers::before_statement));
-        TRY(child_->run(sink));
-        TRY(for_each_operation(&Triggers::after_statement));
+        TRY(run_merge_between(node_, *child_, sink));
         if (context_.worker.statistics) context_.note(node_, counts());
         return {};
     }

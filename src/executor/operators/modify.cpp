@@ -123,7 +123,7 @@ Result<WrittenRow> ModifyBase::stored_row(std::string_view key) {
 Status ModifyBase::check_old_row(Triggers::Operation operation, std::string_view key,
                                  const Chunk& before) {
     std::vector<Vector> system;
-    if (!modify_.system.empty() && modify_.kind != PlanKind::kUpdate) {
+    if (!modify_.system.empty() && modify_.kind != PlanKind::kUpdate && !modify_.foreign) {
         const WrittenRow stored = TRY(stored_row(key));
         system = system_values(writer_.format(), modify_.system, {&stored, 1});
     }
@@ -262,7 +262,7 @@ Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, cons
             return queue(&old_row, &new_row);
         };
     }
-    const bool is_moved = origin_ && origin_->is_moved;
+    const bool is_moved = receives_moved_rows();
     if (is_moved) origin_->arrived = (*as_origin_)(*after);
     return queue_after(operation, before, after, is_moved ? Change::kUpdate : operation, queue_row);
 }
@@ -273,6 +273,20 @@ Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, P
     return triggers_.after_statement(operation);
 }
 
+Status ModifyBase::run_merge_between(const PhysicalMerge& merge, Operator& child,
+                                     PushTarget& target) {
+    using enum MergeAction::Kind;
+    const auto has = [&](MergeAction::Kind kind) {
+        return std::ranges::count(merge.actions, kind, &PhysicalMergeAction::kind) > 0;
+    };
+    for (const MergeAction::Kind kind : {kInsert, kUpdate, kDelete})
+        if (has(kind)) TRY(triggers_.before_statement(operation_of(kind)));
+    TRY(child.run(target));
+    for (const MergeAction::Kind kind : {kDelete, kUpdate, kInsert})
+        if (has(kind)) TRY(triggers_.after_statement(operation_of(kind)));
+    return {};
+}
+
 Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
     for (std::size_t i = 0; i < generated_.size(); ++i) {
         const std::size_t position = modify_.generated[i].first;
@@ -281,8 +295,10 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
     }
     TRY(check_for_target_relation(RowCheck::Kind::kPolicy, operation, rows,
                                   unstored_system_values(modify_.table->oid, modify_.system)));
-    TRY(checks_.check_nulls(rows, loader_for(operation)));
-    TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows, loader_for(operation)));
+    if (!modify_.foreign) {  // its constraints only describe what the other server enforces
+        TRY(checks_.check_nulls(rows, loader_for(operation)));
+        TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows, loader_for(operation)));
+    }
     return modify_.table->partition_bound ? check_partition(operation, rows) : Status();
 }
 
@@ -310,7 +326,14 @@ Status ModifyBase::erase_row(std::string_view key, const Chunk& old_rows, std::s
     return writer_.erase(key, old_rows, row);
 }
 
+bool ModifyBase::reads_written_rows() const {
+    const PhysicalModify& named = origin_ ? origin_->change.modify_ : modify_;
+    return named.has_returning || !triggers_.empty() || captures_child_rows(modify_.root) ||
+           std::ranges::count(named.checks, RowCheck::Kind::kViewOption, &RowCheck::kind) > 0;
+}
+
 std::vector<Vector> ModifyBase::system_columns() {
+    if (modify_.foreign) return unstored_system_values(modify_.table->oid, modify_.system);
     std::vector<Vector> columns =
         system_values(writer_.format(), modify_.system, written_, deleter_);
     written_.clear();

@@ -66,6 +66,14 @@ class ModifyBase {
     Status note(Triggers::Operation operation, const Chunk* before, const Chunk* after);
     /// Fires the BEFORE STATEMENT triggers, runs `child` into `target`, and queues the AFTER STATEMENT triggers.
     Status run_between(Triggers::Operation operation, Operator& child, PushTarget& target);
+    /// Like run_between(), once for each kind of change that the clauses of `merge` have.
+    Status run_merge_between(const PhysicalMerge& merge, Operator& child, PushTarget& target);
+    /// REQUIRES: `kind` is not kNothing.
+    static Triggers::Operation operation_of(MergeAction::Kind kind) {
+        return kind == MergeAction::Kind::kInsert   ? Change::kInsert
+               : kind == MergeAction::Kind::kUpdate ? Change::kUpdate
+                                                    : Change::kDelete;
+    }
 
     /// Computes generated columns and checks policies, NOT NULL, CHECK and partition constraints.
     Status check_rows(Triggers::Operation operation, Chunk& rows);
@@ -80,6 +88,9 @@ class ModifyBase {
     Status check_old_row(Triggers::Operation operation, std::string_view key, const Chunk& before);
     /// Returns whether RETURNING, a policy or a trigger condition reads system columns.
     bool needs_system_columns() const { return !modify_.system.empty() || triggers_read_system_; }
+    /// Returns whether RETURNING, a check option or a trigger may read the values of the rows after they are written.
+    bool reads_written_rows() const;
+    bool receives_moved_rows() const { return origin_ && origin_->is_moved; }
     /// Counts `rows` as affected and pushes their RETURNING list, evaluated over `rows` followed by the `extra`
     /// columns. Pushes nothing if there is no RETURNING. `existing` is the row that ON CONFLICT has updated, if any.
     Status push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,

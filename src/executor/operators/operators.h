@@ -64,6 +64,7 @@ OperatorPtr make_recursive(const PhysicalRecursive& node, ExecContext& context);
 OperatorPtr make_window(const PhysicalWindow& node, ExecContext& context);
 OperatorPtr make_lock_rows(const PhysicalLockRows& node, ExecContext& context);
 OperatorPtr make_instead_of(const PhysicalModify& node, ExecContext& context);
+OperatorPtr make_foreign_change(const PhysicalModify& node, ExecContext& context);
 OperatorPtr make_insert(const PhysicalInsert& node, ExecContext& context);
 OperatorPtr make_update(const PhysicalUpdate& node, ExecContext& context);
 OperatorPtr make_delete(const PhysicalDelete& node, ExecContext& context);

@@ -51,6 +51,7 @@ Status RowInserter::lock_expected_rows(LaterRuns& runs) {
 
 Status RowInserter::insert(Chunk rows, PushTarget& target) {
     if (router_) return router_->insert(rows, target);
+    if (node_.foreign) return insert_foreign(rows, target);
     if (LaterRuns* runs = context_.statement.pipeline; runs && runs->current == 0 &&
                                                        rows.size == 1 && !node_.children.empty() &&
                                                        is_short_list(node_.child()))

@@ -17,6 +17,8 @@ class RowInserter : protected ModifyBase {
   private:
     /// Takes the locks of rows that the later statements of a pipeline insert.
     Status lock_expected_rows(LaterRuns& runs);
+    /// Implements insert() for a foreign table, in foreign_modify.cpp.
+    Status insert_foreign(const Chunk& rows, PushTarget& target);
     Status admit_and_write(Chunk& rows, PushTarget& target);
     /// Inserts the leading rows whose BEFORE triggers can run in a batch (Triggers::before_rows_batched()), and returns
     /// their number.

@@ -149,7 +149,8 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
     call.old_row = before ? &old_row : nullptr;
     call.new_row = after ? &new_row : nullptr;
     for (const TriggerDescriptor* trigger : triggers_) {
-        if (!fires(*trigger, table_->has_rows() ? 'b' : 'i', true, operation)) continue;
+        if (!fires(*trigger, table_->kind == RelationKind::kView ? 'i' : 'b', true, operation))
+            continue;
         for (std::size_t i = 0; call.trigger && table_->has_rows() && i < new_row.size(); ++i)
             if (const ColumnDescriptor& column = table_->column(row_[i]); is_virtual_column(column))
                 new_row[i] = Value::null(column.type);

@@ -3,6 +3,7 @@
 #include "extensions/extensions.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/remote_links.h"
+#include "session/state/session_transaction.h"
 
 namespace aerolith {
 

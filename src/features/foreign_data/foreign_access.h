@@ -8,6 +8,8 @@ namespace aerolith {
 
 struct CopyOptions;
 struct RemoteLinks;
+class SessionContext;
+class SessionTransaction;
 
 /// Splits options of the form "name=value".
 ForeignOptions split_foreign_options(const std::vector<std::string>& stored);
@@ -20,6 +22,8 @@ Result<CopyOptions> file_copy_options(const ForeignOptions& options);
 ScalarKernel dblink_validator();
 /// Implements foreign_scan_routine(). The caller has checked the privileges on the table.
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
-                                                     CatalogView& session, RemoteLinks& remote);
+                                                     SessionContext& session,
+                                                     SessionTransaction& transaction,
+                                                     RemoteLinks& remote);
 
 }  // namespace aerolith

@@ -185,7 +185,7 @@ BuiltInExtension file_fdw_extension() {
 
 // The postgres_fdw extension (PostgreSQL manual, F.38).
 BuiltInExtension postgres_fdw_extension() {
-    BuiltInExtension extension{"postgres_fdw", "1.1", "read the tables of other servers"};
+    BuiltInExtension extension{"postgres_fdw", "1.1", "read and write the tables of other servers"};
     extension.trusted = false;
     extension.functions = {
         extension_call<postgres_fdw_validator>("postgres_fdw_validator(text[], oid) -> void"),

@@ -1,4 +1,6 @@
-// Reads the foreign tables of postgres_fdw and file_fdw.
+// Runs the statements of postgres_fdw, and reads the tables of file_fdw.
+#include <charconv>
+
 #include "catalog/foreign_tables.h"
 #include "copy/copy_file.h"
 #include "copy/file_format.h"
@@ -6,26 +8,30 @@
 #include "ddl/sharding/operator_statement.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/foreign_data/remote_links.h"
+#include "features/foreign_data/remote_transaction.h"
 #include "functions/json/populate.h"
-#include "functions/text/text_functions.h"
-#include "session/routines/routine_calls.h"
+#include "session/state/session_context.h"
+#include "session/state/session_transaction.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
 namespace {
 
-/// Returns a connection whose remote transaction lasts as long as the local one, so that all scans use one snapshot.
-Result<std::shared_ptr<RemoteConnection>> connection_for_scans(Oid server, Oid role,
-                                                               CatalogView& session,
-                                                               RemoteLinks& remote) {
+/// Returns the remote transaction, which lasts as long as the local one, so that all statements use one snapshot.
+Result<std::shared_ptr<RemoteTransaction>> remote_transaction(Oid server, Oid role,
+                                                              CatalogView& session,
+                                                              RemoteLinks& remote) {
     ForeignOptions options = TRY(mapped_server_options(server, role, session.catalog()));
-    auto& cached = remote.of_transaction[{server, role}];
-    if (cached) {
-        if (!cached->is_usable()) TRY(cached->run("ROLLBACK TO scan"));
-        return cached;
-    }
     const bool needs_password = !authority_of(session).is_superuser(role) &&
                                 parse_boolean_word(options["password_required"]).value_or(true);
+    // Roles that share a mapping must see each other's writes, and must not wait for each other's locks.
+    const bool has_own_mapping = session.catalog().objects<UserMappingDescriptor>().find(
+                                     kInvalidOid, user_mapping_name(server, role)) != nullptr;
+    const std::pair key(server, has_own_mapping ? role : kInvalidOid);
+    if (const auto known = remote.of_transaction.find(key); known != remote.of_transaction.end()) {
+        if (needs_password) TRY(known->second->connection().check_used_password(options));
+        return known->second;
+    }
     options["fallback_application_name"] = "postgres_fdw";
     const std::string failure =
         fmt::format("could not connect to server \"{}\"",
@@ -33,67 +39,71 @@ Result<std::shared_ptr<RemoteConnection>> connection_for_scans(Oid server, Oid r
     const auto connection = TRY(RemoteConnection::open(options, needs_password, failure, session));
     const bool is_serializable =
         TRY(session.eval().setting("transaction_isolation", false)) == "serializable";
-    TRY(connection->run(
-        fmt::format("BEGIN ISOLATION LEVEL {}, READ ONLY; SET LOCAL search_path = pg_catalog; "
-                    "SET LOCAL TimeZone = 'UTC'; SET LOCAL extra_float_digits = 3; SAVEPOINT scan",
-                    is_serializable ? "SERIALIZABLE" : "REPEATABLE READ")));
-    return cached = connection;
+    return remote.of_transaction[key] =
+               std::make_shared<RemoteTransaction>(connection, is_serializable);
 }
 
-std::string remote_select(const RelationDescriptor& table, const Catalog& catalog) {
-    const auto name = [](const std::vector<std::string>& stored, const char* option,
-                         const std::string& local) {
-        return quoted_name(split_foreign_options(stored).try_emplace(option, local).first->second);
-    };
-    std::vector<std::string> columns;
-    for (const ColumnDescriptor& column : table.columns)
-        if (!column.dropped)
-            columns.push_back(name(column.foreign_options, "column_name", column.name));
-    return fmt::format("SELECT {} FROM {}.{}", fmt::join(columns, ", "),
-                       name(table.options, "schema_name", catalog.schema(table.schema)->name),
-                       name(table.options, "table_name", table.name));
-}
-
-/// Closes the cursors of scans that ended early, which a loop would otherwise accumulate on the other server.
-Status close_abandoned_cursors(RemoteConnection& connection) {
-    for (auto next = connection.cursors.begin(); next != connection.cursors.end();) {
-        const auto cursor = next++;
-        if (!cursor->second.expired()) continue;
-        const std::string sql = "CLOSE " + cursor->first;
-        connection.cursors.erase(cursor);
-        // The other server may have dropped a cursor that failed.
-        if (TRY(connection.attempt(sql)).failure) TRY(connection.run("ROLLBACK TO scan"));
-    }
-    return {};
-}
-
-Result<std::unique_ptr<SetSource>> scan_remote_table(const RelationDescriptor& table, Oid role,
-                                                     CatalogView& session, RemoteLinks& remote) {
-    const std::weak_ptr<RemoteConnection> link =
-        TRY(connection_for_scans(table.server, role, session, remote));
-    TRY(close_abandoned_cursors(*link.lock()));
-    const auto cursor = std::make_shared<std::string>(fmt::format("c{}", ++remote.last_cursor));
-    // Moving the savepoint lets this cursor survive the failure of a later scan.
-    TRY(link.lock()->run(
-        fmt::format("DECLARE {} NO SCROLL CURSOR FOR {}; RELEASE scan; SAVEPOINT scan", *cursor,
-                    remote_select(table, session.catalog()))));
-    link.lock()->cursors[*cursor] = cursor;
+/// Returns the rows of RETURNING, or else as many rows of NULLs as the command tag counts.
+std::unique_ptr<SetSource> rows_of_change(RemoteResult changed) {
+    std::uint64_t unreturned = 0;
+    if (const std::string& tag = changed.tag; !changed.width)
+        std::from_chars(tag.data() + (tag.rfind(' ') + 1), tag.data() + tag.size(), unreturned);
+    const auto result = std::make_shared<RemoteResult>(std::move(changed));
     return produced_rows([=](EvalContext& context, std::span<const Type> columns,
-                             PendingRows& rows) -> Result<bool> {
-        const auto connection = link.lock();
-        if (!connection)
-            return Error(SqlState::kConnectionDoesNotExist, "the remote transaction has ended");
-        if (!connection->is_usable()) TRY(connection->run("ROLLBACK TO scan"));
-        RemoteResult batch =
-            TRY(connection->run(fmt::format("FETCH {} FROM {}", kVectorSize, *cursor)));
-        const bool has_more = batch.rows.size() == kVectorSize;
-        if (!has_more) {
-            connection->cursors.erase(*cursor);
-            TRY(connection->run("CLOSE " + *cursor));
+                             PendingRows& rows) mutable -> Result<bool> {
+        if (result->width) TRY(result->take_rows(columns, context, rows));
+        for (; unreturned > 0 && rows.size() < kVectorSize; --unreturned) {
+            std::vector<Value>& row = rows.emplace_back();
+            for (const Type& type : columns) row.push_back(Value::null(type));
         }
+        return !result->rows.empty() || unreturned > 0;
+    });
+}
+
+/// Without the option fetch_size, batches begin with the default of postgres_fdw, and grow. `fetch_size` is then 0.
+std::unique_ptr<SetSource> rows_of_cursor(std::weak_ptr<RemoteTransaction> link,
+                                          RemoteTransaction::Cursor cursor, std::size_t fetch_size,
+                                          SessionTransaction& transaction) {
+    constexpr std::size_t kFirstBatch = 100;
+    std::size_t wanted = std::min(fetch_size > 0 ? fetch_size : kFirstBatch, kVectorSize);
+    return produced_rows([=, &transaction](EvalContext& context, std::span<const Type> columns,
+                                           PendingRows& rows) mutable -> Result<bool> {
+        const auto remote = link.lock();
+        if (!remote)
+            return Error(SqlState::kConnectionDoesNotExist, "the remote transaction has ended");
+        RemoteResult batch = TRY(remote->fetch(cursor, wanted, transaction.savepoint_depth()));
+        const bool has_more = batch.rows.size() == wanted;
+        if (!has_more) cursor.reset();
+        if (fetch_size == 0) wanted = std::min(2 * wanted, kVectorSize);
         TRY(batch.take_rows(columns, context, rows));
         return has_more;
     });
+}
+
+Result<std::unique_ptr<SetSource>> run_remotely(const std::shared_ptr<RemoteTransaction>& remote,
+                                                const RelationDescriptor* table,
+                                                std::span<const Value> arguments,
+                                                SessionContext& session,
+                                                SessionTransaction& transaction) {
+    RemoteConnection::Parameters parameters;
+    for (const Value& value : arguments.subspan(ForeignCall::kFirstParameter))
+        parameters.push_back(
+            value.is_null() ? std::nullopt : std::optional(printed_text(value, FormatSettings())));
+    const std::string sql(arguments[ForeignCall::kSql].as<std::string_view>());
+    const std::size_t depth = transaction.savepoint_depth();
+    if (arguments[ForeignCall::kWrites].as<bool>()) {
+        // The remote commit precedes the local one, so a retry after a conflict could repeat the change.
+        session.process().external_effects_at = session.eval().transaction_time();
+        return rows_of_change(TRY(remote->write(sql, parameters, depth)));
+    }
+    std::size_t fetch_size = 0;
+    if (table) {
+        const std::string_view text =
+            table_or_server_option(*table, "fetch_size", "0", session.catalog());
+        std::from_chars(text.data(), text.data() + text.size(), fetch_size);
+    }
+    return rows_of_cursor(remote, TRY(remote->declare(sql, parameters, depth)), fetch_size,
+                          transaction);
 }
 
 class ForeignFileRows final : public SetSource {
@@ -152,26 +162,33 @@ Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& t
 }  // namespace
 
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
-                                                     CatalogView& session, RemoteLinks& remote) {
-    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
-    const auto role = static_cast<Oid>(arguments[1].as<std::int32_t>());
+                                                     SessionContext& session,
+                                                     SessionTransaction& transaction,
+                                                     RemoteLinks& remote) {
+    const auto oid_at = [&](std::size_t at) {
+        return static_cast<Oid>(arguments[at].as<std::int32_t>());
+    };
+    const Oid server = oid_at(ForeignCall::kServer), oid = oid_at(ForeignCall::kTable);
+    const Oid role =
+        oid_at(ForeignCall::kRole) ? oid_at(ForeignCall::kRole) : session.current_role();
     const RelationPtr table = session.catalog().relation(oid);
-    if (!table) return error(SqlState::kUndefinedTable, "relation with OID {} does not exist", oid);
+    if (oid != kInvalidOid && !table)
+        return error(SqlState::kUndefinedTable, "relation with OID {} does not exist", oid);
     if (TRY(session.eval().setting("restrict_nonsystem_relation_kind", true))
             .find("foreign-table") != std::string::npos)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "access to non-system foreign table is restricted");
-    switch (handler_of_server(table->server, session.catalog())) {
+    switch (handler_of_server(server, session.catalog())) {
         case ForeignHandler::kPostgres:
-            return scan_remote_table(*table, role != kInvalidOid ? role : session.current_role(),
-                                     session, remote);
+            return run_remotely(TRY(remote_transaction(server, role, session, remote)), table.get(),
+                                arguments, session, transaction);
         case ForeignHandler::kFile:
             TRY(check_host_access("read a table of file_fdw", session));
             return scan_foreign_file(*table);
         case ForeignHandler::kNone:
             break;
     }
-    return foreign_access_error("reading this foreign table", table->server, session.catalog());
+    return foreign_access_error("reading this foreign table", server, session.catalog());
 }
 
 }  // namespace aerolith

@@ -11,6 +11,7 @@
 namespace aerolith {
 
 class RemoteConnection;
+class RemoteTransaction;
 
 /// The connections of one session to other servers.
 struct RemoteLinks final : SessionHooks {
@@ -21,11 +22,12 @@ struct RemoteLinks final : SessionHooks {
     };
     /// The connections of dblink by name. The key of the unnamed connection is nullopt.
     std::map<std::optional<std::string>, Link> named;
-    /// The connections of postgres_fdw by server and role. They are closed when the local transaction ends.
-    std::map<std::pair<Oid, Oid>, std::shared_ptr<RemoteConnection>> of_transaction;
-    std::uint64_t last_cursor = 0;  ///< numbers the remote cursors of postgres_fdw
+    /// The transactions of postgres_fdw by server and the role of the user mapping. Their connections are closed when the local transaction ends.
+    std::map<std::pair<Oid, Oid>, std::shared_ptr<RemoteTransaction>> of_transaction;
 
     bool has_state() const override { return !named.empty(); }
+    Status before_commit(bool prepares) override;
+    void end_savepoint(std::size_t position, bool keeps) override;
     void end_transaction() override { of_transaction.clear(); }
 };
 

@@ -125,12 +125,19 @@ Result<RelationPtr> lock_replication_target(Oid oid, SessionContext& session) {
             "user \"{}\" cannot replicate into relation with row-level security enabled: \"{}\"",
             session.eval().role_name(table->owner), table->name);
     if (!table->partition_key) return table;
-    for (const RelationPtr& partition : descendants_of(oid, session.catalog()))
+    for (const RelationPtr& partition : descendants_of(oid, session.catalog())) {
+        // A transaction is applied again after a failure, which would repeat its remote writes.
+        if (partition->server)
+            return error(SqlState::kWrongObjectType,
+                         "cannot use relation \"{}\" as logical replication target",
+                         partition->name)
+                .detail("This operation is not supported for foreign tables.");
         if (!access.owns(partition->owner, table->owner))
             return error(
                 SqlState::kInsufficientPrivilege,
                 "cannot replicate into \"{}\" because its partition \"{}\" has another owner",
                 table->name, partition->name);
+    }
     return table;
 }
 

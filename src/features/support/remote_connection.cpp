@@ -150,6 +150,10 @@ Status check_connection_host_access(const ForeignOptions& options, CatalogView& 
     return check_host_access("connect to a Unix socket", session);
 }
 
+Error no_password() {
+    return Error(SqlState::kProhibitedSqlStatementAttempted, "password is required");
+}
+
 void append_remote_rows(const PGresult* from, RemoteResult& to) {
     to.width = static_cast<std::size_t>(PQnfields(from));
     for (int row = 0; row < PQntuples(from); ++row) {
@@ -189,9 +193,6 @@ Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions 
                                                                  const std::string& failure,
                                                                  CatalogView& session,
                                                                  RemoteProtocol protocol) {
-    const auto no_password = [] {
-        return Error(SqlState::kProhibitedSqlStatementAttempted, "password is required");
-    };
     if (needs_password && options["password"].empty())
         return no_password().detail(
             "Non-superusers must provide a password in the connection string or user mapping.");
@@ -216,13 +217,17 @@ Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions 
         return Error(SqlState::kSqlclientUnableToEstablishSqlconnection, failure)
             .detail(PQstatus(connection) == CONNECTION_BAD ? remote->last_error()
                                                            : "timeout expired");
-    if (needs_password && !PQconnectionUsedPassword(connection))
-        return no_password()
-            .detail("Non-superuser cannot connect if the server does not request a password.")
-            .hint("Target server's authentication method must be changed.");
+    if (needs_password) TRY(remote->check_used_password(options));
     PQsetnonblocking(connection, 1);
     TRY(remote->restore_styles());
     return remote;
+}
+
+Status RemoteConnection::check_used_password(ForeignOptions& options) const {
+    if (!options["password"].empty() && PQconnectionUsedPassword(connection_)) return {};
+    return no_password()
+        .detail("Non-superuser cannot connect if the server does not request a password.")
+        .hint("Target server's authentication method must be changed.");
 }
 
 bool RemoteConnection::has_portable_styles() const {
@@ -254,11 +259,21 @@ Status RemoteConnection::await_socket(short events) {
     return status;
 }
 
-Result<bool> RemoteConnection::send(const std::string& sql) {
+Result<bool> RemoteConnection::send(const std::string& sql, const Parameters& parameters) {
     // A cancel request that is still under way must not hit this statement.
     while (connection_ && *is_cancelling_) TRY(session_.eval().sleep(0.001));
     std::string buffer;
-    if (!PQsendQuery(connection_, std::string(database_bytes(sql, buffer)).c_str())) return false;
+    const std::string text(database_bytes(sql, buffer));
+    Parameters encoded = parameters;
+    std::vector<const char*> values;
+    for (std::optional<std::string>& value : encoded)
+        values.push_back(value ? (*value = std::string(database_bytes(*value, buffer))).c_str()
+                               : nullptr);
+    if (!(values.empty()
+              ? PQsendQuery(connection_, text.c_str())
+              : PQsendQueryParams(connection_, text.c_str(), static_cast<int>(values.size()),
+                                  nullptr, values.data(), nullptr, nullptr, 0)))
+        return false;
     // Rows that libpq collects would not count as memory of the statement.
     PQsetSingleRowMode(connection_);
     while (PQflush(connection_) > 0) TRY(await_socket(POLLIN | POLLOUT));
@@ -285,10 +300,12 @@ Result<std::optional<RemoteResult>> RemoteConnection::receive() {
     }
 }
 
-Result<RemoteResult> RemoteConnection::attempt(const std::string& sql) {
+Result<RemoteResult> RemoteConnection::attempt(const std::string& sql,
+                                               const Parameters& parameters) {
     while (TRY(receive())) continue;  // discards the unread results of send()
     RemoteResult last;
-    if (!TRY(send(sql))) last.failure = Error(SqlState::kConnectionFailure, last_error());
+    if (!TRY(send(sql, parameters)))
+        last.failure = Error(SqlState::kConnectionFailure, last_error());
     for (;;) {
         std::optional<RemoteResult> next = TRY(receive());
         if (!next) return last;
@@ -296,8 +313,8 @@ Result<RemoteResult> RemoteConnection::attempt(const std::string& sql) {
     }
 }
 
-Result<RemoteResult> RemoteConnection::run(const std::string& sql) {
-    RemoteResult result = TRY(attempt(sql));
+Result<RemoteResult> RemoteConnection::run(const std::string& sql, const Parameters& parameters) {
+    RemoteResult result = TRY(attempt(sql, parameters));
     if (result.failure) return std::move(*result.failure);
     return result;
 }

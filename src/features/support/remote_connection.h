@@ -45,14 +45,18 @@ class RemoteConnection {
     RemoteConnection& operator=(const RemoteConnection&) = delete;
     ~RemoteConnection();
 
-    /// Starts the statements in `sql`. Returns false if the connection is busy or closed.
-    Result<bool> send(const std::string& sql);
+    /// The values of $1, $2, ... as text. The other server infers their types.
+    using Parameters = std::vector<std::optional<std::string>>;
+
+    /// Starts the statements in `sql`, which must be one if it has `parameters`. Returns false if the connection is busy
+    /// or closed.
+    Result<bool> send(const std::string& sql, const Parameters& parameters = {});
     /// Waits for the result of the next statement. Returns nullopt after the last one.
     Result<std::optional<RemoteResult>> receive();
     /// Runs `sql` and returns the result of its last statement.
-    Result<RemoteResult> attempt(const std::string& sql);
+    Result<RemoteResult> attempt(const std::string& sql, const Parameters& parameters = {});
     /// Like attempt(), but fails if the remote statement does.
-    Result<RemoteResult> run(const std::string& sql);
+    Result<RemoteResult> run(const std::string& sql, const Parameters& parameters = {});
     /// Requests the cancellation of the running statement, without waiting.
     void cancel();
 
@@ -75,14 +79,13 @@ class RemoteConnection {
     /// Makes it do so again after a SET, unless it is busy or in a failed transaction.
     Status restore_styles();
 
+    /// Fails with 2F003 unless `options` has a password, and the other server has requested it.
+    Status check_used_password(ForeignOptions& options) const;
     bool is_busy();
     bool is_idle() const;    ///< not in a transaction
     bool is_usable() const;  ///< connected, and not in a failed transaction
     /// Returns the last error message, or an empty string.
     std::string last_error() const;
-
-    /// The names of postgres_fdw's open cursors. A pointer expires when its scan is destroyed.
-    std::map<std::string, std::weak_ptr<void>> cursors;
 
   private:
     Status await_socket(short events);

@@ -51,9 +51,11 @@ using CreateUserMappingStatement = UserMappingStatement<StatementKind::kCreateUs
 using AlterUserMappingStatement = UserMappingStatement<StatementKind::kAlterUserMapping>;
 using DropUserMappingStatement = UserMappingStatement<StatementKind::kDropUserMapping>;
 
-/// The clauses that only a handler would read are not kept.
 struct ImportForeignSchemaStatement : StatementOf<StatementKind::kImportForeignSchema> {
-    std::string_view server, local_schema;
+    std::string_view remote_schema, server, local_schema;
+    List<std::string_view> tables;  ///< of LIMIT TO or EXCEPT
+    bool excludes_tables = false;
+    List<Option> options;
 };
 
 }  // namespace aerolith::ast

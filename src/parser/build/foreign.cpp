@@ -147,11 +147,21 @@ const ast::Statement* alter_foreign_object(BuildContext& b, Cursor c) {
 
 const ast::Statement* import_foreign_schema(BuildContext& b, Cursor c) {
     auto* statement = b.make<ast::ImportForeignSchemaStatement>(b.place(c.token()));
-    while (!c.accept(sql::K_FROM)) c.skip();
+    c = c.skipped(sql::K_IMPORT).skipped(sql::K_FOREIGN).skipped(sql::K_SCHEMA);
+    statement->remote_schema = ident(b, c);
+    statement->excludes_tables = c.is(sql::K_EXCEPT);
+    std::vector<std::string_view> tables;
+    for (; !c.accept(sql::K_FROM); c.skip()) {
+        if (!c.is_rule()) continue;
+        for (Cursor names = c.peek(); !names.done(); names.accept(sql::COMMA))
+            tables.push_back(object_name(b, names.enter()).base());
+    }
+    statement->tables = b.list(tables);
     c.accept(sql::K_SERVER);
     statement->server = ident(b, c);
     c.accept(sql::K_INTO);
     statement->local_schema = ident(b, c);
+    statement->options = foreign_options(b, c, false);
     return statement;
 }
 

@@ -197,7 +197,9 @@ Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
     const ScopeTable& read = scope.tables.front();
     for (const ScanColumn& column : scan.columns) {
         ExprPtr value = make_constant(Value::null(column.type));
-        if (column.number > 0)
+        if (column.number == kRowKeyColumn)  // MERGE needs it to tell whether a row has matched
+            value = make_constant(Value::of<std::string_view>(column.type, {}));
+        else if (column.number > 0)
             value = make_column(
                 std::ranges::find(read.columns, column.name, &ScopeColumn::name)->id, column.type);
         else if (column.number < 0 && read.family)

@@ -28,7 +28,8 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       partition_condition(other.partition_condition),
       filter_columns(other.filter_columns),
       parts(other.parts),
-      unread(other.unread) {}
+      unread(other.unread),
+      foreign(other.foreign) {}
 
 LogicalSetFunction::LogicalSetFunction(const LogicalSetFunction& other)
     : LogicalOp(other),
@@ -54,7 +55,8 @@ LogicalModify::LogicalModify(const LogicalModify& other)
                 other.returning.has_versions, other.returning.existing, other.returning.action},
       only(other.only),
       route(other.route),
-      root(other.root) {}
+      root(other.root),
+      foreign(other.foreign) {}
 
 LogicalInsert::LogicalInsert(const LogicalInsert& other)
     : LogicalOpOf(other), values(clone_all(other.values)) {

@@ -15,6 +15,8 @@
 
 namespace aerolith {
 
+struct ForeignSource;  // catalog/foreign_tables.h
+
 /// An output column of an operator.
 struct OutputColumn {
     ColumnId id = 0;
@@ -146,6 +148,8 @@ struct LogicalScan : LogicalOpOf<LogicalScan, LogicalKind::kScan> {
     std::map<ColumnId, std::vector<DocumentPath>> parts;
     /// The columns whose large out-of-line values (as with TOAST) are not loaded; the scan returns references to them.
     std::set<ColumnId> unread;
+    /// Set for a foreign table. ship_to_foreign_servers() replaces such a scan.
+    std::shared_ptr<const ForeignSource> foreign;
 };
 
 struct LogicalVirtualScan : LogicalOpOf<LogicalVirtualScan, LogicalKind::kVirtualScan> {
@@ -327,6 +331,8 @@ struct LogicalRecursive : LogicalOpOf<LogicalRecursive, LogicalKind::kRecursive>
     std::uint32_t cte = 0;  // the id of the working table, which the recursive term scans
     std::string name;
     bool all = true;
+    /// Without `all`: the positions of the columns that decide whether a row is a duplicate. Empty means all columns.
+    std::vector<std::size_t> compared;
     std::vector<OutputColumn> columns;
     // For each child, its columns that correspond to `columns`
     std::vector<std::vector<ColumnId>> inputs;
@@ -444,6 +450,7 @@ struct LogicalModify : LogicalOp {
     /// The table named in the statement if it has children, otherwise null. Transition tables and error details show the
     /// children's rows with its columns.
     RelationPtr root;
+    std::shared_ptr<const ForeignSource> foreign;  ///< set for a foreign table
 };
 
 /// Returns whether `root`, a LogicalModify::root, has triggers whose transition tables capture its children's rows.

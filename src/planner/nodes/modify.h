@@ -42,6 +42,7 @@ struct PhysicalModify : PhysicalNode {
     // Routes rows to partitions; see LogicalModify::route
     std::shared_ptr<const PhysicalRoute> route;
     RelationPtr root;
+    std::shared_ptr<const ForeignSource> foreign;  ///< set for a foreign table
     /// The attnums of the columns whose large out-of-line values are not loaded from the old rows.
     std::vector<std::int16_t> unread;
 

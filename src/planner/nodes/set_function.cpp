@@ -1,5 +1,6 @@
 #include "planner/nodes/set_function.h"
 
+#include "catalog/foreign_tables.h"
 #include "planner/nodes/explainer.h"
 #include "planner/physical/parallel_safety.h"
 
@@ -13,10 +14,25 @@ void PhysicalSetFunction::derive() {
     cost += rows * kRowCost;
 }
 
+static SlotNames describe_foreign_scan(const PhysicalSetFunction& node, Explainer& explainer,
+                                       ExplainedNode& out) {
+    const SetFunctionItem& call = node.items[0];
+    name_node(out, "Foreign Scan");
+    name_target(out, "Relation Name", node.alias, node.alias);
+    (void)explainer.printed(call.arguments, {});  // shows the subqueries among the parameters
+    const auto sql = call.arguments[ForeignCall::kSql]->value().as<std::string_view>();
+    if (explainer.is_verbose() && !sql.empty())
+        out.details.emplace_back("Remote SQL", JsonTree::string(std::string(sql)));
+    SlotNames names;
+    for (const OutputColumn& column : call.columns) names.push_back(column.name);
+    return names_for(node, std::move(names));
+}
+
 SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out) const {
     SlotNames names = children.empty() ? SlotNames() : explainer.add(child(), out);
     const bool is_scan = kind == PlanKind::kSetFunction;
     const SetFunction* only = items.size() == 1 ? items[0].function : nullptr;
+    if (only == &foreign_scan_routine().set) return describe_foreign_scan(*this, explainer, out);
     name_node(out, is_scan ? "Function Scan" : "ProjectSet");
     if (is_scan) name_target(out, "Function Name", only ? only->signature.name : alias, alias);
     std::vector<std::string> calls;

@@ -67,6 +67,7 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
     node.references = op.references;
     node.referenced_by = op.referenced_by;
     node.root = op.root;
+    node.foreign = op.foreign;
     if (op.route) {
         std::shared_ptr<const PhysicalRoute>& built = routes_[op.route.get()];
         if (!built) built = std::make_shared<const PhysicalRoute>(build_route(*op.route, op));

@@ -1,4 +1,5 @@
 #include "common/name_list.h"
+#include "planner/foreign/ship.h"
 #include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 
@@ -45,6 +46,7 @@ void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritt
             // EXISTS reads no column, so an index may cover the scan.
             if (call.kind == SubqueryKind::kExists) plan = project_above(std::move(plan), {});
             apply_rules(plan, context);
+            ship_to_foreign_servers(plan, context);
             done = std::move(plan);
         }
         call.plan = done;

@@ -132,7 +132,7 @@ Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement,
     if (table->kind == RelationKind::kView && !(table->instead_of() & TriggerDescriptor::kInsert))
         return error(SqlState::kWrongObjectType, "cannot copy to view \"{}\"", table->name)
             .hint("To enable copying to a view, provide an INSTEAD OF INSERT trigger.");
-    if (table->kind != RelationKind::kTable && table->kind != RelationKind::kView)
+    if (table->kind != RelationKind::kTable && table->kind != RelationKind::kView && !table->server)
         return error(SqlState::kWrongObjectType, "cannot copy to {} \"{}\"",
                      relation_kind_name(table->kind), table->name);
     return table;

@@ -75,6 +75,7 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
         insert->values.push_back({column.number, std::move(value)});
     }
     insert->row = row_columns(context, *table);
+    TRY(check_foreign_target(context, *insert));
     TRY(bind_checks(context, *insert));
     TRY(InheritanceBinder(context).route_rows(*insert));
     insert->children.push_back(std::move(source));

@@ -3,7 +3,6 @@
 #include <map>
 #include <vector>
 
-#include "catalog/foreign_tables.h"
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
@@ -12,12 +11,14 @@
 #include "planner/bind/change/update_delete.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/from/foreign_source.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/partition_choice.h"
 #include "planner/bind/query/current_of.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/stored/partition_conditions.h"
+#include "planner/bind/views/simple_view.h"
 #include "planner/logical/make.h"
 #include "planner/logical/operators.h"
 
@@ -178,6 +179,19 @@ bool has_current_of(const ast::Statement& statement) {
     return where && where->kind == ast::ExprKind::kCurrentOf;
 }
 
+/// If the statement's target is a view, switches to the role that accesses the table below it, whose user mapping applies.
+Status pass_through_views(BindContext& context, const ast::Statement& statement) {
+    const ast::RelationRef& target = statement.kind == ast::StatementKind::kUpdate
+                                         ? *statement.as<ast::UpdateStatement>().relation
+                                         : *statement.as<ast::DeleteStatement>().relation;
+    for (RelationPtr level = TRY(context.names.find_relation(target.name));
+         level->kind == RelationKind::kView;) {
+        context.uses.pass_to(view_access_role(*level));
+        level = TRY(SimpleView::of(*level, context.environment)).base;
+    }
+    return {};
+}
+
 Status check_supported(const LogicalModify& change) {
     if (reads_volatile(change))
         return not_supported(
@@ -255,6 +269,7 @@ Status InheritanceBinder::move_scan(LogicalScan& scan, const RelationPtr& child)
     scan.statistics = unused.tables.front().scan->statistics;
     scan.stored_bytes = unused.tables.front().scan->stored_bytes;
     scan.segment_bytes = unused.tables.front().scan->segment_bytes;
+    scan.foreign = unused.tables.front().scan->foreign;
     move_columns(scan.columns, *child);
     scan.index_expressions.clear();
     bind_scan_indexes(context_, scan);
@@ -263,9 +278,7 @@ Status InheritanceBinder::move_scan(LogicalScan& scan, const RelationPtr& child)
 
 Status InheritanceBinder::add_arm(const RelationPtr& member, const ScopeTable& parent,
                                   LogicalSetOperation& all) {
-    if (member->server && context_.environment.purpose != BindPurpose::kDescribe)
-        return foreign_access_error("reading a foreign table through its parent", member->server,
-                                    context_.environment.catalog);
+    TRY(check_foreign_scan(context_, *member));
     context_.uses.use_table(member, TableAccess::kRead);
     Scope own;
     auto arm = make_above<LogicalProject>(scan_table(context_, member, parent.alias, own));
@@ -291,9 +304,20 @@ Status InheritanceBinder::add_arm(const RelationPtr& member, const ScopeTable& p
     // The row marks of the other members get a NULL key, as for the unmatched side of an outer join.
     for (RowMark& mark : parent.family->marks) {
         const Type key{type_oid::kBytea};
-        if (mark.table == member) mark.columns = columns;
         add(mark.table == member ? make_column(row_key_of(context_, scan), key)
                                  : make_constant(Value::null(key)));
+        for (const ScanColumn& own : mark.columns) {
+            if (std::ranges::count(columns, own.id, &ScanColumn::id) > 0) continue;
+            if (mark.table != member) {
+                add(make_constant(Value::null(own.type)));
+                continue;
+            }
+            const ScanColumn& read = *std::ranges::find(scan.columns, own.name, &ScanColumn::name);
+            context_.virtual_columns.leave_unexpanded(read.id);
+            add(make_column(read.id, read.type));
+        }
+        if (mark.table == member)
+            mark.columns.insert(mark.columns.begin(), columns.begin(), columns.end());
     }
     all.children.push_back(std::move(arm));
     return note_bound(scan);
@@ -325,7 +349,15 @@ Result<LogicalPtr> InheritanceBinder::scan(const RelationPtr& parent, std::strin
     }
     for (std::size_t i = 0; locks && i < members.size(); ++i) {
         all->columns.push_back(context_.new_output("ctid", {type_oid::kBytea}));
-        entry.family->marks.push_back({members[i], entry.alias, all->columns.back().id});
+        RowMark& mark = entry.family->marks.emplace_back(
+            RowMark{members[i], entry.alias, all->columns.back().id});
+        // MERGE writes whole rows, so it also reads the columns that only this member has.
+        for (const ColumnDescriptor& column : members[i]->columns) {
+            if (!is_target || column.dropped || parent->find_column(column.name)) continue;
+            all->columns.push_back(context_.new_output(column.name, column.type));
+            mark.columns.push_back(
+                {column.number, all->columns.back().id, column.name, column.type});
+        }
     }
     for (const RelationPtr& member : members) TRY(add_arm(member, entry, *all));
     if (!is_target && defers(*parent))
@@ -335,10 +367,8 @@ Result<LogicalPtr> InheritanceBinder::scan(const RelationPtr& parent, std::strin
 }
 
 Status InheritanceBinder::move_change(LogicalModify& change, const RelationPtr& child) {
-    if (child->server)
-        return foreign_access_error("changing a foreign table", child->server,
-                                    context_.environment.catalog);
     const RelationPtr parent = std::exchange(change.table, child);
+    TRY(check_foreign_target(context_, change));
     TRY(check_publishable_change(context_, *child, change.kind == LogicalKind::kDelete));
     context_.uses.use_table(child, TableAccess::kWrite);
     LogicalScan& scan = scan_of(change);
@@ -352,7 +382,7 @@ Status InheritanceBinder::move_change(LogicalModify& change, const RelationPtr& 
         change.row = mark.columns;
         std::erase_if(change.row, [](const ScanColumn& column) { return column.number < 0; });
         bind_foreign_keys(context_, change);
-        return {};
+        return bind_foreign_change(context_, change);
     }
     const auto move_number = [&](std::int16_t& number) {
         number = child->find_column(parent->column(number).name)->number;
@@ -409,7 +439,11 @@ Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& stat
     for (const RelationPtr& child : children) {
         BoundStatement part = TRY(bind_for_target(statement));
         LogicalModify& change = add(part);
+        const auto reader = context_.uses.keep_reader();
+        if (child->server) TRY(pass_through_views(context_, statement));
         TRY(move_change(change, child));
+        if (child->server && has_current_of(statement))
+            return not_supported("WHERE CURRENT OF on a foreign table");
         if (has_current_of(statement)) retarget_current_of(change, child->oid);
         change.route = route;
         keep_triggers(change, [](const TriggerDescriptor& trigger) { return trigger.each_row; });

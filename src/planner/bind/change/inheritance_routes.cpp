@@ -1,5 +1,4 @@
 // Statements whose target table is chosen per row at execution time: partition routing and MERGE.
-#include "catalog/foreign_tables.h"
 #include "catalog/partitions.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/row_checks.h"
@@ -12,9 +11,6 @@ namespace aerolith {
 
 Status InheritanceBinder::describe_member(LogicalModify& member, const RelationPtr& table,
                                           const std::vector<ScanColumn>& of) {
-    if (table->server)
-        return foreign_access_error("changing a foreign table", table->server,
-                                    context_.environment.catalog);
     context_.uses.use_table(table, TableAccess::kWrite);
     member.table = table;
     member.row = of;
@@ -110,9 +106,6 @@ Status InheritanceBinder::add_members(LogicalMerge& merge, const ScopeTable& tar
         member->route = merge.route;
         member->root = merge.root;
         TRY(describe_member(*member, mark.table, merge.row));
-        if (member->row.size() > merge.row.size())
-            return not_supported("MERGE into a table whose children have additional columns")
-                .hint("Use MERGE INTO ONLY to modify just the rows of the parent table.");
         merge.members.push_back(std::move(member));
     }
     return {};

@@ -323,7 +323,7 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     add_row_to_scope(context, insert->row, table.oid, insert->alias, true, scope);
     scope.tables.back().source = table.oid;
     scope.tables.back().is_view = table.kind == RelationKind::kView;
-    if (table.kind == RelationKind::kTable) scope.tables.back().system = &insert->system;
+    if (table.kind != RelationKind::kView) scope.tables.back().system = &insert->system;
     if (statement.alias.empty()) scope.tables.back().schema = context.symbols.schema_name(table);
     for (const ScanColumn& column : insert->row)
         context.uses.remember_source(column.id, table.oid, column.number);

@@ -65,6 +65,14 @@ MergeAction::Kind kind_of_action(const ast::MergeWhen& when) {
     return MergeAction::Kind::kNothing;
 }
 
+/// MERGE uses no rules, so the hint for a view that is not updatable must recommend only a trigger.
+Error without_advice_on_rules(Error error) {
+    std::string& hint = error.diagnostic().hint;
+    if (const std::size_t rule = hint.find(" or an unconditional"); rule != hint.npos)
+        hint.replace(rule, hint.npos, ".").insert(hint.find(','), " using MERGE");
+    return error;
+}
+
 /// Returns the target, without the defaults that a view inherits for INSERT.
 Result<RelationPtr> find_merge_target(BindContext& context, const ast::MergeStatement& statement) {
     const ast::RelationName& name = statement.relation->name;
@@ -74,18 +82,19 @@ Result<RelationPtr> find_merge_target(BindContext& context, const ast::MergeStat
                      relation->name)
             .detail(fmt::format("This operation is not supported for {}.",
                                 relation->sequence ? "sequences" : "materialized views"));
-    for (RelationPtr level = relation; level;) {
-        TRY(ViewChange::check_mergeable(*level));
-        if (level->kind != RelationKind::kView) break;
-        // Also reports a view that is not updatable, or that refers to itself.
-        const std::uint8_t event = ViewChange::event_of(kind_of_action(statement.when[0]));
-        Result<RelationPtr> updatable = ViewChange::as_target(
-            level, event ? event : TriggerDescriptor::kDelete, context.environment);
-        if (!updatable.ok())
-            return updatable.take_error().hint("");  // MERGE uses no rules or triggers
-        level = TRY(SimpleView::of(*level, context.environment)).base;
+    if (!relation) return find_target(context, name, TriggerDescriptor::kDelete);
+    std::uint8_t events = 0;
+    for (const ast::MergeWhen& when : statement.when) {
+        const std::uint8_t event = ViewChange::event_of(kind_of_action(when));
+        events |= event;
+        if (!event || !relation->rules.empty()) continue;
+        // Also reports a view that refers to itself.
+        Result<RelationPtr> updatable = ViewChange::as_target(relation, event, context.environment);
+        if (!updatable.ok()) return without_advice_on_rules(updatable.take_error());
     }
-    TRY(find_target(context, name, TriggerDescriptor::kDelete));
+    for (RelationPtr level = relation; TRY(ViewChange::passes_merge_on(*level, events));)
+        level = TRY(SimpleView::of(*level, context.environment)).base;
+    context.uses.use_table(relation, TableAccess::kWrite);
     return relation;
 }
 

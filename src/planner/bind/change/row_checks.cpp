@@ -4,6 +4,7 @@
 #include "catalog/partitions.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/from/foreign_source.h"
 #include "planner/bind/stored/partition_conditions.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/logical/make.h"
@@ -75,6 +76,7 @@ void bind_foreign_keys(BindContext& context, LogicalModify& modify) {
 Status bind_checks(BindContext& context, LogicalModify& modify) {
     const auto unnoted = context.uses.pause_column_tracking();
     const auto of_views = std::ssize(modify.checks);
+    TRY(bind_foreign_change(context, modify));
     TRY(bind_generated(context, modify));
     bind_foreign_keys(context, modify);
     for (const ConstraintDescriptor& constraint : modify.table->constraints) {

@@ -6,6 +6,7 @@
 #include "planner/bind/change/arbiters.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/from/foreign_source.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/views/view_change.h"
@@ -45,9 +46,6 @@ Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& n
         return error(SqlState::kWrongObjectType, "cannot change materialized view \"{}\"",
                      table->name);
     }
-    if (table->kind == RelationKind::kForeignTable)
-        return foreign_access_error("changing a foreign table", table->server,
-                                    context.environment.catalog);
     if (table->kind == RelationKind::kSequence) {
         return error(SqlState::kWrongObjectType, "cannot change sequence \"{}\"", table->name)
             .at(name.location);
@@ -83,6 +81,15 @@ Status check_publishable_change(const BindContext& context, const RelationDescri
                                   context.environment.catalog);
 }
 
+Status check_foreign_target(const BindContext& context, const LogicalModify& change) {
+    if (!change.table->server || context.environment.purpose == BindPurpose::kDescribe) return {};
+    return check_foreign_change(*change.table,
+                                change.kind == LogicalKind::kInsert   ? TriggerDescriptor::kInsert
+                                : change.kind == LogicalKind::kUpdate ? TriggerDescriptor::kUpdate
+                                                                      : TriggerDescriptor::kDelete,
+                                context.environment.catalog);
+}
+
 Result<bool> applies_replicated_changes(const BindContext& context,
                                         const RelationDescriptor& table) {
     // Foreign key actions, which also generate statements, do not run in a replica.
@@ -94,6 +101,7 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
                        const ast::OnConflict* conflict, bool reads_target) {
     note_written(context, change);
     const bool deletes = change.kind == LogicalKind::kDelete;
+    TRY(check_foreign_target(context, change));
     if (deletes || change.kind == LogicalKind::kUpdate ||
         (conflict && !change.as<LogicalInsert>().conflict.assignments.empty()))
         TRY(check_publishable_change(context, *change.table, deletes));
@@ -105,6 +113,7 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
         std::erase_if(erase.row, [](const ScanColumn& column) { return column.number < 0; });
         erase.recheck = conditions_to_recheck(change.child());
         bind_foreign_keys(context, change);
+        TRY(bind_foreign_change(context, change));
         return context.policies.secure_change(change, target, reads_target);
     }
     if (change.kind == LogicalKind::kUpdate) {

@@ -23,6 +23,10 @@ void note_written(BindContext& context, const LogicalModify& change);
 Status check_publishable_change(const BindContext& context, const RelationDescriptor& table,
                                 bool deletes);
 
+/// Fails like check_foreign_change() if the statement will run, and changes a foreign table. A partition that an INSERT
+/// may route rows to is checked only when a row arrives.
+Status check_foreign_target(const BindContext& context, const LogicalModify& change);
+
 /// Completes a statement whose clauses are already bound by adding arbiter indexes, row locks, constraints and
 /// row-level security policies. `target` is null for INSERT. `reads_target` is true if the statement reads the rows
 /// that it modifies.

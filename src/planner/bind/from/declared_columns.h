@@ -10,12 +10,9 @@ namespace aerolith {
 LogicalPtr with_declared_columns(BindContext& context, const RelationPtr& relation, LogicalPtr rows,
                                  std::vector<OutputColumn>& outputs, std::string_view alias,
                                  Scope& scope);
-/// Returns a placeholder for a view or foreign table in a statement that will not run. The view is not expanded, which
+/// Returns a placeholder for a view in a statement that will not run. The view is not expanded, which
 /// would take exponential time in a stack of views that each read the previous one several times.
 LogicalPtr scan_unexpanded(BindContext& context, const RelationPtr& relation,
                            std::string_view alias, Scope& scope);
-/// Returns the scan of a foreign table. Fails with 55000 if its wrapper has no handler.
-Result<LogicalPtr> scan_foreign_table(BindContext& context, const RelationPtr& table,
-                                      std::string_view alias, Scope& scope);
 
 }  // namespace aerolith

@@ -1,6 +1,5 @@
 #include "planner/bind/from/relations.h"
 
-#include "catalog/foreign_tables.h"
 #include "catalog/generated_columns.h"
 #include "catalog/system_columns.h"
 #include "catalog/tree_codec.h"
@@ -10,6 +9,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/declared_columns.h"
+#include "planner/bind/from/foreign_source.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
@@ -164,7 +164,7 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
     const Catalog& catalog = context.environment.catalog;
     if (relation->kind == RelationKind::kSequence)
         return scan_sequence(context, relation, alias, scope);
-    if (!relation->has_rows() && context.recorder.is_on())
+    if (!relation->has_rows() && !relation->server && context.recorder.is_on())
         return scan_for_display(context, *relation, alias, scope);
     const bool is_described = context.environment.purpose == BindPurpose::kDescribe;
     const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
@@ -174,18 +174,7 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
             return scan_unexpanded(context, relation, alias, scope);
         return scan_view(context, relation, alias, scope);
     }
-    if (relation->kind == RelationKind::kForeignTable) {
-        if (is_described) return scan_unexpanded(context, relation, alias, scope);
-        if (has_children)
-            return foreign_access_error("reading a foreign table with its children",
-                                        relation->server, catalog);
-        if (is_target || !locks_on(alias, scope).empty())
-            return foreign_access_error("locking the rows of a foreign table", relation->server,
-                                        catalog);
-        if (has_virtual_columns(*relation))
-            return not_supported("reading a foreign table with virtual generated columns");
-        return scan_foreign_table(context, relation, alias, scope);
-    }
+    TRY(check_foreign_scan(context, *relation));
     context.uses.use_table(relation, TableAccess::kRead);
     if (!is_target) context.uses.access(relation->oid).needed |= privilege::kSelect;
     LogicalPtr scan = has_children && !is_target && !context.recorder.is_on()
@@ -205,7 +194,11 @@ LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::strin
     // The statistics of a partitioned table describe its partitions, not its own (empty) storage.
     if (!table->partition_key)
         scan->statistics = context.environment.catalog.statistics(table->oid);
-    if (!scan->statistics && context.environment.stored_bytes)
+    scan->foreign = bind_foreign_source(context, *table);
+    constexpr double kGuessedForeignBytes = 10 * 8192;  // as in postgres_fdw
+    if (scan->foreign)
+        scan->stored_bytes = kGuessedForeignBytes;
+    else if (!scan->statistics && context.environment.stored_bytes)
         scan->stored_bytes = context.environment.stored_bytes(*table);
     if (parse_boolean_word(table->option("segments")).value_or(true))
         scan->segment_bytes = context.environment.segment_bytes;
@@ -214,7 +207,7 @@ LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::strin
     entry.relation = table;
     entry.source = table->oid;
     entry.scan = scan.get();
-    if (table->has_rows()) entry.system = &scan->columns;
+    if (table->has_rows() || table->server) entry.system = &scan->columns;
     for (const ColumnDescriptor& column : table->columns) {
         if (column.dropped) continue;
         ColumnId id = context.new_column();

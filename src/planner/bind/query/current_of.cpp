@@ -1,5 +1,6 @@
 #include "planner/bind/query/current_of.h"
 
+#include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/columns.h"
@@ -9,6 +10,12 @@
 #include "planner/logical/make.h"
 
 namespace aerolith {
+
+static bool has_foreign_rows(const ScopeTable& table, const Catalog& catalog) {
+    const auto is_foreign = [](const RelationPtr& each) { return each->server != kInvalidOid; };
+    return is_foreign(table.relation) ||
+           (table.family && std::ranges::any_of(descendants_of(table.source, catalog), is_foreign));
+}
 
 void add_ctid_targets(BindContext& context, const ast::SelectStatement& select,
                       SelectLevel& level) {
@@ -23,6 +30,8 @@ void add_ctid_targets(BindContext& context, const ast::SelectStatement& select,
                                 ? level.scope.tables.size() == 1
                                 : !locks_on(table.alias, level.scope).empty();
         if (!counts || (!table.scan && !table.family) || !table.system) continue;
+        // A remote view has no ctid.
+        if (has_foreign_rows(table, context.environment.catalog)) continue;
         const auto unnoted = context.uses.pause_column_tracking();
         const auto add = [&](const SystemColumn& column, Oid entry) {
             Result<ExprPtr> value = bind_system_column(context, table, column, -1);
@@ -40,6 +49,8 @@ void add_ctid_targets(BindContext& context, const ast::SelectStatement& select,
 Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& current,
                                 const Scope& scope) {
     const ScopeTable& target = scope.tables.front();
+    if (target.relation && target.relation->server)
+        return not_supported("WHERE CURRENT OF on a foreign table");
     if (!target.system || !target.relation || !target.relation->has_rows())
         return Error(SqlState::kFeatureNotSupported,
                      "WHERE CURRENT OF on a view is not implemented");

@@ -1,5 +1,6 @@
 #include "planner/bind/views/simple_view.h"
 
+#include "catalog/foreign_tables.h"
 #include "catalog/system_columns.h"
 #include "catalog/tree_codec.h"
 #include "planner/bind/collations.h"
@@ -132,8 +133,8 @@ Result<SimpleView> SimpleView::of(const RelationDescriptor& descriptor,
     const InsideTree inside(context, *view.tree);
     view.base =
         TRY(context.names.find_relation(view.query().from[0]->as<ast::RelationRef>().name, true));
-    if (!view.base ||
-        (view.base->kind != RelationKind::kTable && view.base->kind != RelationKind::kView))
+    if (!view.base || (view.base->kind != RelationKind::kTable &&
+                       view.base->kind != RelationKind::kView && !view.base->server))
         return SimpleView{kNotOneRelation};
     if (!view.query().windows.empty()) return SimpleView{"that return window functions"};
     TRY(examine_columns(view, context));
@@ -175,7 +176,9 @@ Oid view_access_role(const RelationDescriptor& view) {
 Result<std::uint8_t> updatable_events(const RelationDescriptor& relation, std::int16_t column,
                                       bool by_triggers, const BindEnvironment& environment) {
     using Event = TriggerDescriptor;
-    if (relation.kind == RelationKind::kTable)
+    if (relation.kind == RelationKind::kTable ||
+        (relation.server &&
+         check_foreign_change(relation, Event::kUpdate, environment.catalog).ok()))
         return std::uint8_t{Event::kInsert | Event::kUpdate | Event::kDelete};
     std::uint8_t events = relation.replaced_by_rules();
     if (by_triggers) events |= relation.instead_of();

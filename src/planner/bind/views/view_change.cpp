@@ -173,7 +173,7 @@ Status ViewChange::move_assignments(std::vector<AssignmentTarget>& assignments) 
     for (AssignmentTarget& assignment : assignments) {
         assignment.number = TRY(written_column(assignment.number));
         // DEFAULT was already replaced by the view's default, which is not valid for a generated or identity column.
-        if (event_ == TriggerDescriptor::kUpdate && simple_.base->has_rows())
+        if (event_ == TriggerDescriptor::kUpdate && simple_.base->kind != RelationKind::kView)
             TRY(check_assignable(simple_.base->column(assignment.number)));
         if (!written.insert(assignment.number).second)
             return error(SqlState::kSyntaxError, "multiple assignments to same column \"{}\"",

@@ -28,8 +28,10 @@ class ViewChange {
 
     /// Returns the TriggerDescriptor event of a MERGE action, or 0 for DO NOTHING.
     static std::uint8_t event_of(MergeAction::Kind kind);
-    /// Fails with 0A000 if the relation has rules or INSTEAD OF triggers.
-    static Status check_mergeable(const RelationDescriptor& relation);
+    /// Returns whether a MERGE with the actions `events` continues with the base relation of `relation`. That is false
+    /// for a table, and for a view whose INSTEAD OF triggers do the work. Fails with 0A000 if the relation has rules, or
+    /// such triggers for only some of the events.
+    static Result<bool> passes_merge_on(const RelationDescriptor& relation, std::uint8_t events);
     using MergeCompletion = std::function<Status(const ScopeTable& target, bool reads_target)>;
     /// Replaces rewrite() for MERGE. Calls `complete` for the table, with the privileges that apply to it.
     /// REQUIRES: for a view, the INSERT actions have values only for the columns that the statement names.

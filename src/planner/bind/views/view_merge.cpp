@@ -21,12 +21,21 @@ std::uint8_t ViewChange::event_of(MergeAction::Kind kind) {
     return 0;
 }
 
-Status ViewChange::check_mergeable(const RelationDescriptor& relation) {
-    if (relation.instead_of()) return not_supported("MERGE into a view with INSTEAD OF triggers");
-    if (relation.rules.empty()) return {};
-    return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
-                 relation.name)
-        .detail("MERGE is not supported for relations with rules.");
+Result<bool> ViewChange::passes_merge_on(const RelationDescriptor& relation, std::uint8_t events) {
+    if (!relation.rules.empty())
+        return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
+                     relation.name)
+            .detail("MERGE is not supported for relations with rules.");
+    const std::uint8_t with_triggers = relation.instead_of() & events;
+    if (relation.kind != RelationKind::kView || with_triggers == events) return false;
+    if (with_triggers == 0) return true;
+    return error(SqlState::kFeatureNotSupported, "cannot merge into view \"{}\"", relation.name)
+        .detail(
+            "MERGE is not supported for views with INSTEAD OF triggers for some actions but not "
+            "all.")
+        .hint(
+            "To enable merging into the view, either provide a full set of INSTEAD OF triggers or "
+            "drop the existing INSTEAD OF triggers.");
 }
 
 Status ViewChange::rewrite_merge(const MergeCompletion& complete) {
@@ -37,7 +46,9 @@ Status ViewChange::rewrite_merge(const MergeCompletion& complete) {
     const auto reader = context_.uses.keep_reader();
     const auto masked_readers = context_.masks.view_scope();
     const InsideDefinition inside(context_);
-    while (merge.table->kind == RelationKind::kView) TRY(descend_merge(merge));
+    std::uint8_t events = 0;
+    for (const MergeAction& action : merge.actions) events |= event_of(action.kind);
+    while (TRY(passes_merge_on(*merge.table, events))) TRY(descend_merge(merge));
     for (MergeAction& action : merge.actions) {
         if (action.kind != MergeAction::Kind::kInsert) continue;
         for (const ScanColumn& column : merge.row)
@@ -46,14 +57,14 @@ Status ViewChange::rewrite_merge(const MergeCompletion& complete) {
                     {column.number,
                      TRY(bind_default(context_, merge.table->column(column.number)))});
     }
-    return complete(*target_, reads_target_);
+    TRY(complete(*target_, reads_target_));
+    return merge.table->kind == RelationKind::kView ? read_for_triggers() : Status();
 }
 
 Status ViewChange::descend_merge(LogicalMerge& merge) {
     view_ = context_.environment.catalog.relation(merge.table->oid);
     TRY(check_views_allowed(context_, *view_));
     simple_ = TRY(SimpleView::of(*view_, context_.environment));
-    TRY(check_mergeable(*simple_.base));
     for (MergeAction& action : merge.actions) TRY(add_view_defaults(action));
     context_.masks.keep_reader();
     context_.uses.pass_to(view_access_role(*view_));
