@@ -8,6 +8,12 @@
 namespace aerolith {
 namespace {
 
+std::vector<Type> compared_types(const PhysicalRecursive& node) {
+    std::vector<Type> types;
+    for (const std::uint32_t slot : node.compared) types.push_back(node.types[slot]);
+    return types;
+}
+
 /// WITH RECURSIVE: runs the second child over the rows of the previous iteration until it returns none. Rows are pushed
 /// as they are produced, so a LIMIT above ends even an infinite recursion.
 class RecursiveOperator final : public Operator {
@@ -16,7 +22,7 @@ class RecursiveOperator final : public Operator {
         : node_(node),
           initial_(make_operator_tree(node.child(0), context)),
           recursive_(make_operator_tree(node.child(1), context)),
-          encoder_(key_columns(node.types)),
+          encoder_(key_columns(compared_types(node))),
           context_(context) {}
 
     Status run(PushTarget& target) override {
@@ -68,7 +74,7 @@ class RecursiveOperator final : public Operator {
 
     Status drop_seen(Chunk& rows) {
         KeyBatch keys;
-        keys.encode(encoder_, rows.columns, rows.size);
+        keys.encode(encoder_, select_columns(rows, node_.compared).columns, rows.size);
         auto fresh = std::make_shared<Selection>();
         TRY(seen_->insert(keys, *fresh));
         if (fresh->size() < rows.size) rows.select(fresh);

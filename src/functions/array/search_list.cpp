@@ -6,6 +6,8 @@
 #include "functions/array/null_elements.h"
 #include "functions/families.h"
 #include "functions/spec.h"
+#include "functions/text/collation_key.h"
+#include "functions/text/collation_list.h"
 #include "functions/typed_order.h"
 #include "types/array/array.h"
 #include "types/user_defined/class_calls.h"
@@ -140,18 +142,18 @@ Status bucket_by_bounds(EvalContext&, std::span<const Vector> arguments, std::si
     return {};
 }
 
-/// array_remove (two arguments) and array_replace (three).
-Status change_elements(const ArgumentRow& call, std::string& out) {
-    const bool replace = call.size() == 3;
+/// Removes, or replaces with the third argument, each element whose counterpart in `keys` equals row `row` of `wanted`.
+Status change_matching(const ArgumentRow& call, bool replace, const ArrayView& keys,
+                       const Vector& wanted, std::size_t row, std::string& out) {
     ArrayView array(call.bytes(0));
     if (!replace && array.dimension_count() > 1) {
         return Error(SqlState::kFeatureNotSupported,
                      "removing elements from multidimensional arrays is not supported");
     }
     ArrayBuilder builder(array.element_type());
-    ArrayView::Cursor cursor = array.elements();
-    while (cursor.next()) {
-        bool found = TRY(same_element(array, cursor, call.vectors[1], call.row));
+    ArrayView::Cursor cursor = array.elements(), key = keys.elements();
+    while (cursor.next() && key.next()) {
+        bool found = TRY(same_element(keys, key, wanted, row));
         if (found && !replace) continue;
         if (found)
             call.is_null(2) ? builder.add_null() : builder.add(call.datum(2));
@@ -166,7 +168,34 @@ Status change_elements(const ArgumentRow& call, std::string& out) {
     return {};
 }
 
+/// array_remove (two arguments) and array_replace (three).
+Status change_elements(const ArgumentRow& call, std::string& out) {
+    return change_matching(call, call.size() == 3, ArrayView(call.bytes(0)), call.vectors[1],
+                           call.row, out);
+}
+
+/// Like change_elements(), with a KeyRule as a further argument.
+Status change_collated_elements(const ArgumentRow& call, std::string& out) {
+    const KeyRule rule = KeyRule::parse(call.bytes(call.size() - 1));
+    std::string keys, key;
+    TRY(map_strings(call.type(0), call.bytes(0), rule, append_comparison_key, keys));
+    Value wanted = Value::null({call.type(1)});
+    if (!call.is_null(1)) {
+        TRY(map_strings(call.type(1), call.bytes(1), rule, append_comparison_key, key));
+        wanted = Value::of<Bytes>({call.type(1)}, key);
+    }
+    return change_matching(call, call.size() == 4, ArrayView(keys), Vector::constant(wanted), 0,
+                           out);
+}
+
 constexpr FunctionSpec kArraySearches[] = {
+    on_null(internal(collation_function::kArrayRemove,
+                     "aerolith.collated_array_remove(anyarray, anyelement, text) -> anyarray",
+                     row_by_row<change_collated_elements, 1>)),
+    on_null(internal(
+        collation_function::kArrayReplace,
+        "aerolith.collated_array_replace(anyarray, anyelement, anyelement, text) -> anyarray",
+        row_by_row<change_collated_elements, 1>)),
     internal(2748, "arraycontains(anyarray, anyarray) -> boolean", vectorise<contains_array>),
     internal(2749, "arraycontained(anyarray, anyarray) -> boolean",
              vectorise<swapped<contains_array>>),

@@ -6,6 +6,7 @@
 #include "functions/spec.h"
 #include "functions/text/collation_list.h"
 #include "functions/vectorise.h"
+#include "types/array/array.h"
 #include "types/text/collation.h"
 #include "types/text/utf8.h"
 
@@ -166,6 +167,34 @@ Result<bool> collated_like(EvalContext& context, std::string_view text, std::str
     return static_cast<bool>(reached.back());
 }
 
+Result<std::optional<bool>> collated_like_any(EvalContext& context,
+                                              std::span<const Vector> arguments, std::size_t row) {
+    if (arguments[1].is_null(row)) return std::optional<bool>();
+    const bool is_negated = arguments[2].at(row).as<bool>(), all = arguments[3].at(row).as<bool>();
+    std::optional<bool> result = all;
+    const ArrayView patterns(arguments[1].at(row).as<std::string_view>());
+    for (ArrayView::Cursor pattern = patterns.elements(); pattern.next();) {
+        if (pattern.is_null() || arguments[0].is_null(row)) {
+            result.reset();
+            continue;
+        }
+        const bool matches = TRY(collated_like(context, arguments[0].at(row).as<std::string_view>(),
+                                               pattern.datum().as<std::string_view>(),
+                                               arguments[4].at(row).as<std::string_view>()));
+        if ((matches != is_negated) != all) return std::optional(!all);
+    }
+    return result;
+}
+
+Status collated_like_any_kernel(EvalContext& context, std::span<const Vector> arguments,
+                                std::size_t count, Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        const std::optional<bool> result = TRY(collated_like_any(context, arguments, row));
+        out.set_value(row, result ? Value::boolean(*result) : Value::null(out.type()));
+    }
+    return {};
+}
+
 Result<std::int32_t> collated_strpos(EvalContext& context, std::string_view text,
                                      std::string_view wanted, std::string_view collation) {
     if (wanted.empty()) return 1;
@@ -224,6 +253,9 @@ Status collated_split_part(EvalContext& context, std::string_view text, std::str
 constexpr FunctionSpec kCollatedSearches[] = {
     internal(collation_function::kLike, "aerolith.collated_like(text, text, text) -> boolean",
              vectorise<collated_like>),
+    on_null(internal(collation_function::kLikeAny,
+                     "aerolith.collated_like_any(text, text[], boolean, boolean, text) -> boolean",
+                     collated_like_any_kernel)),
     internal(collation_function::kStrpos, "aerolith.collated_strpos(text, text, text) -> integer",
              vectorise<collated_strpos>),
     internal(collation_function::kReplace,

@@ -20,5 +20,9 @@ inline constexpr Oid kCollationFor = 3162;
 inline constexpr Oid kLower = 15954, kUpper = 15955, kInitcap = 15956, kCasefold = 15847;
 // (arguments..., collation): LIKE, strpos(), replace() and split_part() under a nondeterministic collation
 inline constexpr Oid kLike = 15881, kStrpos = 15882, kReplace = 15883, kSplitPart = 15884;
+// (text, patterns, is_negated, all, collation): [NOT] LIKE ANY or ALL under a nondeterministic collation
+inline constexpr Oid kLikeAny = 15888;
+// (arguments..., rule): array_remove() and array_replace() under a nondeterministic collation
+inline constexpr Oid kArrayRemove = 15889, kArrayReplace = 15890;
 
 }  // namespace aerolith::collation_function

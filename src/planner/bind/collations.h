@@ -67,7 +67,7 @@ class Collations {
     Status rewrite_aggregate(LogicalPtr& plan);
     Status rewrite_window(LogicalWindow& op);
     Status rewrite_set_operation(LogicalPtr& plan);
-    Status rewrite_recursive(const LogicalRecursive& op);
+    Status rewrite_recursive(LogicalRecursive& op);
     Status rewrite_change(LogicalModify& change);
     Status rewrite_expressions(LogicalOp& op);
     Result<Derived> unite(const std::vector<std::vector<ColumnId>>& inputs, std::size_t position,

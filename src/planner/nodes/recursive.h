@@ -10,6 +10,8 @@ struct PhysicalRecursive : PhysicalNode {
     PhysicalRecursive() : PhysicalNode(PlanKind::kRecursive) {}
     std::uint32_t cte = 0;  // the id of the working table, which the second child scans
     bool all = true;
+    std::vector<std::uint32_t>
+        compared;  // without `all`: the output slots that identify a duplicate
     // For each child, its slots that correspond to the output columns
     std::vector<std::vector<std::uint32_t>> inputs;
 

@@ -257,6 +257,9 @@ PhysicalPtr PhysicalBuilder::build_recursive(const LogicalRecursive& op) {
     auto node = std::make_unique<PhysicalRecursive>();
     node->cte = op.cte;
     node->all = op.all;
+    for (std::uint32_t i = 0; i < op.columns.size(); ++i)
+        if (op.compared.empty() || std::ranges::count(op.compared, i) > 0)
+            node->compared.push_back(i);
     varying_ctes_.insert(op.cte);
     add_columns(op.columns, *node);
     node->rows = estimator_.rows(op);

@@ -97,9 +97,7 @@ Status check_deterministic(Sensitivity sensitivity, const DerivedCollation& argu
                                        : sensitivity == kIlike     ? "ILIKE"
                                        : sensitivity == kRegex     ? "regular expressions"
                                        : sensitivity == kSubstring ? "substring searches"
-                                       : sensitivity == kArrayEdit
-                                           ? "array_remove() and array_replace()"
-                                           : "";
+                                                                   : "";
     // LIKE and regular expressions do not need to know the collation.
     if (operation.empty() ||
         (arguments.conflict && (sensitivity == kLike || sensitivity == kIlike)) ||
@@ -109,23 +107,37 @@ Status check_deterministic(Sensitivity sensitivity, const DerivedCollation& argu
                  "nondeterministic collations are not supported for {}", operation);
 }
 
-/// Makes LIKE or a substring search use a nondeterministic collation. Returns false if the collation is deterministic,
-/// or if the function has no such variant.
-Result<bool> use_collated_search(ExprPtr& call, Sensitivity sensitivity,
+/// Returns the variant of a function for nondeterministic collations, or kInvalidOid.
+Oid collated_variant(std::string_view name, Sensitivity sensitivity, bool is_quantified) {
+    using namespace collation_function;
+    if (sensitivity == Sensitivity::kLike) return is_quantified ? kLikeAny : kLike;
+    if (sensitivity == Sensitivity::kArrayEdit)
+        return name == "array_remove" ? kArrayRemove : kArrayReplace;
+    if (sensitivity != Sensitivity::kSubstring || is_quantified) return kInvalidOid;
+    return name == "strpos" || name == "position" ? kStrpos
+           : name == "replace"                    ? kReplace
+           : name == "split_part"                 ? kSplitPart
+                                                  : kInvalidOid;
+}
+
+/// Makes LIKE, or a search in a string or an array, use a nondeterministic collation. Returns false if the collation is
+/// deterministic, or if the function has no such variant.
+Result<bool> use_collated_search(ExprPtr& call, std::string_view name, Sensitivity sensitivity,
                                  const DerivedCollation& arguments, const CollationKeys& keys) {
-    const std::string_view name = call->call().function->signature.name;
-    const Oid search = sensitivity == Sensitivity::kLike        ? collation_function::kLike
-                       : sensitivity != Sensitivity::kSubstring ? kInvalidOid
-                       : name == "strpos" || name == "position" ? collation_function::kStrpos
-                       : name == "replace"                      ? collation_function::kReplace
-                       : name == "split_part"                   ? collation_function::kSplitPart
-                                                                : kInvalidOid;
-    if (search == kInvalidOid || arguments.conflict ||
-        TRY(keys.rule(arguments, KeyUse::kEquality)).empty())
+    const auto* quantified = std::get_if<AnyAllCall>(&call->payload);
+    const Oid search = collated_variant(name, sensitivity, quantified);
+    if (search == kInvalidOid || (arguments.conflict && sensitivity != Sensitivity::kArrayEdit))
         return false;
-    call->children.push_back(make_constant(Value::text(keys.effective(arguments)->name)));
+    const std::string rule = TRY(keys.rule(arguments, KeyUse::kEquality));
+    if (rule.empty()) return false;
+    const bool is_negated = name.ends_with("nlike") || name == "notlike";
+    if (quantified)
+        for (const bool flag : {is_negated, quantified->all})
+            call->children.push_back(make_constant(Value::boolean(flag)));
+    call->children.push_back(make_constant(Value::text(rule)));
+    call->kind = ExprKind::kFunction;
     call->payload = FunctionCall{Registry::instance().scalar(search)};
-    if (name.ends_with("nlike") || name == "notlike")
+    if (is_negated && search == collation_function::kLike)
         call = make_predicate(ExprKind::kNot, std::move(call));
     return true;
 }
@@ -261,7 +273,8 @@ Status collate_call(ExprPtr& call, const DerivedCollation& arguments, const Coll
     if (const Routine* routine = collated_routine(function->routine, arguments))
         function = &routine->scalar;
     const Sensitivity sensitivity = sensitivity_of(*call, *function, op);
-    if (plain && TRY(use_collated_search(call, sensitivity, arguments, keys))) return {};
+    if (TRY(use_collated_search(call, function->signature.name, sensitivity, arguments, keys)))
+        return {};
     TRY(check_deterministic(sensitivity, arguments, keys));
     // The pattern of substring(text, text, text) has the syntax of SIMILAR TO.
     if (sensitivity == Sensitivity::kRegex &&

@@ -220,8 +220,9 @@ Status Collations::rewrite_set_operation(LogicalPtr& plan) {
     return op.is_append() ? Status() : collate_set_operation(plan, all, keys_, context_);
 }
 
-Status Collations::rewrite_recursive(const LogicalRecursive& op) {
-    for (std::size_t i = 0; i < op.columns.size(); ++i) {
+Status Collations::rewrite_recursive(LogicalRecursive& op) {
+    const bool needs_keys = !op.all && op.compared.empty();
+    for (std::size_t i = 0, width = op.columns.size(); i < width; ++i) {
         const Oid type = op.columns[i].type.oid;
         const Derived first = of_column(op.inputs[0][i], type),
                       all = TRY(unite(op.inputs, i, type));
@@ -233,10 +234,20 @@ Status Collations::rewrite_recursive(const LogicalRecursive& op) {
                          op.name, i + 1, collation_sql_name(first.collation, keys_.catalog()),
                          collation_sql_name(all.collation, keys_.catalog()))
                 .hint("Use the COLLATE clause to set the collation of the non-recursive term.");
-        if (!op.all && !TRY(keys_.rule(first, KeyUse::kEquality)).empty())
-            return not_supported("a recursive UNION of values with a nondeterministic collation")
-                .hint("Use UNION ALL, or apply a deterministic collation to the column.");
         columns_[op.columns[i].id] = first;
+        if (!needs_keys) continue;
+        // The key follows the visible columns, which are the only ones that the scans of the WITH query read.
+        const bool has_key = !TRY(keys_.rule(first, KeyUse::kEquality)).empty();
+        op.compared.push_back(has_key ? op.columns.size() : i);
+        if (!has_key) continue;
+        op.columns.push_back(context_.new_output("", {type}));
+        for (std::size_t term = 0; term < 2; ++term) {
+            ProjectItem key{context_.new_output("", {type}),
+                            make_column(op.inputs[term][i], {type})};
+            TRY(keys_.replace_key(key.expr, first, KeyUse::kEquality));
+            op.inputs[term].push_back(key.column.id);
+            op.children[term] = with_column(std::move(op.children[term]), std::move(key));
+        }
     }
     return {};
 }
