@@ -3,11 +3,11 @@
 #include "common/stack_depth.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/cost/estimate.h"
-#include "planner/foreign/ship.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/cursor_rewind.h"
 #include "planner/physical/parallel.h"
 #include "planner/rules/check_constants.h"
+#include "planner/rules/foreign/ship.h"
 #include "planner/rules/row_at_a_time.h"
 #include "planner/rules/rule.h"
 

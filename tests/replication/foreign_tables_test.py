@@ -6,7 +6,7 @@ import random
 
 import psycopg2
 
-from servers import WORK, Node, Postgres, equal, run_tests
+from servers import WORK, Cluster, Node, Postgres, equal, run_tests
 
 REMOTE_SCHEMA = """
     CREATE TYPE mood AS ENUM ('sad', 'glad');
@@ -111,8 +111,9 @@ def random_query(rng):
 
 
 def test_queries(postgres, node):
-    oracle, _ = linked(postgres, postgres, "reads")
-    databases = [linked(node, far, f"reads{far.port}")[0] for far in (postgres, node)]
+    name = f"reads{node.port}"
+    oracle, _ = linked(postgres, postgres, name)
+    databases = [linked(node, far, f"{name}_{far.port}")[0] for far in (postgres, node)]
     seed = int(os.environ.get("AEROLITH_SEED", random.randrange(1 << 30)))
     print("seed", seed)
     rng = random.Random(seed)
@@ -213,8 +214,9 @@ WRITES = """
 
 
 def test_writes(postgres, node):
-    oracle, remote_oracle = linked(postgres, postgres, "writes")
-    databases, remotes = zip(*(linked(node, far, f"writes{far.port}") for far in (postgres, node)))
+    name = f"writes{node.port}"
+    oracle, remote_oracle = linked(postgres, postgres, name)
+    databases, remotes = zip(*(linked(node, far, f"{name}_{far.port}") for far in (postgres, node)))
     compare(oracle, databases, [line.strip() for line in WRITES.strip().splitlines()])
     compare(remote_oracle, remotes, [f"SELECT t::text FROM {table} t" for table in ("orders", "customers", "log", "parts")])
     # In PostgreSQL, both rows have the same ctid.
@@ -265,6 +267,14 @@ def test_privileges(postgres, node):
                 "DELETE FROM guarded WHERE CURRENT OF c")
     local.sql("CREATE POLICY hidden ON guarded TO clerk USING (aerolith.mask(word, NULL))")
     local.fails("0A000", "TABLE log")
+
+
+def test_six_nodes(postgres, _):
+    cluster = Cluster(6)
+    leader = cluster.leader()
+    gateway = next(node for node in reversed(cluster.nodes) if node is not leader)
+    test_queries(postgres, gateway)
+    test_writes(postgres, gateway)
 
 
 run_tests(Postgres(), Node())

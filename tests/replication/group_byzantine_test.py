@@ -275,7 +275,7 @@ def test_a_node_has_only_the_authority_of_its_roles(cluster):
     with contextlib.closing(bob.connect()) as connection:
         pid = connection.get_backend_pid()
         for function in "pg_cancel_backend", "pg_terminate_backend":
-            assert "session of another node" in operator.fails("42501", f"SELECT {function}({pid})")
+            assert "job of another node" in operator.fails("42501", f"SELECT {function}({pid})")
         equal(cluster.nodes[4].database("postgres", "bob").value(f"SELECT pg_terminate_backend({pid})"), True)
 
     skipped = faulty.data / "failpoints/privileges.skipped"

@@ -1,6 +1,6 @@
 #include "common/name_list.h"
-#include "planner/foreign/ship.h"
 #include "planner/logical/make.h"
+#include "planner/rules/foreign/ship.h"
 #include "planner/rules/rule.h"
 
 namespace aerolith {

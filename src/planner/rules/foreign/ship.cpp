@@ -1,10 +1,10 @@
-#include "planner/foreign/ship.h"
+#include "planner/rules/foreign/ship.h"
 
 #include <fmt/ranges.h>
 
 #include "catalog/foreign_tables.h"
-#include "planner/foreign/remote_query.h"
 #include "planner/logical/make.h"
+#include "planner/rules/foreign/remote_query.h"
 
 namespace aerolith {
 namespace {

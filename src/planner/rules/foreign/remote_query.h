@@ -1,7 +1,7 @@
 #pragma once
 
-#include "planner/foreign/remote_expr.h"
 #include "planner/logical/operators.h"
+#include "planner/rules/foreign/remote_expr.h"
 
 namespace aerolith {
 

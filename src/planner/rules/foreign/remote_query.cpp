@@ -1,4 +1,4 @@
-#include "planner/foreign/remote_query.h"
+#include "planner/rules/foreign/remote_query.h"
 
 #include <fmt/ranges.h>
 

@@ -1,4 +1,4 @@
-#include "planner/foreign/remote_expr.h"
+#include "planner/rules/foreign/remote_expr.h"
 
 #include <fmt/ranges.h>
 
