@@ -2,6 +2,7 @@
 
 #include "common/number_spelling.h"
 #include "parser/antlr/bare_labels.h"
+#include "parser/antlr/keyword_names.h"
 #include "parser/antlr/lexer_tables.h"
 #include "sql_symbols.h"
 
@@ -241,6 +242,7 @@ void Tokenizer::warn_of_escape(std::size_t string, char escaped) {
 }
 
 void Tokenizer::push(std::uint32_t type, std::size_t begin, std::size_t end) {
+    needs_look_ahead_ |= may_have_keyword_as_name(type);
     tokens_.push_back(
         {type, static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end - begin)});
 }
@@ -342,7 +344,8 @@ void Tokenizer::look_ahead() {
     for (std::size_t i = 0; i + 1 < tokens_.size(); ++i) {
         SqlToken& token = tokens_[i];
         std::uint32_t next = tokens_[i + 1].type;
-        if (begins_construct(token.type) && names_table(i)) token.type = sql::IDENT;
+        if ((begins_construct(token.type) && names_table(i)) || is_keyword_as_name(tokens_, i))
+            token.type = sql::IDENT;
         switch (token.type) {
             case sql::K_AS:
                 if (next == sql::K_OF && tokens_[i + 2].type == sql::K_SYSTEM)
