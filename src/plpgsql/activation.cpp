@@ -10,11 +10,12 @@
 
 namespace aerolith::plpgsql {
 
-const Shape& Program::shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields) {
+const Shape& Program::shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields,
+                               Oid row_type) {
     Variable& variable = variables[record];
     for (const auto& shape : variable.shapes)
-        if (shape->fields == fields) return *shape;
-    variable.shapes.push_back(std::make_unique<Shape>(Shape{fields, slots}));
+        if (shape->row_type == row_type && shape->fields == fields) return *shape;
+    variable.shapes.push_back(std::make_unique<Shape>(Shape{fields, slots, row_type}));
     slots = variable.shapes.back()->existence() + 1;
     return *variable.shapes.back();
 }
@@ -64,6 +65,13 @@ Status Activation::assign(std::uint32_t number, Value value) {
             return Error(SqlState::kDatatypeMismatch,
                          "cannot assign non-composite value to a record variable");
         Row row = row_of_record(value);
+        // A value that was computed before its type changed keeps its own fields.
+        const std::vector<RowTypeField>& declared = row_type_fields(info);
+        const auto is_same = [](const RowTypeField& a, const RowTypeField& b) {
+            return a.name == b.name && base_type(a.type).oid == base_type(b.type).oid;
+        };
+        if (info.kind == 'c' && std::ranges::equal(declared, row.fields, is_same))
+            return assign_row(number, declared, std::move(row.values), info.oid);
         return assign_row(number, row.fields, std::move(row.values));
     }
     if (value.is_null() && variable.not_null) return not_null_violated(variable);
@@ -74,10 +82,11 @@ Status Activation::assign(std::uint32_t number, Value value) {
 }
 
 Status Activation::assign_row(std::uint32_t record, const std::vector<RowTypeField>& fields,
-                              std::vector<Value> row) {
+                              std::vector<Value> row, Oid row_type) {
     const Variable& variable = program.variables[record];
     const bool has_type = variable.type.oid != type_oid::kRecord;
-    const Shape& shape = has_type ? *variable.shapes.front() : program.shape_of(record, fields);
+    const Shape& shape =
+        has_type ? *variable.shapes.front() : program.shape_of(record, fields, row_type);
     if (!row.empty() && row.size() != shape.fields.size()) TRY(report_field_mismatch(sql));
     if (values.size() < program.slots) values.resize(program.slots);
     for (std::size_t i = 0; i < shape.fields.size(); ++i) {
@@ -120,11 +129,9 @@ std::string Activation::context_line(const Step* step) const {
 }
 
 Type Activation::type_of(std::uint32_t record) const {
-    const Variable& variable = program.variables[record];
-    const bool is_row_of_trigger = (record == program.new_row || record == program.old_row) &&
-                                   program.trigger_row != kInvalidOid &&
-                                   shapes[record] == variable.shapes.front().get();
-    return is_row_of_trigger ? Type{program.trigger_row} : variable.type;
+    const Type declared = program.variables[record].type;
+    return declared.oid == type_oid::kRecord && shapes[record] ? Type{shapes[record]->row_type}
+                                                               : declared;
 }
 
 Value Activation::value_of(std::uint32_t number) const {

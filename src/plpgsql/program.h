@@ -28,6 +28,7 @@ using Steps = std::vector<StepPtr>;
 struct Shape {
     std::vector<RowTypeField> fields;
     std::uint32_t first = 0;
+    Oid row_type = type_oid::kRecord;  // the type of the value that an untyped variable holds
     std::uint32_t existence() const { return first + static_cast<std::uint32_t>(fields.size()); }
 };
 
@@ -76,14 +77,14 @@ struct Program {
     Variables::Conflict conflict = Variables::Conflict::kRefuse;
     std::vector<std::uint32_t> outputs;  // OUT parameters
     std::optional<std::uint32_t> found, new_row, old_row;
-    Oid trigger_row = kInvalidOid;  // the row type of the table that the program was compiled for
-    bool is_trigger = false;        // a table trigger or an event trigger
+    bool is_trigger = false;  // a table trigger or an event trigger
     std::map<std::string, std::uint32_t>
         trigger_variables;  // TG_* variables, if the body may use any
 
     /// Returns the field layout of the record variable number `record` for these `fields`. Allocates value slots for
     /// the layout if it is new.
-    const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields);
+    const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields,
+                          Oid row_type = type_oid::kRecord);
 };
 
 /// Where control goes after a step.
@@ -145,9 +146,9 @@ class Activation {
 
     Status assign(std::uint32_t variable, Value value);
     Status assign_row(std::uint32_t record, const std::vector<RowTypeField>& fields,
-                      std::vector<Value> row);
+                      std::vector<Value> row, Oid row_type = type_oid::kRecord);
     Status check_row(std::uint32_t record);
-    /// Returns the declared type of a record variable, or for NEW and OLD the row type of the trigger's table.
+    /// Returns the declared type of a record variable, or for the type record that of its current value.
     Type type_of(std::uint32_t record) const;
     /// Returns the value of a variable. A record is returned as one composite value.
     Value value_of(std::uint32_t variable) const;

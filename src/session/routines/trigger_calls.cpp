@@ -182,9 +182,7 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::trigger_program(const Routine& ro
     // The row type is part of the cache key, because the plans of the program depend on it.
     const Value row =
         Value::null({table.row_type != kInvalidOid ? table.row_type : type_oid::kRecord});
-    ProgramPtr program = TRY(program_of(routine, {&row, 1}));
-    program->trigger_row = table.row_type;
-    return program;
+    return program_of(routine, {&row, 1});
 }
 
 Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function) {
@@ -196,10 +194,13 @@ Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function
         function.table_names.emplace_back(name, call.fields);
     TRY(assign_arguments(function, {}));
     if (!program.trigger_variables.empty()) set_trigger_variables(call, function);
+    const Oid row_type =
+        call.table->row_type != kInvalidOid ? call.table->row_type : type_oid::kRecord;
     for (const auto& [variable, row] :
          {std::pair(program.new_row, call.new_row), std::pair(program.old_row, call.old_row)}) {
         // A missing OLD or NEW row is NULL in all its fields.
-        TRY(function.assign_row(*variable, call.fields, row ? *row : std::vector<Value>()));
+        TRY(function.assign_row(*variable, call.fields, row ? *row : std::vector<Value>(),
+                                row_type));
     }
     return {};
 }

@@ -37,6 +37,8 @@ ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>
                              std::string_view alias, bool is_unqualified, Scope& scope) {
     ScopeTable& entry = scope.tables.emplace_back();
     entry.alias = alias;
+    if (const RelationPtr table = context.environment.catalog.relation(owner))
+        if (table->row_type != kInvalidOid) entry.row_type = table->row_type;
     std::vector<BoundColumn> present;
     for (const ScanColumn& column : row) {
         context.reserve_columns(column.id + 1);  // subqueries must get other ids

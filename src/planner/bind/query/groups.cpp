@@ -162,7 +162,7 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
     if (expr->kind == ExprKind::kAggregate) {
         TRY(check_direct_arguments(context, *expr, level));
         for (const AggregateItem& item : level.aggregates) {
-            if (!same_expr(*item.call, *expr)) continue;
+            if (!same_expr(*item.call, *expr) || is_volatile(*expr)) continue;
             expr = make_column(item.column.id, item.column.type, expr->location);
             return {};
         }
