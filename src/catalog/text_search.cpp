@@ -41,8 +41,12 @@ Oid find_text_search_object(Oid type, std::string_view schema, std::string_view 
         const SchemaDescriptor* named = catalog.find_schema(schema);
         return named ? text_search_object_in(type, named->oid, name, catalog) : kInvalidOid;
     }
-    for (Oid each : search_path)
-        if (const Oid found = text_search_object_in(type, each, name, catalog)) return found;
+    for (Oid each : search_path) {
+        // As for functions, a temporary object must not capture an unqualified name.
+        const Oid found = text_search_object_in(type, each, name, catalog);
+        const SchemaDescriptor* place = catalog.schema(each);
+        if (found && !(place && place->name.starts_with(kTemporarySchema))) return found;
+    }
     return kInvalidOid;
 }
 

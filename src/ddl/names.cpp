@@ -5,6 +5,7 @@
 #include "common/clip_text.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/membership.h"
@@ -153,8 +154,7 @@ Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, Stateme
     if (!name.schema.empty()) {
         if (context.role_restriction() != kCascadedDrop)
             TRY(require_schema_usage(name.schema, context));
-        const SchemaDescriptor* schema = catalog.find_schema(
-            name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
+        const SchemaDescriptor* schema = find_qualifier(name.schema, context);
         if (schema) place = catalog.find_index(schema->oid, name.name);
     } else {
         for (Oid schema : context.search_path()) {
@@ -171,8 +171,7 @@ Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, Stateme
 TypePtr find_composite_type(const ast::RelationName& name, StatementContext& context) {
     std::vector<Oid> schemas = context.search_path();
     if (!name.schema.empty()) {
-        const SchemaDescriptor* schema = context.catalog().find_schema(
-            name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
+        const SchemaDescriptor* schema = find_qualifier(name.schema, context);
         if (!schema || !require_schema_usage(name.schema, context).ok()) return nullptr;
         schemas = {schema->oid};
     }

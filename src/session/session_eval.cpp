@@ -11,6 +11,7 @@
 #include "catalog/toast_tables.h"
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/names.h"
 #include "executor/rows/table_format.h"
 #include "executor/triggers/trigger_batch.h"
@@ -268,8 +269,7 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
     if (parts.size() >= 2) {
         const std::string& written = parts[parts.size() - 2];
         TRY(require_schema_usage(written, session_));
-        const SchemaDescriptor* schema =
-            catalog.find_schema(written == "pg_temp" ? session_.temporary_schema_name() : written);
+        const SchemaDescriptor* schema = find_qualifier(written, session_);
         if (!schema)
             return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", written);
         if (Oid found = in_schema(schema->oid, parts.back())) return found;
@@ -300,7 +300,7 @@ Result<bool> SessionEval::has_user_parser(const std::vector<Value>& oid_or_name)
     const auto name = oid_or_name[1].as<std::string_view>();
     if (qualifier.empty())
         return find_on_path<TextParserDescriptor>(name, session_.search_path(), catalog) != nullptr;
-    const SchemaDescriptor* schema = catalog.find_schema(qualifier);
+    const SchemaDescriptor* schema = find_qualifier(qualifier, session_);
     if (schema) TRY(require_schema_usage(qualifier, session_));
     return schema && parsers.find(schema->oid, name);
 }

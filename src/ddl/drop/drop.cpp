@@ -3,6 +3,7 @@
 #include "catalog/object_parts.h"
 #include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/command_tag.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/drop/drop_plan.h"
@@ -24,7 +25,7 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, RelationKin
     ast::RelationName name = relation_name(object.name);
     RelationPtr relation = TRY(find_relation(name, context, true));
     if (!relation) {
-        if (!name.schema.empty() && !context.catalog().find_schema(name.schema)) {
+        if (!name.schema.empty() && !find_qualifier(name.schema, context)) {
             TRY(context.skip_or_fail(statement.if_exists, undefined_schema(name.schema)));
             return RelationPtr{};
         }
@@ -134,7 +135,7 @@ FoundObject find_dropped_object(const ObjectLookup& lookup) {
 Status drop_absent(const ObjectLookup& lookup, bool if_exists) {
     const auto& [kind, reference, context] = lookup;
     const auto is_missing = [&](std::string_view name) {
-        return !name.empty() && !lookup.context.catalog().find_schema(name);
+        return !name.empty() && !find_qualifier(name, lookup.context);
     };
     std::string_view schema =
         reference.name.qualified() ? relation_name(reference.name).schema : reference.on.schema;

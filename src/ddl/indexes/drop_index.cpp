@@ -2,6 +2,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
 #include "ddl/tables/referencing.h"
@@ -18,7 +19,7 @@ Result<Catalog::IndexLocation> find_dropped(const ast::RelationName& name, bool 
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index", name.name)
             .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(other->kind),
                               relation_kind_name(other->kind)));
-    if (!name.schema.empty() && !context.catalog().find_schema(name.schema))
+    if (!name.schema.empty() && !find_qualifier(name.schema, context))
         TRY(context.skip_or_fail(if_exists, undefined_schema(name.schema)));
     else if (if_exists)
         skip_notice("index", name.name, context);

@@ -5,6 +5,7 @@
 #include "catalog/native_code.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/utility_binder.h"
@@ -99,8 +100,7 @@ Result<std::string> stored_exclusion_operator(const ast::ObjectName& written,
                                               const IndexDescriptor& index,
                                               StatementContext& context) {
     const std::string schema = QualifiedName(written).schema;
-    if (written.qualified() && !context.catalog().find_schema(schema))
-        return undefined_schema(schema);
+    if (written.qualified() && !find_qualifier(schema, context)) return undefined_schema(schema);
     TRY(require_schema_usage(schema, context));
     const IndexColumn& column = index.columns.back();
     if (column.user_class) return class_entry(written, column, context);

@@ -2,6 +2,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/role_privileges.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -34,7 +35,7 @@ TypePtr composite_named(const ast::RelationName& name, StatementContext& context
     std::vector<Oid> schemas;
     if (name.schema.empty())
         schemas = context.search_path();
-    else if (const SchemaDescriptor* schema = catalog.find_schema(name.schema))
+    else if (const SchemaDescriptor* schema = find_qualifier(name.schema, context))
         schemas = {schema->oid};
     for (Oid schema : schemas) {
         if (catalog.find_relation(schema, name.name)) break;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/object_lookup.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
 
@@ -76,8 +77,7 @@ FoundObject find_in_schema(const ObjectLookup& lookup) {
     std::shared_ptr<const Descriptor> found;
     if (name.schema.empty())
         found = find_on_path<Descriptor>(name.name, context.search_path(), catalog);
-    else if (const SchemaDescriptor* schema = catalog.find_schema(
-                 name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema))
+    else if (const SchemaDescriptor* schema = find_qualifier(name.schema, context))
         found = catalog.objects<Descriptor>().find(schema->oid, name.name);
     return found ? std::optional(object_of(*found, context)) : std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/access_method.h"
@@ -36,7 +37,7 @@ std::shared_ptr<const Descriptor> find_for_method(const QualifiedName& name,
     const Catalog& catalog = context.catalog();
     std::vector<Oid> schemas = context.search_path();
     if (!name.schema.empty()) {
-        const SchemaDescriptor* schema = catalog.find_schema(name.schema);
+        const SchemaDescriptor* schema = find_qualifier(name.schema, context);
         schemas = {schema ? schema->oid : kInvalidOid};
     }
     for (const Oid schema : schemas)

@@ -1,6 +1,7 @@
 #include "catalog/system_columns.h"
 #include "catalog/toast_tables.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -244,7 +245,9 @@ Result<std::string> execute_alter_object_schema(const ast::AlterObjectSchemaStat
     if (statement.if_exists && !statement.relation.name.empty() &&
         !TRY(lock_owned(statement.relation, true, context)))
         return alter_tag(statement.object_type);
-    const Oid target = TRY(get_schema(statement.new_schema, context))->oid;
+    const SchemaDescriptor* destination = find_qualifier(statement.new_schema, context);
+    if (!destination) return undefined_schema(statement.new_schema);
+    const Oid target = destination->oid;
     if (target == kToastSchema)
         return Error(SqlState::kFeatureNotSupported,
                      "cannot move objects into or out of TOAST schema");

@@ -1,3 +1,4 @@
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/objects/object_kind.h"
 #include "types/type_info.h"
 
@@ -11,7 +12,7 @@ FoundObject find_type_object(const ObjectLookup& lookup) {
     const Catalog& catalog = context.catalog();
     TypePtr found;
     if (name.qualified()) {
-        const SchemaDescriptor* schema = catalog.find_schema(name.parts[name.parts.size() - 2]);
+        const SchemaDescriptor* schema = find_qualifier(name.parts[name.parts.size() - 2], context);
         if (schema) found = catalog.types().find(schema->oid, name.base());
     } else {
         for (Oid schema : context.search_path())

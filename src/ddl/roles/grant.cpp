@@ -7,6 +7,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/role_privileges.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "ddl/extensions/omitted_functions.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -141,7 +142,8 @@ class Grant {
 
     Status all_in_schemas() {
         for (const ast::ObjectReference& object : statement_.objects) {
-            const SchemaDescriptor* schema = TRY(get_schema(object.name.base(), context_));
+            const SchemaDescriptor* schema = find_qualifier(object.name.base(), context_);
+            if (!schema) return undefined_schema(object.name.base());
             TRY(require_schema_usage(schema->name, context_));
             const SchemaPtr kept =
                 context_.catalog().schemas().at(schema->oid);  // outlives catalog changes

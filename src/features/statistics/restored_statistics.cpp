@@ -4,6 +4,7 @@
 #include <set>
 
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/schema_lookup.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "types/array/array.h"
@@ -98,8 +99,7 @@ Result<Catalog::IndexLocation> lock_for_statistics(std::string_view schema_name,
     TRY(require_schema_usage(schema_name, session));
     for (Oid locked = kInvalidOid;;) {
         const Catalog& catalog = session.catalog();
-        const SchemaDescriptor* schema = catalog.find_schema(
-            schema_name == "pg_temp" ? session.temporary_schema_name() : schema_name);
+        const SchemaDescriptor* schema = find_qualifier(schema_name, session);
         if (!schema) return undefined_schema(schema_name);
         Catalog::IndexLocation place = catalog.find_index(schema->oid, name);
         if (!place.table) place.table = catalog.find_relation(schema->oid, name);

@@ -1,3 +1,4 @@
+#include "ddl/catalog/schema_lookup.h"
 #include "parser/ast/transaction.h"
 #include "session/state/session_transaction.h"
 #include "session/state/statement_support.h"
@@ -9,9 +10,11 @@ namespace {
 
 /// Returns all constraints named `name` in the first schema that has any, and whether each is deferrable.
 Result<std::map<Oid, bool>> constraints_called(const ast::RelationName& name,
-                                               const Catalog& catalog, std::vector<Oid> schemas) {
+                                               CatalogView& session) {
+    const Catalog& catalog = session.catalog();
+    std::vector<Oid> schemas = session.search_path();
     if (!name.schema.empty()) {
-        const SchemaDescriptor* schema = catalog.find_schema(name.schema);
+        const SchemaDescriptor* schema = find_qualifier(name.schema, session);
         if (!schema)
             return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema);
         schemas = {schema->oid};
@@ -48,8 +51,7 @@ Status set_constraints(const ast::SetConstraintsStatement& statement, CatalogVie
         return statement.deferred ? Status() : constraints.settle_deferred(false);
     }
     for (const ast::RelationName& name : statement.constraints) {
-        std::map<Oid, bool> found =
-            TRY(constraints_called(name, session.catalog(), session.search_path()));
+        std::map<Oid, bool> found = TRY(constraints_called(name, session));
         add_partition_copies(found, session.catalog());
         for (const auto& [oid, deferrable] : found) {
             if (deferrable)

@@ -5,6 +5,7 @@
 #include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/column_hints.h"
+#include "planner/bind/expr/qualifiers.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/row_system_columns.h"
@@ -108,15 +109,8 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         }
         return no_such_column("", column, scope, ref.location);
     }
-    if (ref.parts.size() > 3) {
-        return error(SqlState::kFeatureNotSupported,
-                     "cross-database references are not implemented: {}", fmt::join(ref.parts, "."))
-            .at(ref.location);
-    }
     std::string_view alias = ref.parts[ref.parts.size() - 2];
-    std::string_view schema =
-        ref.parts.size() >= 3 ? ref.parts[ref.parts.size() - 3] : std::string_view{};
-    Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref.location));
+    Scope::FoundTable found = TRY(find_qualified_table(context, ref, scope));
     if (!found.table) {
         return missing_table(context, alias, scope, ref.location);
     }
@@ -262,9 +256,7 @@ Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope&
         return {};
     }
     std::string_view alias = ref.parts.back();
-    std::string_view schema =
-        ref.parts.size() >= 2 ? ref.parts[ref.parts.size() - 2] : std::string_view{};
-    Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref.location));
+    Scope::FoundTable found = TRY(find_qualified_table(context, ref, scope));
     if (!found.table) {
         if (ExprPtr record = TRY(bind_record_variable(context, ref.parts, ref.location))) {
             const RowCall& row = record->get<RowCall>();

@@ -5,6 +5,7 @@
 #include "parser/parser.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/qualifiers.h"
 
 namespace aerolith {
 namespace {
@@ -86,10 +87,8 @@ Result<ExprPtr> bind_newer_column(BindContext& context, const ast::ColumnRef& re
                                   const Scope& scope) {
     const std::string_view name = ref.parts.back();
     const ScopeTable* owner = nullptr;
-    if (const std::size_t parts = ref.parts.size(); parts > 1) {
-        owner = TRY(scope.find_table(parts > 2 ? ref.parts[parts - 3] : "", ref.parts[parts - 2],
-                                     ref.location))
-                    .table;
+    if (ref.parts.size() > 1) {
+        owner = TRY(find_qualified_table(context, ref, scope)).table;
     } else {
         for (const Scope* level = &scope; level && !owner; level = level->parent) {
             for (const ScopeTable& entry : level->tables) {

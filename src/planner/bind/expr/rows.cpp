@@ -4,6 +4,7 @@
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/let.h"
+#include "planner/bind/expr/qualifiers.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/resolve.h"
 #include "planner/logical/make.h"
@@ -121,9 +122,7 @@ Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const
                               ExprPlace place, bool is_value) {
     if (const auto* ref = expr.try_as<ast::ColumnRef>(); ref && ref->star && !ref->parts.empty()) {
         std::string_view alias = ref->parts.back();
-        std::string_view schema =
-            ref->parts.size() >= 2 ? ref->parts[ref->parts.size() - 2] : std::string_view{};
-        Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref->location));
+        Scope::FoundTable found = TRY(find_qualified_table(context, *ref, scope));
         if (found.table) return whole_row(context, *found.table, ref->location, is_value);
         if (ExprPtr record = TRY(bind_record_variable(context, ref->parts, ref->location)))
             return record;
