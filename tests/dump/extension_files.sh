@@ -57,7 +57,8 @@ package drops_itself '' 'DROP EXTENSION drops_itself;'
 package circular 'requires = circular' ''
 package misspelled 'trustet = true' ''
 package library "module_pathname = 'library'" "CREATE FUNCTION f() RETURNS int LANGUAGE c AS 'MODULE_PATHNAME';"
-package spatial '' "CREATE FUNCTION f(cstring) RETURNS shape AS '\$libdir/spatial-3', 'shape_in' LANGUAGE 'c';"
+package spatial '' "\\echo Use CREATE EXTENSION. \\quit
+CREATE FUNCTION f(cstring) RETURNS shape AS '\$libdir/spatial-3', 'shape_in' LANGUAGE 'c';"
 package on_spatial 'requires = spatial' ''
 package on_on_spatial 'requires = on_spatial' ''
 package pivot "module_pathname = 'unused'" "-- LANGUAGE c AS 'MODULE_PATHNAME'

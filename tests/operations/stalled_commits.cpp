@@ -105,6 +105,12 @@ void lost_quorum(const std::string& binary, const std::string& configuration) {
     retry(cluster, 1,
           "CREATE TABLE IF NOT EXISTS counter (id int PRIMARY KEY, n int);"
           "INSERT INTO counter SELECT generate_series(1, 3), 0 ON CONFLICT DO NOTHING");
+    // While a group still has only its first three voters, two nodes can be a quorum.
+    for (int node = 1; node <= 5; ++node)
+        await(cluster, node,
+              "SELECT bool_and(voters = 5) FROM (SELECT count(*) FILTER (WHERE role = 'voter') "
+              "AS voters FROM aerolith.replicas GROUP BY consensus_group) each_group",
+              "t");
     const int leader = cluster.await_leader(1), follower = leader % 5 + 1;
     Client at_leader(cluster.conninfo(leader)), at_follower(cluster.conninfo(follower)),
         impatient(cluster.conninfo(leader));

@@ -139,14 +139,6 @@ Status substitute_name(std::string& script, const std::string& placeholder, cons
     return {};
 }
 
-/// Removes the lines that start with \echo, which stop psql from running the script.
-std::string without_echo_lines(std::string script) {
-    script.insert(0, 1, '\n');
-    for (std::size_t at = 0; (at = script.find("\n\\echo", at)) != script.npos;)
-        script.erase(at, script.find('\n', at + 1) - at);
-    return script;
-}
-
 /// Returns whether `version` is an earlier release of `current` with the same major number.
 bool is_earlier_release(const std::string& version, const std::string& current) {
     return version.find_first_not_of("0123456789.") == version.npos &&
@@ -216,8 +208,7 @@ class ExtensionInstaller {
             for (const std::string& required : control.required)
                 TRY(require(required, extension.name));
             TRY(put_extension(extension, context_));
-            TRY(run(package, extension, without_echo_lines(TRY(package.script(from, version))),
-                    role));
+            TRY(run(package, extension, TRY(package.script(from, version)), role));
             extension = *find_extension(package.name, context_);
         }
         pending_.erase(package.name);

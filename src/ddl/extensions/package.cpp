@@ -99,6 +99,14 @@ Error package_unavailable(std::string_view name) {
         .hint("Query pg_available_extensions to list the available extensions.");
 }
 
+/// Removes the lines that start with \echo, which stop psql from running the script.
+std::string without_echo_lines(std::string script) {
+    script.insert(0, 1, '\n');
+    for (std::size_t at = 0; (at = script.find("\n\\echo", at)) != script.npos;)
+        script.erase(at, script.find('\n', at + 1) - at);
+    return script;
+}
+
 /// `link` has the file of a function in C, and perhaps its symbol.
 bool is_built_in_symbol(const std::vector<std::string>& link) {
     return std::ranges::any_of(kLibrarySymbols, [&](const LibrarySymbol& known) {
@@ -158,8 +166,9 @@ Result<ExtensionControl> ExtensionPackage::control_of(const std::string& version
 
 Result<std::string> ExtensionPackage::script(const std::string& from, const std::string& to) const {
     if (built_in) return built_in->script;
-    return read_package_file(fmt::format("{}/{}--{}{}.sql", control.directory, name,
-                                         from.empty() ? from : from + "--", to));
+    const std::string path = fmt::format("{}/{}--{}{}.sql", control.directory, name,
+                                         from.empty() ? from : from + "--", to);
+    return without_echo_lines(TRY(read_package_file(path)));
 }
 
 Result<std::vector<std::string>> control_directories(const std::string& path,
