@@ -95,18 +95,12 @@ Status ClusterMembership::persist_mode_change(const ReplicationModeChange& order
 /// has not been admitted yet adopts the count of mode changes that an honest peer must have reported.
 std::optional<Replication> ClusterMembership::next_replication() const {
     const Replication& now = configuration_.replication;
-    const std::vector<Replication> others = peer_claims_.replications();
     const auto order = read_mode_change(store_);
     if (order.ok() && *order && (*order)->changes > now.changes) {
         const Replication next{(*order)->mode, (*order)->changes, now.first};
-        if ((*order)->in_force || std::ranges::count(others, next) > 0) return next;
+        if ((*order)->in_force || peer_claims_.is_reported(next)) return next;
     }
-    if (admitted()) return std::nullopt;
-    const std::size_t faulty = peer_claims_.faulty_peers();
-    for (const Replication& other : others)
-        if (other.mode == now.mode && std::cmp_greater(std::ranges::count(others, other), faulty))
-            return other;
-    return std::nullopt;
+    return admitted() ? std::nullopt : peer_claims_.proven_replication(now.mode);
 }
 
 /// Delays the restart by one round, so that clients get their responses and peers learn of the change.

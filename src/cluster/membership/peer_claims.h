@@ -1,10 +1,11 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
-#include <vector>
 
 #include "cluster/rpc/node_address.h"
 #include "cluster/signing/replication_mode.h"
@@ -29,15 +30,27 @@ class PeerClaims {
         const std::lock_guard lock(mutex_);
         replications_.insert_or_assign(peer, replication);
     }
-    /// Returns the last such mode of each peer.
-    std::vector<Replication> replications() const {
+    /// Returns whether that was the last such mode of any peer.
+    bool is_reported(const Replication& replication) const {
         const std::lock_guard lock(mutex_);
-        std::vector<Replication> all;
-        for (const auto& [peer, replication] : replications_) all.push_back(replication);
-        return all;
+        return count_reports(replication) > 0;
+    }
+    /// Returns a proven claim that the cluster uses `mode`, with its count of mode changes.
+    std::optional<Replication> proven_replication(ReplicationMode mode) const {
+        const std::lock_guard lock(mutex_);
+        for (const auto& [peer, replication] : replications_)
+            if (replication.mode == mode && count_reports(replication) > faulty_peers_)
+                return replication;
+        return std::nullopt;
     }
 
   private:
+    /// REQUIRES: mutex_ is held.
+    std::size_t count_reports(const Replication& replication) const {
+        return static_cast<std::size_t>(std::ranges::count(
+            replications_, replication, [](const auto& each) { return each.second; }));
+    }
+
     std::atomic<std::size_t> faulty_peers_ = 0;
     mutable std::mutex mutex_;
     std::set<RaftNode> reporting_removal_;          // under mutex_

@@ -64,7 +64,9 @@ void ElectionGuard::receive(RaftNode from, const TermReport& report) {
     // The term and the members of a dormant replica are only the claim of one node.
     if (announced_) return;
     if (agreement_.is_listed(now)) known_voter_at_ = now;
-    for (const SignedAttestation& complaint : report.complaints) take_complaint(complaint, now);
+    std::set<RaftNode> complainers;  // a report causes one verification for each member at most
+    for (const SignedAttestation& complaint : report.complaints)
+        if (complainers.insert(complaint.statement.signer).second) take_complaint(complaint, now);
     agreement_.join_others();
     charge_complaints(now);
     if (report.wants_reply) send_report(from, own_report(now), now);

@@ -7,6 +7,13 @@ namespace aerolith {
 namespace {
 
 constexpr std::uint8_t kVersion = 4;
+constexpr std::uint32_t kMaxFrameMessages = 1 << 16, kMaxFrameEvidence = 1024;
+
+Result<std::uint32_t> read_item_count(ByteReader& reader, std::uint32_t limit) {
+    const auto count = TRY(reader.get<std::uint32_t>());
+    if (count <= limit) return count;
+    return Error(SqlState::kProtocolViolation, "received a Raft frame with too many items");
+}
 
 void put_term_report(ByteWriter& writer, const TermReport& report) {
     writer.put(report.term).put(report.leader).put(report.wanted);
@@ -59,14 +66,14 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
     frame.echo_term = TRY(reader.get<std::uint64_t>());
     frame.echo = TRY(reader.get<std::int64_t>());
     frame.released = TRY(reader.get<std::uint8_t>()) != 0;
-    const auto count = TRY(reader.get<std::uint32_t>());
+    const std::uint32_t count = TRY(read_item_count(reader, kMaxFrameMessages));
     for (std::uint32_t i = 0; i < count; ++i)
         frame.messages.push_back(TRY(decode_message(TRY(reader.get_string()))));
     frame.certified = TRY(reader.get<RaftIndex>());
     const auto statements = TRY(reader.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < statements; ++i)
         frame.statements.push_back(TRY(decode_attestation(reader)));
-    const auto accusations = TRY(reader.get<std::uint32_t>());
+    const std::uint32_t accusations = TRY(read_item_count(reader, kMaxFrameEvidence));
     for (std::uint32_t i = 0; i < accusations; ++i)
         frame.evidence.emplace_back(TRY(reader.get_string()));
     frame.backing = TRY(reader.get_string());

@@ -110,8 +110,6 @@ void RaftReplica::announce_commits() {
 }
 
 void RaftReplica::receive(RaftNode from, std::string_view bytes) {
-    // A short frame counts for more than its size, because its signatures take time to verify.
-    constexpr std::size_t kMaxQueuedBytes = 64u << 20, kMinFrameCost = 64u << 10;
     Result<RaftFrame> frame = decode_frame(bytes);
     if (!frame.ok()) return;
     {
@@ -121,14 +119,11 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
             inbox_.late[from] = std::move(frame).value();
             return;
         }
-        if (gate_.is_byzantine_mode()) {
-            std::size_t& queued = inbox_.frame_bytes[from];
-            const std::size_t cost = std::max(bytes.size(), kMinFrameCost);
-            if (queued > 0 && queued + cost > kMaxQueuedBytes) return;  // as if it had been lost
-            queued += cost;
-        }
         inbox_.late.erase(from);
-        inbox_.frames.emplace_back(from, std::move(frame).value());
+        if (!gate_.is_byzantine_mode())
+            inbox_.frames.push(from, std::move(frame).value());
+        else if (!inbox_.frames.push_limited(from, std::move(frame).value(), bytes.size()))
+            return;  // as if it had been lost
     }
     look_again();
 }
@@ -300,7 +295,15 @@ void RaftReplica::take_inbox() {
     for (Proposal& proposal : inbox.proposals) waiting_.push_back(std::move(proposal));
     for (auto& [from, frame] : admission_.release(*core_)) take_frame(from, std::move(frame));
     for (auto& [from, frame] : inbox.late) take_frame(from, std::move(frame));
-    for (auto& [from, frame] : inbox.frames) take_frame(from, std::move(frame));
+    inbox.frames.drain(runtime_.clock, std::bind_front(&RaftReplica::take_frame, this));
+    if (!inbox.frames.empty()) {
+        {
+            const std::lock_guard lock(mutex_);
+            inbox.frames.append(std::move(inbox_.frames));
+            inbox_.frames = std::move(inbox.frames);
+        }
+        look_again();
+    }
     for (const std::function<void()>& request : inbox.requests) request();
 }
 

@@ -9,6 +9,7 @@
 #include "cluster/replica/election_guard.h"
 #include "cluster/replica/election_timers.h"
 #include "cluster/replica/evidence_exchange.h"
+#include "cluster/replica/frame_queue.h"
 #include "cluster/replica/heartbeat_repeater.h"
 #include "cluster/replica/idle_heartbeats.h"
 #include "cluster/replica/leadership.h"
@@ -253,8 +254,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     using Proposal = ProposalQueue::Proposal;
     struct Inbox {
         std::vector<Proposal> proposals;
-        std::vector<std::pair<RaftNode, RaftFrame>> frames;
-        std::map<RaftNode, std::size_t> frame_bytes;  ///< by sender; only in byzantine mode
+        FrameQueue frames;
         std::vector<std::function<void()>> requests;
         /// Each follower's latest frame whose processing may be deferred; see can_wait().
         std::map<RaftNode, RaftFrame> late;

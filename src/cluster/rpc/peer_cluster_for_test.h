@@ -2,11 +2,14 @@
 
 #include <doctest/doctest.h>
 
+#include <boost/asio/ip/tcp.hpp>
+#include <csignal>
 #include <filesystem>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "cluster/rpc/frame.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "common/timing_for_test.h"
 #include "harness/ports.h"
@@ -121,6 +124,54 @@ struct PeerForTest {
 
     PeerHandlerForTest handler;
     TlsPeerNetwork network;
+};
+
+using Tcp = boost::asio::ip::tcp;
+
+inline Tcp::socket dial_loopback(boost::asio::io_context& io, std::uint16_t port) {
+    Tcp::socket socket(io);
+    socket.connect({boost::asio::ip::address_v4::loopback(), port});
+    return socket;
+}
+
+/// A connection with a node's certificate, for what no node would send.
+class RawPeer {
+  public:
+    RawPeer(const PeerNetworkOptions& options, std::uint16_t port)
+        : socket_(dial_loopback(io_, port)), tls_(secure(options, TlsSide::kClient)) {}
+    /// Waits until another node dials this one.
+    explicit RawPeer(const PeerNetworkOptions& options)
+        : socket_(Tcp::acceptor(io_, {boost::asio::ip::address_v4::loopback(), options.listen.port})
+                      .accept()),
+          tls_(secure(options, TlsSide::kServer)) {}
+
+    void send(std::string_view bytes) {
+        for (IoResult result; !bytes.empty(); bytes.remove_prefix(result.bytes))
+            if (result = tls_.write(bytes); result.status != IoStatus::kDone) return;
+    }
+    /// Everything until the other side closes.
+    std::string read_all() {
+        std::string all;
+        char buffer[4096];
+        for (;;) {
+            IoResult result = tls_.read(buffer);
+            if (result.status != IoStatus::kDone) return all;
+            all.append(buffer, result.bytes);
+        }
+    }
+
+  private:
+    TlsSession secure(const PeerNetworkOptions& options, TlsSide side) {
+        signal(SIGPIPE, SIG_IGN);
+        return {TlsContext::load_mutual(options.authority_file, options.certificate_file,
+                                        options.key_file)
+                    .value(),
+                socket_.native_handle(), side};
+    }
+
+    boost::asio::io_context io_;
+    Tcp::socket socket_;
+    TlsSession tls_;
 };
 
 using testing::eventually;

@@ -8,8 +8,8 @@ namespace aerolith {
 
 namespace {
 
-/// Number of reads before yielding to the thread's other connections.
-constexpr int kReadsPerTurn = 64;
+/// How long a connection may read and deliver before it yields to the thread's other connections.
+constexpr std::int64_t kReadTurnNanos = 1'000'000;
 /// A longer read is likely to be followed by more input.
 constexpr std::size_t kShortReadBytes = 4096;
 /// Sent bytes that may remain at the front of the output buffer before it is compacted.
@@ -40,7 +40,10 @@ void PeerConnection::start() {
 
 void PeerConnection::read_some() {
     auto self = shared_from_this();
-    for (int reads = 0; owner_ && reads < kReadsPerTurn; ++reads) {
+    if (read_posted_) return;
+    const std::int64_t until = io_.clock().monotonic_nanos() + kReadTurnNanos;
+    if (!deliver_frames(until)) return;
+    for (;;) {
         std::unique_lock lock(mutex_);
         const IoResult result = tls_.read(scratch_);
         const std::string why = result.status == IoStatus::kClosed ? tls_.failure() : "";
@@ -55,9 +58,10 @@ void PeerConnection::read_some() {
         switch (result.status) {
             case IoStatus::kDone: {
                 heard_ = io_.clock().monotonic_nanos();
-                Status taken = take_input({scratch_.data(), result.bytes});
-                if (!taken.ok()) return fail(taken.error().message());
+                frames_.append({scratch_.data(), result.bytes});
+                const bool continues = deliver_frames(until);
                 if (owner_) owner_->heard(result.bytes);
+                if (!continues || !owner_) return;
                 // Another read would usually find nothing. If the socket does have more, the wait ends at once.
                 if (has_more || result.bytes > kShortReadBytes) break;
                 [[fallthrough]];
@@ -71,17 +75,30 @@ void PeerConnection::read_some() {
                 return fail(why.empty() ? kClosedByPeer : why);
         }
     }
-    if (owner_) io_.post([self] { self->read_some(); });
 }
 
-Status PeerConnection::take_input(std::string_view bytes) {
-    frames_.append(bytes);
-    while (owner_) {
+bool PeerConnection::deliver_frames(std::int64_t until) {
+    const auto deliver_frame = [this]() -> Result<bool> {
         std::optional<proto::Envelope> envelope = TRY(frames_.next());
-        if (!envelope) return {};
-        TRY(owner_->received(*envelope));
+        if (envelope) TRY(owner_->received(*envelope));
+        return envelope.has_value();
+    };
+    while (owner_) {
+        const Result<bool> has_delivered = deliver_frame();
+        if (!has_delivered.ok()) {
+            fail(has_delivered.error().message());
+        } else if (io_.clock().monotonic_nanos() >= until) {
+            read_posted_ = true;
+            io_.post([self = shared_from_this()] {
+                self->read_posted_ = false;
+                self->read_some();
+            });
+            break;
+        } else if (!*has_delivered) {
+            return true;
+        }
     }
-    return {};
+    return false;
 }
 
 void PeerConnection::queue(std::string_view frames) {

@@ -70,7 +70,9 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
 
   private:
     void read_some();
-    Status take_input(std::string_view bytes);
+    /// Delivers the complete frames. Returns false if reading must stop, because the connection has ended or its turn
+    /// has lasted beyond `until`. In the latter case, read_some() runs again after the thread's other tasks.
+    bool deliver_frames(std::int64_t until);
     void write_some();
     /// Writes as much as the socket accepts. REQUIRES: mutex_ is held.
     IoStatus drain();
@@ -90,6 +92,7 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
     bool secured_ = false;
     bool reading_ = false;  // waiting for the socket to be readable
     bool writing_ = false;  // waiting for the socket to be writable
+    bool read_posted_ = false;
     bool flush_posted_ = false;
     std::int64_t heard_;
 };

@@ -24,9 +24,14 @@ struct LimitedPeer final : PeerHandler {
         return options;
     }
 
-    void received(RaftNode, std::string_view) override { ++messages; }
+    void received(RaftNode, std::string_view message) override {
+        ++messages;
+        if (message == "slow" && !is_released)
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
     Result<std::string> called(RaftNode, std::string_view request, CancelToken&) override {
         if (request == "padded") return std::string(2 << 20, 'x');
+        if (request == "count") return std::to_string(messages);
         if (request != "stuck") return std::string("done");
         ++stuck;
         while (!is_released) (void)pause_for(std::chrono::milliseconds(5));
@@ -83,8 +88,26 @@ TEST_SUITE("peer limits") {
         CHECK(eventually([&] { return two->call(PeerService::kMembers, "").ok(); }));
     }
 
+    TEST_CASE("a flood of messages does not keep a node from serving another peer") {
+        constexpr std::size_t kFlood = 10'000;
+        PeerClusterForTest cluster(3);
+        LimitedPeer one(cluster, 1), three(cluster, 3);
+        REQUIRE(eventually([&] { return three.network.connected(1); }));
+        proto::Envelope slow;
+        slow.mutable_message()->set_service(static_cast<std::uint32_t>(PeerService::kRows));
+        slow.mutable_message()->set_body("slow");
+        std::string flood = encode_frame(make_hello(LimitedPeer::options_of(cluster, 2)));
+        for (std::size_t i = 0; i < kFlood; ++i) flood += encode_frame(slow);
+        RawPeer two(cluster.options(2), one.network.port());
+        two.send(flood);
+        REQUIRE(eventually([&] { return one.messages > 0; }));
+        for (int i = 0; i < 20; ++i)
+            REQUIRE(std::stoul(three.call(PeerService::kRows, "count").value()) < kFlood);
+        one.is_released = true;
+        CHECK(eventually([&] { return one.messages == kFlood; }));
+    }
+
     TEST_CASE("silent connections do not lock out a peer") {
-        using Tcp = boost::asio::ip::tcp;
         PeerClusterForTest cluster(2);
         LimitedPeer one(cluster, 1);
         boost::asio::io_context io;

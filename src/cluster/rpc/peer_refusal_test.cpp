@@ -1,5 +1,4 @@
 #include <boost/asio/write.hpp>
-#include <csignal>
 
 #include "cluster/membership/cluster_version.h"
 #include "cluster/rpc/peer_cluster_for_test.h"
@@ -28,44 +27,6 @@ struct RefusalReports {
             return text.find(words) != std::string::npos;
         });
     }
-};
-
-using Tcp = boost::asio::ip::tcp;
-
-Tcp::socket dial(boost::asio::io_context& io, std::uint16_t port) {
-    Tcp::socket socket(io);
-    socket.connect({boost::asio::ip::address_v4::loopback(), port});
-    return socket;
-}
-
-/// A connection with a node's certificate, for what no node would send.
-class RawPeer {
-  public:
-    RawPeer(const PeerNetworkOptions& options, std::uint16_t port)
-        : socket_(dial(io_, port)),
-          tls_(TlsContext::load_mutual(options.authority_file, options.certificate_file,
-                                       options.key_file)
-                   .value(),
-               socket_.native_handle(), TlsSide::kClient) {
-        signal(SIGPIPE, SIG_IGN);
-    }
-
-    void send(std::string_view bytes) { (void)tls_.write(bytes); }
-    /// Everything until the other side closes.
-    std::string read_all() {
-        std::string all;
-        char buffer[4096];
-        for (;;) {
-            IoResult result = tls_.read(buffer);
-            if (result.status != IoStatus::kDone) return all;
-            all.append(buffer, result.bytes);
-        }
-    }
-
-  private:
-    boost::asio::io_context io_;
-    Tcp::socket socket_;
-    TlsSession tls_;
 };
 
 /// A node that takes a connection, says Hello, and answers nothing after that.
@@ -251,10 +212,10 @@ TEST_SUITE("peer network refuses") {
         };
         PeerForTest one(options, cluster.book());
         boost::asio::io_context io;
-        Tcp::socket garbage = dial(io, one.network.port());
+        Tcp::socket garbage = dial_loopback(io, one.network.port());
         boost::asio::write(garbage, boost::asio::buffer(std::string(2000, 'x')));
         CHECK(eventually([&] { return failed_handshakes == 1; }));
-        for (int i = 0; i < kAbandoned; ++i) dial(io, one.network.port()).close();
+        for (int i = 0; i < kAbandoned; ++i) dial_loopback(io, one.network.port()).close();
         is_busy = false;
         PeerForTest two(cluster, 2);
         CHECK(eventually([&] { return two.network.connected(1); }));
@@ -266,10 +227,10 @@ TEST_SUITE("peer network refuses") {
         RefusalReports reports;
         PeerForTest one(reports.watch(cluster.options_with_timeout(1)), cluster.book());
         boost::asio::io_context io;
-        Tcp::socket garbage = dial(io, one.network.port());
+        Tcp::socket garbage = dial_loopback(io, one.network.port());
         boost::asio::write(garbage, boost::asio::buffer(std::string(2000, 'x')));
         CHECK(reports.mentions("refused a connection"));
-        Tcp::socket silent = dial(io, one.network.port());
+        Tcp::socket silent = dial_loopback(io, one.network.port());
         CHECK(reports.mentions("timed out waiting for the peer"));
         PeerForTest two(cluster, 2);
         CHECK(eventually([&] { return one.network.connected(2); }));
@@ -316,6 +277,31 @@ TEST_SUITE("peer network refuses") {
         PeerForTest three(cluster, 3);
         REQUIRE(eventually([&] { return three.network.connected(1); }));
         CHECK(three.call(1, "a").value() == "3>a");
+    }
+
+    TEST_CASE("to queue pongs without limit for a peer that does not read them") {
+        constexpr std::uint64_t kBatch = 20'000, kMaxPings = 5'000'000;
+        proto::Envelope ping;
+        ping.mutable_ping()->set_sent_nanos(1);
+        std::string batch;
+        for (std::uint64_t i = 0; i < kBatch; ++i) batch += encode_frame(ping);
+        for (const bool is_dialled : {false, true}) {
+            PeerClusterForTest cluster(2);
+            PeerNetworkOptions options = cluster.options(1);
+            options.outbox_bytes = 100'000;
+            PeerForTest one(options, cluster.book());
+            RawPeer raw = is_dialled ? RawPeer(cluster.options(2))
+                                     : RawPeer(cluster.options(2), one.network.port());
+            raw.send(encode_frame(make_hello(cluster.options(2))));
+            const auto traffic = [&] { return one.network.traffic()[2]; };
+            // The buffers of the sockets take the first pongs.
+            for (std::uint64_t pings = kBatch; traffic().frames_sent + 2 * kBatch > pings;
+                 pings += kBatch) {
+                REQUIRE(pings < kMaxPings);
+                raw.send(batch);
+                REQUIRE(eventually([&] { return traffic().frames_received > pings; }));
+            }
+        }
     }
 
     TEST_CASE("who falls silent") {

@@ -148,7 +148,7 @@ Status PeerSession::received(proto::Envelope& envelope) {
         case proto::Envelope::kCancel:
             return take_cancel(envelope.cancel());
         case proto::Envelope::kPing:
-            if (connection_->unsent_bytes() <= kMaxUnsentBytes)
+            if (connection_->unsent_bytes() <= shared_.options.outbox_bytes)
                 queue(shared_.pong_frame(envelope.ping()));
             return {};
         case proto::Envelope::kPong:

@@ -36,17 +36,18 @@ std::size_t AttestationVerifier::count_signers(const Certificate& certificate, A
     RaftIndex index = certificate.index;
     for (const ChainLink& link : certificate.links)
         heads.push_back(extend_chain(heads.back(), ++index, link.term, link.kind, link.content));
-    std::set<RaftNode> signers;
+    std::set<RaftNode> tried;  // so that repetitions cost no further verifications
+    std::size_t signers = 0;
     for (const SignedAttestation& each : certificate.statements) {
         const Attestation& said = each.statement;
         if (said.kind != kind || said.term != certificate.term || said.index < certificate.index ||
             said.index - certificate.index >= heads.size() ||
             heads[said.index - certificate.index] != said.head || !is_voter(members, said.signer) ||
-            signers.contains(said.signer) || !has_valid_signature(context, signatures, each))
+            !tried.insert(said.signer).second)
             continue;
-        signers.insert(said.signer);
+        signers += has_valid_signature(context, signatures, each);
     }
-    return signers.size();
+    return signers;
 }
 
 bool AttestationVerifier::certifies(const Certificate& certificate, AttestationKind kind,
@@ -57,19 +58,19 @@ bool AttestationVerifier::certifies(const Certificate& certificate, AttestationK
 
 bool is_elected(const AttestationVerifier& judge, const NewTerm& new_term,
                 const RaftConfiguration& members) {
-    std::set<RaftNode> voters;
+    std::set<RaftNode> tried;
+    std::size_t voters = 0;
     for (const SignedAttestation& each : new_term.votes) {
         const Attestation& said = each.statement;
         if (said.kind != AttestationKind::kVote || said.term != new_term.term ||
             said.candidate != new_term.leader || !is_voter(members, said.signer) ||
             CertificateRank(said.certified_term, said.certified_index) > new_term.base.rank() ||
-            voters.contains(said.signer) ||
-            !has_valid_signature(judge.context, judge.signatures, each))
+            !tried.insert(said.signer).second)
             continue;
-        voters.insert(said.signer);
+        voters += has_valid_signature(judge.context, judge.signatures, each);
     }
     return new_term.base.term < new_term.term && !members.empty() &&
-           voters.size() >= quorum_of(judge.mode, count_voters(members));
+           voters >= quorum_of(judge.mode, count_voters(members));
 }
 
 void encode_certificate(std::string& bytes, const Certificate& certificate) {
