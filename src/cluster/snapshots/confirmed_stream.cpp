@@ -129,11 +129,33 @@ Status ConfirmedStream::take_checkpoints(const Answers& answers) {
         margin_ = 2 * margin_ + 1;
     std::erase_if(nodes_, [&](RaftNode node) { return !answers.at(node).horizons; });
     if (nodes_.size() < needed_) return too_few_nodes();
-    IndexHorizons highest;
+    std::vector<IndexHorizons> reported;
     for (const RaftNode node : nodes_)
-        highest.raise(TRY(IndexHorizons::decode(*answers.at(node).horizons)));
+        reported.push_back(TRY(IndexHorizons::decode(*answers.at(node).horizons)));
     phase_ = Phase::kChunks;
-    return choose_horizons(std::move(highest));
+    return choose_horizons(plausible_horizons(reported));
+}
+
+IndexHorizons ConfirmedStream::plausible_horizons(const std::vector<IndexHorizons>& reported) {
+    excludes_nodes_ = false;
+    const auto choose = [&](const auto& horizon_of) {
+        std::vector<std::uint64_t> values;
+        for (const IndexHorizons& each : reported) values.push_back(horizon_of(each).value);
+        std::ranges::sort(values, std::greater());
+        const std::uint64_t honest = values[needed_ - 1], excess = values.front() - honest;
+        excludes_nodes_ |= excess > slack_;
+        return Timestamp{honest + std::min(excess, slack_)};
+    };
+    IndexHorizons chosen{choose([](const IndexHorizons& each) { return each.general; })};
+    for (const IndexHorizons& of_node : reported) {
+        for (const auto& exception : of_node.exceptions) {
+            const std::uint32_t index = exception.first;
+            const Timestamp horizon =
+                choose([&](const IndexHorizons& each) { return each.of(index); });
+            if (horizon != chosen.general) chosen.exceptions[index] = horizon;
+        }
+    }
+    return chosen;
 }
 
 // The node inherits the horizons of the system group. For a commit group it records only one timestamp, from which
@@ -171,7 +193,13 @@ Result<std::optional<SnapshotStream::Chunk>> ConfirmedStream::take_chunk() {
     }
     const auto agreed = std::ranges::find_if(
         senders, [&](const auto& each) { return each.second.size() >= needed_; });
-    if (agreed == senders.end()) return too_few_nodes();
+    if (agreed == senders.end()) {
+        // A node with a low horizon has failed, so the next attempt needs one with a higher horizon.
+        constexpr std::uint64_t kMinSlack = std::uint64_t{1000}
+                                            << Timestamp::kCounterBits;  // a second
+        if (excludes_nodes_) slack_ = std::max(kMinSlack, std::min(slack_, UINT64_MAX / 4) * 4);
+        return too_few_nodes();
+    }
     for (const RaftNode node : nodes_) {
         if (!agreed->second.contains(node) && responses_.at(node).get()->ok())
             host_.report(Severity::kWarning,

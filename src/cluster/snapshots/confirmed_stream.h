@@ -39,7 +39,9 @@ class ConfirmedStream final : public SnapshotStream {
                           std::uint64_t TakeCheckpoint::Answer::*field) const;
     Status take_survey(const Answers& answers);
     Status take_checkpoints(const Answers& answers);
-    /// Sets read_.horizons and horizon_ from the highest horizons of the checkpoints.
+    /// Returns the highest horizons of the checkpoints, but at most slack_ above those that an honest node has reached.
+    IndexHorizons plausible_horizons(const std::vector<IndexHorizons>& reported);
+    /// Sets read_.horizons and horizon_ from plausible_horizons().
     Status choose_horizons(IndexHorizons horizons);
     Result<std::optional<Chunk>> take_chunk();
     /// Returns the error that ends an attempt, and reports it if the attempts have failed for long.
@@ -50,6 +52,7 @@ class ConfirmedStream final : public SnapshotStream {
     std::size_t attempts_ = 0;
     RaftIndex margin_ =
         0;  // how far the group is expected to advance until all nodes have a request
+    std::uint64_t slack_ = 0;                // a difference of timestamps
     std::optional<std::int64_t> report_at_;  // of the lack of progress; INT64_MAX after the report
 
     // The current attempt
@@ -60,6 +63,7 @@ class ConfirmedStream final : public SnapshotStream {
     RaftIndex min_index_ = 0;
     RaftIndex reached_ = 0;        // by an honest node, up to the index of the checkpoints
     std::int64_t wait_until_ = 0;  // for the checkpoints
+    bool excludes_nodes_ = false;  // some have higher horizons than read_, and will refuse it
     TakeCheckpoint checkpoint_;
     ReadCheckpoint read_;
     Timestamp horizon_;

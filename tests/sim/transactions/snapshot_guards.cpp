@@ -1,5 +1,6 @@
 // Scripted attacks on a node that needs a snapshot in byzantine mode.
 #include "cluster/replica/raft_frame.h"
+#include "cluster/snapshots/checkpoint_messages.h"
 #include "sim/transactions/group_scenarios.h"
 #include "sim/transactions/scripted_attack.h"
 #include "sim/transactions/scripted_cluster.h"
@@ -61,6 +62,31 @@ class SnapshotAttacks {
         return failure().empty();
     }
 
+    /// The leader claims to have removed all old row versions. Returns whether the victim receives them nevertheless.
+    bool survives_false_horizon() {
+        bool has_lied = false;
+        const Timestamp claimed =
+            Timestamp::end_of_millisecond(cluster_.clock().wall_micros() + 3'600'000'000);
+        report_horizon(claimed, has_lied);
+        await_snapshots(has_lied);
+        Timestamp honest;
+        for (const RaftNode id : {kGateway, kBystander})
+            honest = std::max(honest, cluster_.at(id).store().gc_horizon().general());
+        if (cluster_.at(kVictim).store().gc_horizon().general() > honest)
+            cluster_.fail("the victim has inherited the false horizon");
+        return failure().empty();
+    }
+
+    /// The honest members have different horizons, and the leader reports the lowest one but sends no chunks.
+    bool survives_low_horizon() {
+        bool has_lied = false;
+        cluster_.at(kGateway).store().gc_horizon().raise_target(
+            Timestamp::start_of_millisecond(cluster_.clock().wall_micros()));
+        report_horizon({}, has_lied);
+        await_snapshots(has_lied);
+        return failure().empty();
+    }
+
     /// The leader is lost, and the two other members restart with different applied indexes. They have no quorum
     /// without the victim, which needs both of them. Returns whether the cluster recovers.
     bool survives_power_loss() {
@@ -80,7 +106,7 @@ class SnapshotAttacks {
   private:
     using Cluster = ScriptedCluster;
     static constexpr GroupId kGroup = kFirstCommitGroup;
-    static constexpr RaftNode kLiar = 1, kGateway = 2, kVictim = 4;
+    static constexpr RaftNode kLiar = 1, kGateway = 2, kBystander = 3, kVictim = 4;
     static constexpr std::uint32_t kUnusedSystemIndex = 99;
     static constexpr char kTrue[] = "genuine", kFalse[] = "forgery";
 
@@ -111,6 +137,25 @@ class SnapshotAttacks {
         };
         cluster_.restart(kVictim);
         cluster_.run_until("the announcement", [&] { return *has_lied; });
+    }
+
+    /// Has the leader report `horizon` for its checkpoints, and spoil their chunks.
+    void report_horizon(Timestamp horizon, bool& has_lied) {
+        cluster_.alter_snapshot = [horizon, &has_lied](RaftNode source, std::string& bytes) {
+            if (source != kLiar) return;
+            auto answer = decode_fields<TakeCheckpoint::Answer>(bytes);
+            if (!answer.ok()) return bytes.clear();
+            if (answer->horizons)
+                answer->horizons = IndexHorizons{horizon}.encode(), has_lied = true;
+            bytes = encode_fields(*answer);
+        };
+    }
+
+    void await_snapshots(const bool& has_lied) {
+        cluster_.restart(kVictim);
+        await_row(group_key_);
+        cluster_.alter_snapshot = nullptr;
+        if (!has_lied) cluster_.fail("the faulty node was not asked for a checkpoint");
     }
 
     bool is_forged(const std::string& key) {
@@ -152,6 +197,8 @@ bool are_confirmed_snapshots_needed() {
         return passes;
     };
     return survives("snapshot with a false term", &SnapshotAttacks::survives_false_term) &&
+           survives("snapshot with a high horizon", &SnapshotAttacks::survives_false_horizon) &&
+           survives("snapshot with a low horizon", &SnapshotAttacks::survives_low_horizon) &&
            survives("snapshot without a quorum", &SnapshotAttacks::survives_power_loss);
 }
 
