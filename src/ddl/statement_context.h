@@ -118,8 +118,10 @@ class StatementContext : public CatalogView {
     virtual std::string local_client_statement() = 0;
     /// Returns the number of sessions connected to `database`.
     virtual int sessions_in(Oid database) = 0;
-    /// Signals all sessions of `database` to terminate. Fails with 42501, and terminates none, unless the current role
-    /// may terminate all of them.
+    /// Returns how many of them this node can terminate. In byzantine mode with organizations, these are only its own.
+    virtual int controlled_sessions_in(Oid database) = 0;
+    /// Signals the controlled_sessions_in() `database` to terminate. Fails with 42501, and terminates none, unless the
+    /// current role may terminate all sessions of the database.
     virtual Status terminate_sessions_in(Oid database) = 0;
 
     /// Validates the body of a routine, subject to check_function_bodies.

@@ -145,6 +145,22 @@ static void drop_false_removal_note(Instance::Parts& parts) {
         note.remove();
 }
 
+/// DROP DATABASE does not wait for the sessions of a node that is unreachable, or that it may not control.
+static void end_sessions_of_dropped_databases(Instance::Parts& parts) {
+    const auto sessions =
+        parts.activities();  // first, so that the catalog is newer than each session
+    if (sessions.empty()) return;
+    const Result<CatalogPtr> shared = parts.catalog(kInvalidOid);
+    if (!shared.ok()) return;
+    for (const auto& [process_id, activity] : sessions) {
+        const Oid database = activity->database;  // constant
+        if (database == kInvalidOid || (*shared)->databases().contains(database)) continue;
+        const std::lock_guard lock(parts.sessions_mutex);
+        if (const auto found = parts.sessions.find(process_id); found != parts.sessions.end())
+            found->second.cancel->cancel(CancelReason::kAdministrator);
+    }
+}
+
 static void send_traces(Instance::Parts& parts) {
     const ClusterNode* cluster = parts.storage->cluster();
     const Status sent = parts.traces.step(parts.setting_files->value("aerolith.otlp_endpoint"),
@@ -261,6 +277,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
             watch_disk(*parts);
             watch_clock(*parts);
             drop_false_removal_note(*parts);
+            end_sessions_of_dropped_databases(*parts);
             send_traces(*parts);
             return false;
         });

@@ -40,6 +40,21 @@ def test_the_sessions_of_one_node_lock_out_no_role(cluster):
             assert "too many connections for role" in full.fails(None, "SELECT 1")
 
 
+def test_the_sessions_of_another_organization_do_not_keep_a_database(cluster):
+    operator, other = cluster.nodes[3], cluster.nodes[0]
+    operator.sql("CREATE DATABASE held", "GRANT CONNECT ON DATABASE held TO carol")
+    other.wait_for("SELECT count(*) FROM pg_database WHERE datname = 'held'", 1)
+    with contextlib.closing(other.database("held", "carol").connect()) as session:
+        operator.fails("55006", "DROP DATABASE held")
+        operator.sql("ALTER DATABASE held RENAME TO released")
+        session.cursor().execute("SELECT 1")
+        operator.sql("DROP DATABASE released WITH (FORCE)")
+        operator.wait_for("SELECT count(*) FROM pg_stat_activity WHERE usename = 'carol'", 0)
+        with contextlib.suppress(psycopg2.OperationalError):
+            session.cursor().execute("SELECT 1")
+        assert session.closed
+
+
 def test_a_durable_job_can_be_cancelled_from_another_node(cluster):
     owner, other = cluster.nodes[1], cluster.nodes[3]
     job = owner.value("CREATE TABLE fed (id int PRIMARY KEY)", "CREATE CHANGEFEED FOR TABLE fed INTO 'http://127.0.0.1:9'")

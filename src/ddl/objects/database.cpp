@@ -69,11 +69,13 @@ Status cancel_automatic_jobs(Oid database, StatementContext& context) {
 }
 
 /// Waits up to five seconds, as PostgreSQL does. Fails with 55006 if the database still has sessions or prepared
-/// transactions.
-Status await_no_sessions(const DatabaseDescriptor& database, StatementContext& context) {
+/// transactions. With `only_controlled`, the false reports of another organization's node cannot cause that.
+Status await_no_sessions(const DatabaseDescriptor& database, bool only_controlled,
+                         StatementContext& context) {
     const auto count_sessions = [&]() -> Result<int> {
         TRY(cancel_automatic_jobs(database.oid, context));
-        return context.sessions_in(database.oid);
+        return only_controlled ? context.controlled_sessions_in(database.oid)
+                               : context.sessions_in(database.oid);
     };
     // Other nodes do not report when a session ends.
     const Deadline deadline = Deadline::after(std::chrono::seconds(5));
@@ -196,7 +198,7 @@ Result<std::string> execute_drop_database(const ast::DropDatabaseStatement& stat
     TRY(check_no_subscriptions(*kept, context));
     TRY(check_ledger_droppable(*kept, statement.force, context));
     if (statement.force) TRY(context.terminate_sessions_in(oid));
-    TRY(await_no_sessions(*kept, context));
+    TRY(await_no_sessions(*kept, statement.force, context));
     TRY(check_no_subscriptions(*kept, context));  // one of those sessions may have created one
     TRY(check_ledger_droppable(*kept, statement.force, context));
     CatalogStore inside(context.transaction(), oid);
@@ -237,7 +239,7 @@ Status rename_database(std::string_view name, std::string_view new_name,
         return database_exists(new_name);
     if (changed.oid == context.database())
         return Error(SqlState::kFeatureNotSupported, "current database cannot be renamed");
-    TRY(await_no_sessions(changed, context));
+    TRY(await_no_sessions(changed, true, context));
     TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, name));
     changed.name = new_name;
     return context.save(changed);

@@ -68,16 +68,27 @@ int SessionContext::sessions_in(Oid database) {
                                                database, &ActivityRecord::database));
 }
 
+static bool is_controlled(const ActivityRecord& session, Instance::Parts& node) {
+    return check_may_stop_at_its_node(session.process_id, *node.storage).ok();
+}
+
+int SessionContext::controlled_sessions_in(Oid database) {
+    const auto counts = [&](const ActivityRecord& session) {
+        return session.database == database && is_controlled(session, process_.node);
+    };
+    return static_cast<int>(
+        std::ranges::count_if(process_.node.cluster_sessions.list(cancel_token()), counts));
+}
+
 Status SessionContext::terminate_sessions_in(Oid database) {
     ClusterSessions& nodes = process_.node.cluster_sessions;
     std::vector<ActivityRecord> sessions = nodes.list(cancel_token());
     std::erase_if(sessions, [&](const ActivityRecord& it) { return it.database != database; });
-    for (const ActivityRecord& session : sessions) {
-        TRY(check_may_stop(*this, session.role, CancelReason::kAdministrator));
-        TRY(check_may_stop_at_its_node(session.process_id, *process_.node.storage));
-    }
     for (const ActivityRecord& session : sessions)
-        nodes.stop(session.process_id, CancelReason::kAdministrator, cancel_token());
+        TRY(check_may_stop(*this, session.role, CancelReason::kAdministrator));
+    for (const ActivityRecord& session : sessions)
+        if (is_controlled(session, process_.node))
+            nodes.stop(session.process_id, CancelReason::kAdministrator, cancel_token());
     return {};
 }
 

@@ -72,6 +72,7 @@ class SessionContext : public StatementContext {
         return is_own ? process_.activity->query : std::string();
     }
     int sessions_in(Oid database) final;
+    int controlled_sessions_in(Oid database) final;
     Status terminate_sessions_in(Oid database) final;
 
   protected:
