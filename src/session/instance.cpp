@@ -5,7 +5,6 @@
 
 #include "catalog/authority.h"
 #include "catalog/class_order.h"
-#include "catalog/maintain_privilege.h"
 #include "catalog/predefined_roles.h"
 #include "catalog/published_types.h"
 #include "common/fair_share.h"
@@ -21,6 +20,7 @@
 #include "runtime/wall_clock.h"
 #include "security/md5_password.h"
 #include "session/catalog_budget.h"
+#include "session/dropped_databases.h"
 #include "session/feature.h"
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
@@ -143,22 +143,6 @@ static void drop_false_removal_note(Instance::Parts& parts) {
     if (cluster && note.exists() && cluster->replica().leadership().leader != 0 &&
         parts.check_member().ok())
         note.remove();
-}
-
-/// DROP DATABASE does not wait for the sessions of a node that is unreachable, or that it may not control.
-static void end_sessions_of_dropped_databases(Instance::Parts& parts) {
-    const auto sessions =
-        parts.activities();  // first, so that the catalog is newer than each session
-    if (sessions.empty()) return;
-    const Result<CatalogPtr> shared = parts.catalog(kInvalidOid);
-    if (!shared.ok()) return;
-    for (const auto& [process_id, activity] : sessions) {
-        const Oid database = activity->database;  // constant
-        if (database == kInvalidOid || (*shared)->databases().contains(database)) continue;
-        const std::lock_guard lock(parts.sessions_mutex);
-        if (const auto found = parts.sessions.find(process_id); found != parts.sessions.end())
-            found->second.cancel->cancel(CancelReason::kAdministrator);
-    }
 }
 
 static void send_traces(Instance::Parts& parts) {

@@ -27,7 +27,7 @@ struct LimitedPeer final : PeerHandler {
     void received(RaftNode, std::string_view message) override {
         ++messages;
         if (message == "slow" && !is_released)
-            std::this_thread::sleep_for(std::chrono::milliseconds(1));
+            (void)pause_for(std::chrono::milliseconds(1));  // blocks the network thread
     }
     Result<std::string> called(RaftNode, std::string_view request, CancelToken&) override {
         if (request == "padded") return std::string(2 << 20, 'x');
