@@ -40,9 +40,11 @@ CALL emit('index_support_functions.def', $$
                   proisstrict::text)
     FROM pg_proc WHERE oid IN (SELECT amproc FROM pg_amproc) AND 'internal'::regtype = ANY (proargtypes) ORDER BY oid $$);
 
--- KEY(oid, name, table, 'p' for primary or 'u' for unique, column numbers): the keys of the system tables.
+-- KEY(oid, name, table, 'p' for primary or 'u' for unique, column names): the keys of the system tables.
 CALL emit('keys.def', $$
-    SELECT format('KEY(%s, "%s", %s, %L, "%s")', conindid, conname, conrelid, contype, array_to_string(conkey, ' '))
+    SELECT format('KEY(%s, "%s", %s, %L, "%s")', conindid, conname, conrelid, contype,
+                  (SELECT string_agg(attname, ' ' ORDER BY array_position(conkey, attnum))
+                   FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)))
     FROM pg_constraint WHERE contype IN ('p', 'u') ORDER BY conindid $$);
 
 -- The rows of pg_get_catalog_foreign_keys(), as initializers.
@@ -88,7 +90,16 @@ CALL emit('function_symbols.def', $$
 
 -- KEYWORD(word, category as in pg_get_keywords(), may be a label without AS), sorted by word.
 CALL emit('keywords.def', $$
-    SELECT format('KEYWORD("%s", %L, %s)', word, catcode, barelabel::text) FROM pg_get_keywords() ORDER BY word $$);
+    SELECT format('KEYWORD("%s", %L, %s)', word, catcode, barelabel::text)
+    FROM (SELECT word, catcode, barelabel FROM pg_get_keywords() WHERE word <> 'recheck'
+          -- Added by PostgreSQL 16 to 18.
+          UNION SELECT 'system_user', 'R', true
+          UNION SELECT unnest('{json, json_array, json_arrayagg, json_exists, json_object, json_objectagg, json_query,
+                                json_scalar, json_serialize, json_table, json_value, merge_action}'::text[]), 'C', true
+          UNION SELECT unnest('{absent, conditional, empty, enforced, error, format, indent, keep, keys, nested, objects,
+                                omit, path, period, plan, quotes, scalar, source, string, target, unconditional,
+                                virtual}'::text[]), 'U', true) every
+    ORDER BY word COLLATE "C" $$);
 
 -- postgres_summary::NAME is the description of a setting.
 CALL emit('setting_summaries.h', $$
@@ -101,7 +112,8 @@ CALL emit('extension_comments.h', $$
                   replace(name, '-', '_'), literal(comment))
     FROM pg_available_extensions
     WHERE name IN ('bloom', 'btree_gin', 'btree_gist', 'citext', 'hstore', 'pg_stat_statements', 'pg_trgm', 'pgcrypto',
-                   'unaccent', 'uuid-ossp', 'cube', 'earthdistance', 'fuzzystrmatch', 'intarray', 'ltree', 'tablefunc')
+                   'unaccent', 'uuid-ossp', 'cube', 'earthdistance', 'file_fdw',
+                   'fuzzystrmatch', 'intarray', 'ltree', 'tablefunc')
     ORDER BY name $$);
 
 -- The lines of the default rules file of the unaccent extension.

@@ -18,7 +18,7 @@ alterRelationAction
     | K_ADD tableConstraint
     | K_DROP K_CONSTRAINT ifExists? word dropBehavior?
     | K_DROP K_COLUMN? ifExists? colId dropBehavior?
-    | K_ALTER K_CONSTRAINT word constraintAttribute*
+    | K_ALTER K_CONSTRAINT word (K_INHERIT | constraintAttribute*)
     | K_ALTER K_COLUMN? (colId | INTEGER) alterColumnAction
     | K_VALIDATE K_CONSTRAINT word
     | K_SET K_TABLESPACE word K_NOWAIT?

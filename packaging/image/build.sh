@@ -24,6 +24,13 @@ system_layer() {
     programs+=(/usr/bin/{awk,bash,curl,find,getent,grep,gzip,hostname,jq,sed,sh,tar,xargs,xz,zstd}
         /usr/lib/postgresql/15/bin/{createdb,createuser,dropdb,pg_dump,pg_dumpall,pg_isready,pg_restore,psql})
     install -t "$root/usr/bin" "${programs[@]}"
+    # These refuse a newer server, so they request the announcement of their own version.
+    mkdir -p "$root/usr/libexec"
+    for file in pg_dump pg_dumpall; do
+        mv "$root/usr/bin/$file" "$root/usr/libexec"
+        printf '#!/bin/sh\nPGOPTIONS="-c aerolith.announced_version=15 $PGOPTIONS" exec /usr/libexec/%s "$@"\n' "$file" |
+            install /dev/stdin "$root/usr/bin/$file"
+    done
     mapfile -t libraries < <(ldd "$program" "${programs[@]}" | grep -oP '\s\K/\S+(?= \()' | sort -u)
     for file in "${libraries[@]}"; do install -D "$file" "$root$file"; done
     data=("$lib"/{gconv,ossl-modules} /usr/lib/locale/C.utf8 /usr/share/zoneinfo /usr/lib/os-release

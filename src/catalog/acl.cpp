@@ -2,15 +2,14 @@
 
 #include <algorithm>
 
-#include "catalog/maintain_privilege.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
 
 constexpr std::string_view kPrivilegeNames[] = {
-    "INSERT",  "SELECT", "UPDATE", "DELETE",    "TRUNCATE", "REFERENCES", "TRIGGER",
-    "EXECUTE", "USAGE",  "CREATE", "TEMPORARY", "CONNECT",  "SET",        "ALTER SYSTEM"};
+    "INSERT", "SELECT", "UPDATE",    "DELETE",  "TRUNCATE", "REFERENCES",   "TRIGGER", "EXECUTE",
+    "USAGE",  "CREATE", "TEMPORARY", "CONNECT", "SET",      "ALTER SYSTEM", "MAINTAIN"};
 
 }  // namespace
 
@@ -19,7 +18,7 @@ Privileges all_privileges(AclKind kind) {
         case AclKind::kTable:
             return privilege::kInsert | privilege::kSelect | privilege::kUpdate |
                    privilege::kDelete | privilege::kTruncate | privilege::kReferences |
-                   privilege::kTrigger;
+                   privilege::kTrigger | privilege::kMaintain;
         case AclKind::kSequence:
             return privilege::kSelect | privilege::kUpdate | privilege::kUsage;
         case AclKind::kColumn:
@@ -60,7 +59,6 @@ Acl default_acl(AclKind kind, Oid owner) {
 Privileges privilege_from_name(std::string_view name) {
     const std::string upper = with_ascii_upper(name);
     if (upper == "TEMP") return privilege::kTemporary;
-    if (upper == "MAINTAIN") return privilege::kMaintain;
     auto found = std::ranges::find(kPrivilegeNames, upper);
     return found == std::end(kPrivilegeNames)
                ? Privileges{0}
@@ -68,7 +66,6 @@ Privileges privilege_from_name(std::string_view name) {
 }
 
 std::string_view privilege_name(Privileges one) {
-    if (one == privilege::kMaintain) return "MAINTAIN";
     for (std::size_t i = 0; i < std::size(kPrivilegeNames); ++i) {
         if (one == 1 << i) return kPrivilegeNames[i];
     }

@@ -17,9 +17,9 @@ inline constexpr Privileges kInsert = 1 << 0, kSelect = 1 << 1, kUpdate = 1 << 2
                             kTruncate = 1 << 4, kReferences = 1 << 5, kTrigger = 1 << 6,
                             kExecute = 1 << 7, kUsage = 1 << 8, kCreate = 1 << 9,
                             kTemporary = 1 << 10, kConnect = 1 << 11, kSet = 1 << 12,
-                            kAlterSystem = 1 << 13;
+                            kAlterSystem = 1 << 13, kMaintain = 1 << 14;
 }
-inline constexpr std::string_view kAclLetters = "arwdDxtXUCTcsA";
+inline constexpr std::string_view kAclLetters = "arwdDxtXUCTcsAm";
 
 /// The privileges that one role granted to another (PostgreSQL's aclitem).
 struct AclItem {

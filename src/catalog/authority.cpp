@@ -4,7 +4,7 @@
 
 #include "catalog/built_in_access.h"
 #include "catalog/languages.h"
-#include "catalog/maintain_privilege.h"
+#include "catalog/predefined_roles.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
 
@@ -62,7 +62,7 @@ bool AccessChecker::is_admin_of(Oid role, Oid group) const {
 }
 
 Privileges AccessChecker::granted(Oid role, const Acl& acl, AclKind kind) const {
-    if (is_superuser(role)) return valid_privileges(kind);
+    if (is_superuser(role)) return all_privileges(kind);
     Privileges sum = 0;
     for (const AclItem& item : acl) {
         if (item.grantee == kInvalidOid || acts_as(role, item.grantee)) sum |= item.granted;
@@ -74,11 +74,11 @@ Privileges AccessChecker::granted(Oid role, const Acl& acl, AclKind kind) const 
     if (acts_as(role, kReadAllDataRole)) sum |= is_schema ? privilege::kUsage : privilege::kSelect;
     if (acts_as(role, kWriteAllDataRole)) sum |= is_schema ? privilege::kUsage : kWrites;
     if (acts_as(role, kMaintainRole)) sum |= privilege::kMaintain;
-    return sum & valid_privileges(kind);
+    return sum & all_privileges(kind);
 }
 
 Privileges AccessChecker::grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const {
-    if (owns(role, owner)) return valid_privileges(kind);
+    if (owns(role, owner)) return all_privileges(kind);
     Privileges sum = 0;
     for (const AclItem& item : acl) {
         if (item.grantee != kInvalidOid && acts_as(role, item.grantee)) sum |= item.grantable;
@@ -88,9 +88,7 @@ Privileges AccessChecker::grantable(Oid role, const Acl& acl, Oid owner, AclKind
 
 Privileges AccessChecker::on(Oid role, const RelationDescriptor& relation) const {
     AclKind kind = acl_kind(relation);
-    Privileges sum = granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
-    if (kind == AclKind::kTable && owns(role, relation.owner)) sum |= privilege::kMaintain;
-    return sum;
+    return granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
 }
 
 bool AccessChecker::has_any(Oid role, const std::optional<Acl>& acl, AclKind kind,
@@ -205,8 +203,6 @@ std::string AccessChecker::item_text(const AclItem& item) const {
         if (item.granted >> i & 1) text += kAclLetters[i];
         if (item.grantable >> i & 1) text += '*';
     }
-    if (item.granted & privilege::kMaintain) text += 'm';
-    if (item.grantable & privilege::kMaintain) text += '*';
     return text + "/" + name(item.grantor);
 }
 

@@ -280,7 +280,7 @@ class DescriptorMapper {
         VALUE(identity), VALUE(generated), VALUE(default_oid), TREE(default_value);
         OPTIONAL_VALUE(missing_value), OPTIONAL_MESSAGE(acl), VALUE(comment);
         VALUE(statistics_target), VALUE(storage), VALUE(compression), VALUE(is_local);
-        VALUE(collation), LIST(options), LIST(foreign_options), VALUE(not_null_name);
+        VALUE(collation), LIST(options), LIST(foreign_options);
     }
 
     void map(IndexColumn& d, catalog_proto::IndexColumn& m) {

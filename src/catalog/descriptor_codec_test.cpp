@@ -54,8 +54,7 @@ MEMBERS(ObjectHead, d.oid, d.schema, d.name, d.owner, d.acl, d.comment)
 MEMBERS(Type, d.oid, d.typmod)
 MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.identity, d.generated,
         d.default_oid, d.default_value, d.missing_value, d.acl, d.comment, d.statistics_target,
-        d.storage, d.compression, d.is_local, d.collation, d.options, d.foreign_options,
-        d.not_null_name)
+        d.storage, d.compression, d.is_local, d.collation, d.options, d.foreign_options)
 MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
         d.collation, d.form, d.sort_collation, d.collation_version, d.statistics_target,
         d.user_class, d.hash_function)
@@ -109,7 +108,7 @@ MEMBERS(RangeDefinition, d.range, d.subtype, d.multirange, d.collation, d.differ
         d.operator_class)
 MEMBERS(TypeDescriptor, static_cast<ObjectHead&>(d), d.kind, d.array, d.labels, d.relation,
         d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation, d.collation,
-        d.range, d.not_null_name, d.io_functions, d.default_text)
+        d.range, d.io_functions, d.default_text)
 MEMBERS(OperatorName, d.schema, d.name)
 MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.result, d.function,
         d.commutator, d.negator, d.restriction, d.join, d.hashes, d.merges)

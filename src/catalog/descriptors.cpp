@@ -89,6 +89,12 @@ bool RelationDescriptor::excludes(const IndexDescriptor& index) const {
     return constraint && constraint->kind == 'x';
 }
 
+const ConstraintDescriptor* RelationDescriptor::not_null_constraint(std::int16_t column) const {
+    for (const ConstraintDescriptor& each : constraints)
+        if (each.kind == 'n' && each.columns[0] == column) return &each;
+    return nullptr;
+}
+
 const ConstraintDescriptor* RelationDescriptor::find_constraint(std::string_view name) const {
     const auto found = std::ranges::find(constraints, name, &ConstraintDescriptor::name);
     return found == constraints.end() ? nullptr : &*found;

@@ -130,7 +130,8 @@ struct ColumnDescriptor {
     std::int16_t number = 0;  // pg_attribute.attnum: 1, 2, ...; never reused within a table
     std::string name;
     Type type;
-    bool not_null = false;
+    bool not_null =
+        false;  // no row has NULL, because the column has a validated NOT NULL constraint
     bool dropped = false;
     // pg_attribute.attidentity: 'a' ALWAYS, 'd' BY DEFAULT, 0 if not an identity column
     char identity = 0;
@@ -149,7 +150,6 @@ struct ColumnDescriptor {
     std::string collation = {};             // Collation::name; empty means the type's default
     std::vector<std::string> options = {};  // n_distinct and n_distinct_inherited, as "name=value"
     std::vector<std::string> foreign_options = {};  // OPTIONS of a foreign table's column
-    std::string not_null_name = {};  // of CONSTRAINT name NOT NULL; meaningless unless `not_null`
 };
 
 /// A key column of an index or a partition key.
@@ -217,7 +217,7 @@ struct IndexDescriptor {
 struct ConstraintDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
-    /// pg_constraint.contype: c check, f foreign key, p primary key, u unique, x exclusion
+    /// pg_constraint.contype: c check, f foreign key, n not null, p primary key, u unique, x exclusion
     char kind = 'c';
     std::vector<std::int16_t> columns;
     StoredTree check;
@@ -251,7 +251,7 @@ struct ConstraintDescriptor {
         return ((kind == 'p' || kind == 'u') && deferrable) || !operators.empty();
     }
     /// Returns whether child tables inherit the constraint.
-    bool is_inheritable() const { return kind == 'c' && !no_inherit; }
+    bool is_inheritable() const { return (kind == 'c' || kind == 'n') && !no_inherit; }
 };
 
 struct TriggerDescriptor {
@@ -492,6 +492,8 @@ struct RelationDescriptor : ObjectHead {
     /// its row. True for a B-tree whose key continues after the table's hashed key prefix, in ascending order.
     bool is_colocated(const IndexDescriptor& index) const;
     const ConstraintDescriptor* find_constraint(std::string_view name) const;
+    /// Returns the column's NOT NULL constraint, which may be NOT VALID, or null.
+    const ConstraintDescriptor* not_null_constraint(std::int16_t column) const;
     /// Returns the constraint that `index` enforces, or null if there is none.
     const ConstraintDescriptor* constraint_of(const IndexDescriptor& index) const;
     /// Returns whether `index` enforces an exclusion constraint.

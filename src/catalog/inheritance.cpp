@@ -52,12 +52,23 @@ std::int32_t inherited_count(const RelationDescriptor& table, const ColumnDescri
     }));
 }
 
+const ConstraintDescriptor* find_counterpart(const ConstraintDescriptor& constraint,
+                                             const RelationDescriptor& table,
+                                             const RelationDescriptor& other) {
+    if (constraint.kind != 'n') {
+        const ConstraintDescriptor* namesake = other.find_constraint(constraint.name);
+        return namesake && namesake->kind == constraint.kind ? namesake : nullptr;
+    }
+    const ColumnDescriptor* column = other.find_column(table.column(constraint.columns[0]).name);
+    return column ? other.not_null_constraint(column->number) : nullptr;
+}
+
 std::int32_t inherited_count(const RelationDescriptor& table,
                              const ConstraintDescriptor& constraint, const Catalog& catalog) {
     if (constraint.parent != kInvalidOid) return 1;
     return static_cast<std::int32_t>(std::ranges::count_if(table.parents, [&](Oid parent) {
         const ConstraintDescriptor* same =
-            catalog.relation(parent)->find_constraint(constraint.name);
+            find_counterpart(constraint, table, *catalog.relation(parent));
         return same && same->is_inheritable();
     }));
 }

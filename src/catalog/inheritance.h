@@ -27,4 +27,10 @@ std::int32_t inherited_count(const RelationDescriptor& table, const ColumnDescri
 std::int32_t inherited_count(const RelationDescriptor& table,
                              const ConstraintDescriptor& constraint, const Catalog& catalog);
 
+/// Returns the constraint of `other` that inheritance matches with a constraint of `table`, or null: a NOT NULL constraint
+/// on the column of the same name, or another constraint of the same name and kind.
+const ConstraintDescriptor* find_counterpart(const ConstraintDescriptor& constraint,
+                                             const RelationDescriptor& table,
+                                             const RelationDescriptor& other);
+
 }  // namespace aerolith

@@ -15,6 +15,7 @@ inline constexpr Oid kMonitorRole = 3373, kReadAllSettingsRole = 3374, kReadAllS
                      kExecuteServerProgramRole = 4571, kDatabaseOwnerRole = 6171,
                      kReadAllDataRole = 6181, kWriteAllDataRole = 6182, kReadHistoryRole = 15000,
                      kCreateLedgerRole = 15001, kOperateClusterRole = 15002;
+inline constexpr Oid kMaintainRole = 6337;            // has MAINTAIN on every table
 inline constexpr Oid kCreateSubscriptionRole = 6304;  // from PostgreSQL 16
 
 inline constexpr std::pair<Oid, std::string_view> kPredefinedRoles[] = {

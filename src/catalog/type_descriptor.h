@@ -16,10 +16,11 @@ struct EnumLabel {
     std::int64_t place = 0;
 };
 
+/// A CHECK or NOT NULL constraint of a domain.
 struct DomainCheck {
     Oid oid = kInvalidOid;
     std::string name;
-    StoredTree condition;  // the CHECK expression, in terms of VALUE
+    StoredTree condition;  // the CHECK expression, in terms of VALUE; null for NOT NULL
     bool validated = true;
     std::string comment;
 };
@@ -52,7 +53,7 @@ struct TypeDescriptor : ObjectHead {
     std::vector<ColumnDescriptor> attributes;
     // Domains only:
     Type base;
-    bool not_null = false;
+    bool not_null = false;  // `checks` has a NOT NULL constraint
     StoredTree default_value;
     std::vector<DomainCheck> checks;
     /// For an extension's base type, the name of its NativeType. Renaming the type does not change it.
@@ -61,7 +62,6 @@ struct TypeDescriptor : ObjectHead {
     /// The Collation::name of a domain or range; empty means that of its built-in base type.
     std::string collation;
     std::optional<RangeDefinition> range;
-    std::string not_null_name;  // of a domain's CONSTRAINT name NOT NULL
 
     /// For a base type of CREATE TYPE: the input, output, receive and send functions. The last two may be kInvalidOid.
     /// `base` is the built-in type that they belong to.
@@ -92,7 +92,7 @@ struct TypeDescriptor : ObjectHead {
         STORED_FIELD(relation), STORED_FIELD(attributes), STORED_FIELD(base);
         STORED_FIELD(not_null), STORED_FIELD(default_value), STORED_FIELD(checks);
         STORED_FIELD(implementation), STORED_FIELD(collation), STORED_FIELD(range);
-        STORED_FIELD(not_null_name), STORED_FIELD(io_functions), STORED_FIELD(default_text);
+        STORED_FIELD(io_functions), STORED_FIELD(default_text);
     }
 };
 

@@ -1,7 +1,7 @@
 #include <thread>
 
 #include "catalog/authority.h"
-#include "catalog/maintain_privilege.h"
+#include "catalog/predefined_roles.h"
 #include "ddl/catalog/catalog_store.h"
 #include "session/instance_parts.h"
 #include "txn/node/cluster_node.h"

@@ -6,7 +6,9 @@
 #include "catalog/catalog.h"
 #include "catalog/system_row_types.h"
 #include "catalog/virtual_table.h"
+#include "common/name_list.h"
 #include "session/system_view_context.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/facts.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
@@ -16,7 +18,8 @@ namespace aerolith {
 namespace {
 
 std::string catalog_version(SystemViewContext& context) {
-    return fmt::format("{} {}", context.session.catalog().number(), context.session.database());
+    return fmt::format("{} {} {}", context.session.catalog().number(), context.session.database(),
+                       announced_version(context.session));
 }
 
 /// For rows that are filtered by the role's privileges, or that contain formatted names and constants.
@@ -41,7 +44,7 @@ constexpr std::string_view kSessionTables[] = {"pg_constraint", "pg_rewrite", "p
 
 /// Makes the rows of a system table cacheable across statements and sessions, by setting its cache key function
 /// VirtualTable::version. Does so only if the rows depend on nothing but the catalog and the session's database, role,
-/// search path and formatting settings.
+/// search path, announced version and formatting settings.
 void attach_row_version(VirtualTable& table) {
     const bool is_catalog = table.schema == "pg_catalog";
     if (is_catalog && std::ranges::count(kCatalogOnlyTables, table.name) > 0)
@@ -95,6 +98,31 @@ constexpr ViewSource kViews[] = {
 #undef VIEW
 };
 
+struct AddedColumn {
+    std::string_view views, name, expression;
+};
+
+constexpr AddedColumn kAddedColumns[] = {
+#define ADDED_COLUMN(views, name, expression) {views, name, expression},
+#include "sysviews/facts/added_columns.def"
+#undef ADDED_COLUMN
+};
+
+/// Returns the query of a view, given one that lacks the view's kAddedColumns.
+std::string with_added_columns(const VirtualTable& view, std::string_view sql) {
+    std::map<std::string_view, std::string_view> added;
+    for (const AddedColumn& column : kAddedColumns)
+        if (std::ranges::count(split_names(column.views), view.name) > 0)
+            added[column.name] = column.expression;
+    if (added.empty()) return std::string(sql);
+    std::vector<std::string> items;
+    for (const VirtualTable::Column& column : view.columns)
+        items.push_back(added.contains(column.name)
+                            ? fmt::format("{} AS {}", added[column.name], column.name)
+                            : column.name);
+    return fmt::format("SELECT {} FROM ({}) counters", fmt::join(items, ", "), sql);
+}
+
 struct KeyFact {
     Oid oid;
     std::string_view name;
@@ -134,11 +162,11 @@ Catalog describe_keys() {
         index.name = key.name;
         index.unique = true;
         index.primary = key.kind == 'p';
-        std::istringstream numbers(key.columns);
-        for (std::int16_t number = 0; numbers >> number;) {
+        std::istringstream names(key.columns);
+        for (std::string name; names >> name;) {
             IndexColumn& column = index.columns.emplace_back();
-            column.number = number;
-            column.type = table.column(number).type;
+            column.number = table.find_column(name)->number;
+            column.type = table.column(column.number).type;
         }
     }
     Catalog keys;
@@ -197,7 +225,8 @@ void attach_source(VirtualTable& table, const SystemTableDef& fact) {
             attach_producer(table, source);
     }
     for (const ViewSource& source : kViews) {
-        if (source.view == table.name && source.schema == table.schema) table.view_sql = source.sql;
+        if (source.view == table.name && source.schema == table.schema)
+            table.view_sql = with_added_columns(table, source.sql);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "common/assert.h"
 #include "sysviews/facts.h"
 #include "types/datetime/epoch.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 #include "types/type_parts.h"
 
@@ -78,6 +79,14 @@ Status RowBuilder::emit() {
     std::vector<Value> row = std::exchange(row_, defaults_);
     next_ = 0;
     return emit_(std::move(row));
+}
+
+void set_locale(RowBuilder& row, std::string_view locale_column, std::string_view rules_column,
+                std::string_view locale) {
+    const std::size_t rules = locale.find(kTailoringPrefix);
+    row.set(locale_column, locale.substr(0, rules));
+    if (rules != std::string_view::npos)
+        row.set(rules_column, locale.substr(rules + kTailoringPrefix.size()));
 }
 
 std::string array_text(const std::vector<std::string>& elements) {

@@ -60,6 +60,10 @@ class RowBuilder {
     std::size_t next_ = 0;  // where to start searching for the next column name
 };
 
+/// Sets the columns for the locale and the ICU rules from LocaleOptions::locale.
+void set_locale(RowBuilder& row, std::string_view locale_column, std::string_view rules_column,
+                std::string_view locale);
+
 /// Formats `elements` as an array literal, such as {"a","b"}.
 std::string array_text(const std::vector<std::string>& elements);
 template <std::integral Number>

@@ -77,9 +77,9 @@ def test_maps(node):
     (node.data / "pg_ident.conf").write_text(f"os {user} bob\nos {user}\n")
     assert not reload(node)
     equal(log_in(node, "ann", host=WORK), f"peer:{user}")
-    equal(node.sql("SELECT * FROM pg_ident_file_mappings"),
+    equal(node.sql("SELECT line_number, map_name, sys_name, pg_username, error FROM pg_ident_file_mappings"),
           [(1, "os", user, "bob", None), (2, None, None, None, "missing entry at end of line")])
-    node.fails("42501", "SET ROLE ann", "SELECT * FROM pg_ident_file_mappings")
+    node.fails("42501", "SET ROLE ann", "SELECT line_number, map_name, sys_name, pg_username, error FROM pg_ident_file_mappings")
 
     certificate = {"sslmode": "require", "sslcert": WORK / "client.crt", "sslkey": WORK / "client.key"}
     configure(node, "hostssl all ann all cert map=people", "hostssl all all all cert map=people clientname=DN",

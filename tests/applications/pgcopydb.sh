@@ -20,6 +20,6 @@ check_copy() {
 
 pgcopydb clone --dir "$scratch/work" --source postgresql:///app --target postgresql:///copied
 check_copy
-pg_dump --format custom --file "$scratch/dump"
+PGOPTIONS=-caerolith.announced_version=15 pg_dump --format custom --file "$scratch/dump"
 pg_restore --clean --jobs 2 --dbname copied "$scratch/dump"
 check_copy

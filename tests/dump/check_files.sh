@@ -4,6 +4,8 @@
 # With the results of a run on PostgreSQL, also restores each dump, prints a summary, and fails if a file does.
 # The files run as a superuser and leave roles behind: use a disposable server.
 set -uo pipefail
+major=$(pg_dump --version | grep -oE '[0-9]+' | head -n 1)
+export PGOPTIONS=-caerolith.announced_version=$((major < 18 ? major : 18))
 export LC_ALL=C
 dumps=${1:?folder of dumps} results=${2:?folder for results} reference=${3:-}
 mkdir -p "$results"

@@ -2,6 +2,7 @@
 # Installs, updates, dumps and restores extensions that consist of control and script files, on the local server of
 # libpq's environment.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 sql() { psql -X -Atq -v ON_ERROR_STOP=1 -v VERBOSITY=sqlstate -c 'SET client_min_messages = error' -c "$1" 2>&1; }
 passed=0 failed=0
 check() {  # check <SQL> <expected output or SQLSTATE>

@@ -2,6 +2,7 @@
 # Uses dblink, postgres_fdw and file_fdw against the local server of libpq's environment, and restores their objects
 # from a dump. Also passes on PostgreSQL.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 sql() { psql -X -Atq -v VERBOSITY=sqlstate -c 'SET client_min_messages = error' -f - <<<"$1" 2>&1; }
 passed=0 failed=0
 check() {  # check <SQL> <expected rows and SQLSTATEs, separated by spaces>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Indexes with user-defined operator classes and access methods survive a dump and a copy of the database.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 sql() { psql -XqAt -v ON_ERROR_STOP=1 "$@"; }
 dump() { pg_dump "$1" | grep -vE '^\\(un)?restrict'; }
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # The options of role memberships survive pg_dumpall, and the jobs of pg_cron survive pg_dump.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 bin=/usr/lib/postgresql/15/bin
 sql() { psql -X -q -At -v ON_ERROR_STOP=1 "$@"; }
 expect() { diff -u <(echo "$1") <(echo "$2"); }

@@ -2,6 +2,7 @@
 # run.sh [--update] <expected>: the stock pg_dump of a filled schema, on the server of libpq's environment, against what
 # PostgreSQL's gave; then the dump restored into a new database and dumped again, which must change nothing, nor must one with --create.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 cd "$(dirname "$0")/../.."
 update=0
 if [[ $1 == --update ]]; then update=1; shift; fi

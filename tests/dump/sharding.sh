@@ -1,6 +1,7 @@
 #!/bin/bash
 # Sharding, colocation and placement survive pg_dump and a restore. Needs a cluster of three nodes.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 sql() { psql -X -q -At -v ON_ERROR_STOP=1 "$@"; }
 dump() { /usr/lib/postgresql/15/bin/pg_dump "$1" | grep -vE '^(\\(un)?restrict |[0-9])'; }
 

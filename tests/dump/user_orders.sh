@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A range with a user-defined order as a bind parameter, and the objects that use such an order through a dump.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 sql() { psql -XqAt -v ON_ERROR_STOP=1 "$@"; }
 
 sql <<'SQL'

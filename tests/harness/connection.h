@@ -58,6 +58,7 @@ class Connection {
 
     void cancel();
     bool alive() const;
+    int major_version() const { return PQserverVersion(connection_.get()) / 10000; }
     int process_id() const { return PQbackendPID(connection_.get()); }
 
   private:

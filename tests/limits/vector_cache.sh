@@ -2,6 +2,7 @@
 # Checks the cache of vector indexes during concurrent writes, after bulk loads and restores, and without enough memory.
 # The local server of libpq's environment must have a memory limit of 384 MB.
 set -euo pipefail
+export PGOPTIONS=-caerolith.announced_version=15  # for pg_dump 15
 . "$(dirname "$0")/../harness/timing.sh"
 tools=/usr/lib/postgresql/15/bin
 sql() { psql -X -Atq -v ON_ERROR_STOP=1 -c 'SET enable_seqscan = off' -c "$1" 2>&1; }

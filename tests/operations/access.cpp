@@ -80,8 +80,7 @@ void databases_keep_their_rules(Client& admin, const std::string& conninfo) {
         "SELECT has_function_privilege('app', 'pg_sleep(float8)', 'EXECUTE')";
     copied.expect_rows(sleeps + ", has_table_privilege('app', 'common.t', 'SELECT')", "f|t");
     admin.expect_rows(sleeps, "t");
-    expect_part(output_of(fmt::format("/usr/lib/postgresql/15/bin/pg_dump -s -d '{} dbname=copied'",
-                                      conninfo)),
+    expect_part(output_of(fmt::format(TOOLS_OF_15 "pg_dump -s -d '{} dbname=copied'", conninfo)),
                 "REVOKE ALL ON FUNCTION pg_catalog.pg_sleep(double precision) FROM PUBLIC");
     expect_part(admin.connection().execute("DROP ROLE tenant").detail,
                 "1 object in database copied");

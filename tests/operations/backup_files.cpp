@@ -72,10 +72,9 @@ void round_trips(const std::string& binary, Server& source, const std::string& p
     client.expect_error(restore, "58P01");
     const std::string first_dump = dump_of(source);
     const auto copy = start_server({.binary = binary});
-    output_of(
-        fmt::format("/usr/lib/postgresql/15/bin/pg_dumpall -d '{}' | grep -vx 'CREATE ROLE "
-                    "postgres;' | psql -Xq -v ON_ERROR_STOP=1 '{}'",
-                    source.conninfo(), copy->conninfo()));
+    output_of(fmt::format(TOOLS_OF_15 "pg_dumpall -d '{}' | grep -vx 'CREATE ROLE "
+                                      "postgres;' | psql -Xq -v ON_ERROR_STOP=1 '{}'",
+                          source.conninfo(), copy->conninfo()));
     expect(dump_of(*copy) == first_dump, "what pg_dumpall writes gives another cluster");
     const Taken first = take(client, backup);
     expect(take(client, backup).own_bytes == 0, "a backup of no change has rows");
@@ -227,9 +226,9 @@ void signatures(Server& source, const std::string& folder) {
 }
 
 std::string dump_in(const Server& server, const char* database, const char* options = "") {
-    return output_of(fmt::format(
-        "/usr/lib/postgresql/15/bin/pg_dump -d '{} dbname={}' {} | grep -vE '^.(un)?restrict '",
-        server.conninfo(), database, options));
+    return output_of(fmt::format(TOOLS_OF_15
+                                 "pg_dump -d '{} dbname={}' {} | grep -vE '^.(un)?restrict '",
+                                 server.conninfo(), database, options));
 }
 
 void single_databases(const std::string& binary, Server& source, const std::string& folder) {

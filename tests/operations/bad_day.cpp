@@ -20,7 +20,8 @@ void await_status(const std::string& binary, const std::string& conninfo, const 
 }
 
 void expect_read_only(const std::string& conninfo) {
-    const std::string local = conninfo + " options='-c read_from=local'";
+    const std::string local =
+        conninfo + " options='-c read_from=local -c aerolith.announced_version=15'";
     Client client(local);
     client.expect_rows("SELECT count(*) FROM totals", "10");
     client.expect_error("SELECT * FROM no_such_table", "42P01");

@@ -12,9 +12,8 @@ std::string in_database(const std::string& conninfo, const std::string& name) {
 }
 
 std::string dump_of_database(const std::string& conninfo, const std::string& name) {
-    return output_of(
-        fmt::format("/usr/lib/postgresql/15/bin/pg_dump -d '{}' | grep -vE '^.(un)?restrict '",
-                    in_database(conninfo, name)));
+    return output_of(fmt::format(TOOLS_OF_15 "pg_dump -d '{}' | grep -vE '^.(un)?restrict '",
+                                 in_database(conninfo, name)));
 }
 
 /// Returns the dump of the new database "model".

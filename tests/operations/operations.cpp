@@ -71,9 +71,8 @@ std::string client_options(const std::string& conninfo) {
 }
 
 std::string dump_of(const Server& server) {
-    return output_of(
-        fmt::format("/usr/lib/postgresql/15/bin/pg_dumpall -d '{}' | grep -vE '^.(un)?restrict '",
-                    server.conninfo()));
+    return output_of(fmt::format(TOOLS_OF_15 "pg_dumpall -d '{}' | grep -vE '^.(un)?restrict '",
+                                 server.conninfo()));
 }
 
 void expect_part(const std::string& text, const std::string& part) {

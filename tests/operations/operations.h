@@ -8,6 +8,9 @@
 
 #include "harness/cluster_queries.h"
 
+/// Begins a shell command that runs pg_dump or pg_dumpall 15, which refuse a newer server.
+#define TOOLS_OF_15 "PGOPTIONS=-caerolith.announced_version=15 /usr/lib/postgresql/15/bin/"
+
 namespace aerolith::testing {
 
 // The tests. `argument` comes from the command line, and is empty if none was given.

@@ -132,10 +132,9 @@ void expiry_follows_its_database(const std::string& conninfo, const std::string&
             CREATE FUNCTION same(timestamptz) RETURNS timestamptz RETURN $1;
             ALTER TABLE token SET (ttl_expiration_expression = $$same(ends) + '1 h'$$, ttl_delete_rate_limit = 1))");
         admin.ask("CREATE DATABASE dumped");
-        output_of(
-            fmt::format("/usr/lib/postgresql/15/bin/pg_dump -d '{0} dbname=original' | psql -Xq -v "
-                        "ON_ERROR_STOP=1 '{0} dbname=dumped'",
-                        conninfo));
+        output_of(fmt::format(TOOLS_OF_15 "pg_dump -d '{0} dbname=original' | psql -Xq -v "
+                                          "ON_ERROR_STOP=1 '{0} dbname=dumped'",
+                              conninfo));
         const Failpoint pause(data, kSelected);
         start_expiry(client, pause);
     }

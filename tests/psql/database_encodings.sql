@@ -87,7 +87,7 @@ INSERT INTO word SELECT chr(i) || 'é' || chr(i) FROM generate_series(1, 255) i;
 \c psql_test
 SELECT 'é' ~ '\xe9', 'ж' ~ '[a-я]', 'é' ~ '[\x80-\xff]', '€' ~ '[\x80-\xff]';
 -- Dumps keep every byte, including those that have no Unicode equivalent.
-\! for d in western japanese bytes; do dump=$(/usr/lib/postgresql/15/bin/pg_dump -C -c $d) && printf '%s\n' "$dump" | psql -Xq -d postgres -o /dev/null; psql -XAt -d $d -c 'SHOW server_encoding' -c 'COPY (TABLE word ORDER BY 1) TO STDOUT' -c 'COPY (TABLE word ORDER BY 1) TO STDOUT (FORMAT binary)' | cksum; done
+\! for d in western japanese bytes; do dump=$(PGOPTIONS=-caerolith.announced_version=15 /usr/lib/postgresql/15/bin/pg_dump -C -c $d) && printf '%s\n' "$dump" | psql -Xq -d postgres -o /dev/null; psql -XAt -d $d -c 'SHOW server_encoding' -c 'COPY (TABLE word ORDER BY 1) TO STDOUT' -c 'COPY (TABLE word ORDER BY 1) TO STDOUT (FORMAT binary)' | cksum; done
 CREATE DATABASE other TEMPLATE bytes;
 \c other
 SELECT getdatabaseencoding(), md5(string_agg(s, '' ORDER BY s)) FROM word;

@@ -1,6 +1,7 @@
 #!/bin/bash
 # run.sh [--update] files.sql...: each file through psql against the server of libpq's environment, the output against
-# the .out beside it. What cannot be equal (sizes, the server's own address) is masked.
+# the .out beside it. What cannot be equal (sizes, the server's own address, and the MAINTAIN privilege,
+# which PostgreSQL 15 lacks) is masked.
 set -u
 cd "$(dirname "$0")/../.."
 update=0
@@ -10,7 +11,7 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 mask() {
     sed -E -e 's/\b[0-9]+ (bytes|kB|MB)\b/SIZE/g' -e 's/ +\| *SIZE */ | SIZE /g' -e 's/[ \t]+$//' -e 's/^(-+\+)+-+$/---/' -e 's/ +\| +/ | /g' \
-        -e 's/^ +//' -e '/^Access method: /d' -e 's/ \| heap +\| / | /' -e 's/psql:[^ ]+: //'
+        -e 's/Dxtm/Dxt/' -e 's/ +\+(\||$)/+\1/g' -e 's/^ +//' -e '/^Access method: /d' -e 's/ \| heap +\| / | /' -e 's/psql:[^ ]+: //'
 }
 for file in "$@"; do
     name=$(basename "$file" .sql)

@@ -73,7 +73,7 @@ FROM pg_class t JOIN pg_attribute a ON a.attrelid = t.oid
 WHERE t.relnamespace = 'race'::regnamespace AND t.relkind IN ('r', 'v') AND a.attnum > 0
   AND NOT a.attisdropped
 UNION ALL SELECT format('%s %s', conname, pg_get_constraintdef(oid)) FROM pg_constraint
-WHERE connamespace = 'race'::regnamespace
+WHERE connamespace = 'race'::regnamespace AND contype <> 'n'
 UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'race'
 UNION ALL SELECT format('%s %s', viewname, definition) FROM pg_views WHERE schemaname = 'race'
 ORDER BY 1)";

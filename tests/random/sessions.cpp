@@ -65,7 +65,7 @@ SELECT format('%s of %s', c.conname, c.conrelid::regclass), CASE c.contype
 FROM pg_constraint c
 LEFT JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = c.conkey[1]
 LEFT JOIN pg_attribute p ON p.attrelid = c.confrelid AND p.attnum = c.confkey[1]
-WHERE c.conrelid <> 0 AND c.connamespace = 'random'::regnamespace
+WHERE c.conrelid <> 0 AND c.contype <> 'n' AND c.connamespace = 'random'::regnamespace
 UNION ALL
 SELECT format('%I of %s', a.attname, a.attrelid::regclass),
        format('SELECT count(*) FROM %s WHERE %I IS NULL', a.attrelid::regclass, a.attname)

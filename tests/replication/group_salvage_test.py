@@ -32,7 +32,7 @@ def retry(node, statement):
 
 def locally(node):
     database = node.database("postgres")
-    database.conninfo += f" options='{LOCAL}'"
+    database.conninfo += f" options='{LOCAL} -caerolith.announced_version=15'"
     return database
 
 

@@ -82,6 +82,8 @@ def spawn(*command, **options):
 
 def run(*command, status=0, **options):
     """Runs a command, checks its exit status, and returns its standard output and standard error as one string."""
+    if os.path.basename(command[0]) in ("pg_dump", "pg_dumpall"):  # version 15 refuses a newer server
+        options.setdefault("env", {**os.environ, "PGOPTIONS": "-caerolith.announced_version=15"})
     done = subprocess.run([*map(str, command)], text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                           timeout=HANG_TIMEOUT, **options)
     assert done.returncode == status, f"{command} exited with status {done.returncode}:\n{done.stdout}"

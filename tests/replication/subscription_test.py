@@ -119,7 +119,8 @@ def test_newer_options_in_dumps(postgres, node):
     pair.target.sql("CREATE ROLE eve; ALTER TABLE t OWNER TO eve, ADD who text DEFAULT current_user")
     create = f"CREATE SUBSCRIPTION newer CONNECTION '{pair.source.conninfo}' PUBLICATION p WITH "
     pair.target.fails("0A000", create + "(two_phase)")
-    pair.target.fails("0A000", create + "(failover)")
+    if int(pair.source.value("SHOW server_version_num")) < 170000:
+        pair.target.fails("0A000", create + "(failover)")
     pair.target.sql(create + "(connect = false, two_phase = on, run_as_owner = true, failover = true)")
     dump = run(PG_BIN / "pg_dump", "-s", pair.target.conninfo)
     [dumped] = [line for line in dump.splitlines() if line.startswith("CREATE SUBSCRIPTION")]

@@ -2,8 +2,6 @@
 
 #include <bit>
 
-#include "catalog/maintain_privilege.h"
-
 namespace aerolith {
 namespace {
 
@@ -101,19 +99,19 @@ Status apply_change(const AclChange& change, Oid owner, const AccessChecker& aut
 Oid best_grantor(const AccessChecker& authority, const Catalog& catalog, Oid role, const Acl& acl,
                  Oid owner, Privileges wanted, Privileges& allowed, AclKind kind) {
     // As in PostgreSQL, a role's own grant options come before those that it inherits from the owner.
-    allowed = options_of(acl, role, owner) & valid_privileges(kind);
+    allowed = options_of(acl, role, owner) & all_privileges(kind);
     if (wanted != 0 && (allowed & wanted) == wanted && role != owner &&
         !authority.is_superuser(role))
         return role;
     if (authority.owns(role, owner)) {
-        allowed = valid_privileges(kind);
+        allowed = all_privileges(kind);
         return owner;
     }
     Oid best = role;
     allowed = 0;
     for (const auto& [oid, candidate] : catalog.roles()) {
         if (!authority.acts_as(role, oid)) continue;
-        Privileges options = options_of(acl, oid, owner) & valid_privileges(kind);
+        Privileges options = options_of(acl, oid, owner) & all_privileges(kind);
         bool more = std::popcount(static_cast<unsigned>(options & wanted)) >
                     std::popcount(static_cast<unsigned>(allowed & wanted));
         bool own = oid == role && std::popcount(static_cast<unsigned>(options & wanted)) ==

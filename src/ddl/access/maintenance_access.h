@@ -1,13 +1,14 @@
 #pragma once
 
-#include "catalog/maintain_privilege.h"
 #include "ddl/access/authorize.h"
 
 namespace aerolith {
 
 /// Returns whether the current role owns the table or has the MAINTAIN privilege on it.
 inline bool may_maintain(const RelationDescriptor& table, CatalogView& context) {
-    return authority_of(context).on(context.current_role(), table) & privilege::kMaintain;
+    const AccessChecker authority = authority_of(context);
+    return authority.owns(context.current_role(), table.owner) ||
+           (authority.on(context.current_role(), table) & privilege::kMaintain);
 }
 
 /// Fails with 42501 unless may_maintain() is true. The message is that of PostgreSQL 15.

@@ -106,6 +106,8 @@ AlterPass pass_of(const ast::AlterTableCommand& command) {
         const ast::ConstraintKind added = command.constraint->kind;
         if (added == kPrimaryKey || added == kUnique || added == kExclusion)
             return AlterPass::kAddKey;
+        if (added == kNotNull)
+            return AlterPass::kChangeColumn;  // before a key or an identity needs it
     }
     return action_of(command.kind).pass;
 }

@@ -6,6 +6,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/sharding/replica_placement.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
@@ -99,7 +100,7 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
     }
     for (Oid oid : gone) TRY(remove_index(changed, oid));
     std::erase_if(changed.constraints, [&](const ConstraintDescriptor& constraint) {
-        return (constraint.kind == 'c' || constraint.kind == 'f') &&
+        return (constraint.kind == 'c' || constraint.kind == 'f' || constraint.kind == 'n') &&
                std::ranges::find(constraint.columns, number) != constraint.columns.end();
     });
     mark_dropped(changed, number);
@@ -196,17 +197,10 @@ Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
 Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    if (const IndexDescriptor* key = changed.primary_key();
-        key && std::ranges::count(key->columns, column->number, &IndexColumn::number) > 0)
-        return error(SqlState::kInvalidTableDefinition, "column \"{}\" is in a primary key",
-                     column->name);
     if (column->identity) return special_column(*column, changed, "an identity");
-    if (const IndexDescriptor* index = changed.find_index(changed.identity_index);
-        index && std::ranges::count(index->columns, column->number, &IndexColumn::number) > 0)
-        return error(SqlState::kInvalidTableDefinition,
-                     "column \"{}\" is in index used as replica identity", column->name);
-    column->not_null = false;
-    name_not_null(*column, "");
+    const ConstraintDescriptor* required = table_->not_null_constraint(column->number);
+    if (!required) return {};
+    std::erase_if(changed.constraints, [&](const auto& each) { return each.oid == required->oid; });
     return save(changed);
 }
 
@@ -215,8 +209,7 @@ Status TableAlteration::change_column(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor& column = *TRY(column_of(changed, command.name));
     if (command.kind == kSetNotNull) {
-        if (command.constraint) name_not_null(column, command.constraint->name);
-        column.not_null = true;
+        TRY(set_not_null(changed, column.number, is_only_, context_));
     } else if (command.kind == kSetStorage) {
         column.storage = TRY(column_storage(command.name2, column.type));
     } else if (command.kind == kSetCompression) {

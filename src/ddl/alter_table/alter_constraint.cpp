@@ -5,6 +5,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/names.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/table_builder.h"
 #include "executor/foreign_keys/foreign_keys.h"
@@ -83,12 +84,11 @@ Status TableAlteration::validate_constraint(const ast::AlterTableCommand& comman
     RelationDescriptor changed = *table_;
     for (ConstraintDescriptor& constraint : changed.constraints) {
         if (constraint.name != command.name) continue;
-        if (constraint.kind != 'f' && constraint.kind != 'c') {
-            return error(
-                SqlState::kWrongObjectType,
-                "constraint \"{}\" of relation \"{}\" is not a foreign key or check constraint",
-                command.name, changed.name);
-        }
+        if (constraint.kind != 'f' && constraint.kind != 'c' && constraint.kind != 'n')
+            return error(SqlState::kWrongObjectType,
+                         "cannot validate constraint \"{}\" of relation \"{}\"", command.name,
+                         changed.name)
+                .detail("This operation is not supported for this type of constraint.");
         if (constraint.not_enforced)
             return Error(SqlState::kObjectNotInPrerequisiteState,
                          "cannot validate NOT ENFORCED constraint");
@@ -96,7 +96,6 @@ Status TableAlteration::validate_constraint(const ast::AlterTableCommand& comman
         constraint.validated = true;
         return save(changed);
     }
-    if (not_null_column(changed, command.name)) return {};
     return undefined_constraint(command.name, changed);
 }
 
@@ -119,19 +118,25 @@ Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) 
     const auto constraint =
         std::ranges::find(changed.constraints, command.name, &ConstraintDescriptor::name);
     if (constraint == changed.constraints.end()) return undefined_constraint(command.name, changed);
+    if (command.constraint->not_valid)
+        return Error(SqlState::kFeatureNotSupported,
+                     "constraints cannot be altered to be NOT VALID");
     const std::optional<bool> enforced = command.constraint->enforced;
     if (constraint->kind != 'f' && enforced)
         return error(SqlState::kWrongObjectType,
                      "cannot alter enforceability of constraint \"{}\" of relation \"{}\"",
                      command.name, changed.name);
+    if (command.constraint->kind == ast::ConstraintKind::kNotNull &&
+        (constraint->kind == 'f' || !command.constraint->has_timing)) {
+        TRY(set_not_null_inheritance(changed, *constraint, command.constraint->no_inherit,
+                                     context_.catalog()));
+        return save(changed);
+    }
     if (constraint->kind != 'f')
         return error(SqlState::kWrongObjectType,
                      "constraint \"{}\" of relation \"{}\" is not a foreign key constraint",
                      command.name, changed.name);
     if (constraint->parent) return derived_constraint(*constraint, table_, context_.catalog());
-    if (command.constraint->no_inherit || command.constraint->not_valid)
-        return error(SqlState::kFeatureNotSupported, "FOREIGN KEY constraints cannot be marked {}",
-                     command.constraint->not_valid ? "NOT VALID" : "NO INHERIT");
     if (enforced == constraint->not_enforced) {
         constraint->not_enforced = !*enforced;
         constraint->validated = *enforced;
@@ -198,7 +203,8 @@ void TableAlteration::rekey_by_primary_key(RelationDescriptor& changed) {
 Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     if (!command.constraint->index_name.empty()) return adopt_index(*command.constraint);
     if (const ConstraintDescriptor* known = table_->find_constraint(command.constraint->name);
-        known && !known->is_local && command.constraint->kind == ast::ConstraintKind::kCheck)
+        known && known->kind == 'c' && !known->is_local &&
+        command.constraint->kind == ast::ConstraintKind::kCheck)
         return adopt_check(*command.constraint);
     RelationDescriptor changed = *table_;
     TableBuilder builder(changed, context_);
@@ -222,7 +228,7 @@ Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
         context_.internal_queries().has_deferred_events(constraint->referenced_table))
         TRY(require_unused(*context_.catalog().relation(constraint->referenced_table),
                            "ALTER TABLE", context_));
-    if (constraint->kind == 'c' || constraint->kind == 'f') {
+    if (constraint->kind == 'c' || constraint->kind == 'f' || constraint->kind == 'n') {
         std::erase_if(changed.constraints, [&](const ConstraintDescriptor& candidate) {
             return candidate.name == command.name;
         });

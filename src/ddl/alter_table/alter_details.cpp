@@ -35,12 +35,6 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
         if (!option.name_space.empty())
             return error(SqlState::kInvalidParameterValue,
                          "unrecognized parameter namespace \"{}\"", option.name_space);
-        if (option.name == "not_null_name") {
-            if (!resets && !column->not_null)
-                return wrong_column_state(changed, *column, "is not marked NOT NULL");
-            name_not_null(*column, resets ? "" : option_text(option));
-            continue;
-        }
         if (option.name == "virtual") {
             if (resets || !parse_boolean_word(option_text(option)).value_or(false))
                 return not_supported("making a virtual generated column stored");

@@ -16,8 +16,8 @@ using Change = ast::AlterTableKind;
 bool is_repeated(Change kind) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
-        std::array{kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull, kDropNotNull,
-                   kSetExpression, kDropExpression, kSetStatistics, kSetStorage},
+        std::array{kAlterColumnType, kSetDefault, kDropDefault, kSetExpression, kDropExpression,
+                   kSetStatistics, kSetStorage},
         kind);
 }
 
@@ -28,7 +28,19 @@ RelationDescriptor with_local_definition(RelationDescriptor child,
         for (ColumnDescriptor& column : child.columns) column.is_local |= column.name == drop.name;
     else
         for (ConstraintDescriptor& check : child.constraints)
-            check.is_local |= check.name == drop.name;
+            check.is_local |=
+                drop.kind == Change::kDropConstraint
+                    ? check.name == drop.name
+                    : check.kind == 'n' && child.column(check.columns[0]).name == drop.name;
+    return child;
+}
+
+/// A child that keeps a column which its parent has dropped also keeps the column's NOT NULL constraint.
+RelationDescriptor with_own_not_null(RelationDescriptor child, std::string_view column,
+                                     const Catalog& catalog) {
+    for (ConstraintDescriptor& each : child.constraints)
+        each.is_local |= each.kind == 'n' && child.column(each.columns[0]).name == column &&
+                         inherited_count(child, each, catalog) == 0;
     return child;
 }
 
@@ -36,17 +48,39 @@ Error not_with_inheritance(std::string message) {
     return Error(SqlState::kInvalidTableDefinition, std::move(message));
 }
 
+/// With ONLY, the columns of a new primary key must already be NOT NULL in the children.
+Status check_children_not_null(const ast::Constraint& key, const RelationDescriptor& table,
+                               const Catalog& catalog) {
+    std::vector<std::string_view> names;
+    for (const ast::Identifier& column : key.columns) names.push_back(column.name);
+    for (const IndexDescriptor& index : table.indexes)
+        for (const IndexColumn& part : index.columns)
+            if (index.name == key.index_name && part.number > 0)
+                names.push_back(table.column(part.number).name);
+    for (const Oid oid : catalog.children(table.oid))
+        for (const std::string_view name : names)
+            if (const ColumnDescriptor* column = catalog.relation(oid)->find_column(name);
+                column && !column->not_null)
+                return not_with_inheritance(
+                    fmt::format("column \"{}\" of table \"{}\" is not marked NOT NULL", name,
+                                catalog.relation(oid)->name));
+    return {};
+}
+
 }  // namespace
 
 bool recurses_to_children(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
+    if (command.kind == kAlterConstraint)
+        return command.constraint->kind == ast::ConstraintKind::kNotNull;
     if (command.kind == kAddConstraint)
         return command.constraint->kind == ast::ConstraintKind::kCheck ||
+               command.constraint->kind == ast::ConstraintKind::kNotNull ||
                command.constraint->kind == ast::ConstraintKind::kPrimaryKey;
     return is_repeated(command.kind) ||
-           std::ranges::count(
-               std::array{kAddColumn, kDropColumn, kDropConstraint, kValidateConstraint},
-               command.kind);
+           std::ranges::count(std::array{kAddColumn, kDropColumn, kDropConstraint,
+                                         kValidateConstraint, kSetNotNull, kDropNotNull},
+                              command.kind);
 }
 
 Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, bool only) const {
@@ -55,7 +89,11 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
     const bool leaves_children = only && has_children;
     const ColumnDescriptor* column = table_->find_column(command.name);
     const bool is_inherited = column && inherited_count(*table_, *column, catalog) > 0;
-    const ConstraintDescriptor* constraint = table_->find_constraint(command.name);
+    const bool names_column =
+        command.kind == Change::kSetNotNull || command.kind == Change::kDropNotNull;
+    const ConstraintDescriptor* constraint = !names_column ? table_->find_constraint(command.name)
+                                             : column ? table_->not_null_constraint(column->number)
+                                                      : nullptr;
     switch (command.kind) {
         case Change::kAddColumn:
             if (has_children &&
@@ -89,20 +127,32 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
                     command.name));
             break;
         case Change::kAddConstraint:
-            if (!leaves_children || command.constraint->kind != ast::ConstraintKind::kCheck ||
+            if (!leaves_children || !recurses_to_children(command) ||
                 command.constraint->no_inherit)
                 break;
+            if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey)
+                return check_children_not_null(*command.constraint, *table_, catalog);
             return not_with_inheritance("constraint must be added to child tables too");
+        case Change::kSetNotNull:
+            if (!leaves_children || !table_->partition_key || !column || constraint) break;
+            return not_with_inheritance("constraint must be added to child tables too")
+                .hint("Do not specify the ONLY keyword.");
         case Change::kValidateConstraint:
             if (!leaves_children || !constraint || !constraint->is_inheritable() ||
                 constraint->validated)
                 break;
             return not_with_inheritance("constraint must be validated on child tables too");
+        case Change::kDropNotNull:
+            if (table_->partition_bound && constraint &&
+                inherited_count(*table_, *constraint, catalog) > 0)
+                return not_with_inheritance(
+                    fmt::format("column \"{}\" is marked NOT NULL in parent table", column->name));
+            [[fallthrough]];
         case Change::kDropConstraint:
             if (!constraint || inherited_count(*table_, *constraint, catalog) == 0) break;
             return not_with_inheritance(
                 fmt::format("cannot drop inherited constraint \"{}\" of relation \"{}\"",
-                            command.name, table_->name));
+                            constraint->name, table_->name));
         default:
             break;
     }
@@ -119,24 +169,24 @@ Status TableAlteration::follow(const ast::AlterTableCommand& command,
         TRY(apply(command));
         return command.kind == Change::kAlterColumnType ? follow_columns(command) : Status();
     }
-    if (command.kind == Change::kDropColumn || command.kind == Change::kDropConstraint) {
+    if (command.kind == Change::kAlterConstraint && command.constraint->no_inherit)
+        return resolve_orphans(true, command.behavior);
+    if (command.kind == Change::kDropColumn || command.kind == Change::kDropConstraint ||
+        command.kind == Change::kDropNotNull) {
         if (only && !table_->partition_bound && std::ranges::count(table_->parents, root.oid) > 0)
             TRY(save(with_local_definition(*table_, command)));
+        if (command.kind == Change::kDropColumn)
+            TRY(save(with_own_not_null(*table_, command.name, context_.catalog())));
         return resolve_orphans(only, command.behavior);
     }
     if (command.kind == Change::kValidateConstraint) {
         const ConstraintDescriptor* constraint = root.find_constraint(command.name);
-        return constraint && constraint->is_inheritable() ? apply(command) : Status();
+        if (!constraint || !constraint->is_inheritable()) return {};
+        if (constraint->kind == 'c') return apply(command);
     }
     TRY(follow_columns(command));
     RelationDescriptor changed = *table_;
-    TRY(inherit_checks(changed, context_));
-    if (const IndexDescriptor* key = root.primary_key();
-        key && !only && command.kind == Change::kAddConstraint &&
-        command.constraint->kind == ast::ConstraintKind::kPrimaryKey) {
-        for (const IndexColumn& column : key->columns)
-            TRY(column_of(changed, root.column(column.number).name))->not_null = true;
-    }
+    TRY(inherit_constraints(changed, context_));
     return save(changed);
 }
 

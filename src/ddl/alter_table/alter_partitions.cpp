@@ -43,27 +43,6 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
     return check_inheritance_compatible(table, parent, context);
 }
 
-/// With ONLY, a column can be made NOT NULL only if it is already NOT NULL in every partition.
-Status check_partitions_not_null(const ast::AlterTableCommand& command,
-                                 const RelationDescriptor& table, const Catalog& catalog) {
-    std::vector<std::string_view> names;
-    if (command.kind == ast::AlterTableKind::kSetNotNull) names.push_back(command.name);
-    if (command.kind == ast::AlterTableKind::kAddConstraint &&
-        command.constraint->kind == ast::ConstraintKind::kPrimaryKey)
-        for (const ast::Identifier& column : command.constraint->columns)
-            names.push_back(column.name);
-    for (const std::string_view name : names)
-        for (const RelationPtr& partition : descendants_of(table.oid, catalog))
-            if (const ColumnDescriptor* column = partition->find_column(name);
-                column && !column->not_null)
-                return Error(SqlState::kInvalidTableDefinition,
-                             "constraint must be added to child tables too")
-                    .detail(fmt::format("Column \"{}\" of relation \"{}\" is not already NOT NULL.",
-                                        name, partition->name))
-                    .hint("Do not specify the ONLY keyword.");
-    return {};
-}
-
 /// A partitioned index is invalid while the index of one of its partitions is.
 Status invalidate_upwards(Oid index, StatementContext& context) {
     while (index != kInvalidOid && context.catalog().index(index).index->valid) {
@@ -144,24 +123,14 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
             SqlState::kInvalidTableDefinition,
             "cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
             command.kind == kDropColumn ? "drop" : "alter", column->name, table_->name);
-    if (command.kind == kDropNotNull && column && table_->partition_bound &&
-        context_.catalog().relation(table_->parents[0])->find_column(column->name)->not_null)
-        return error(SqlState::kInvalidTableDefinition,
-                     "column \"{}\" is marked NOT NULL in parent table", column->name);
     if (changes_shards(command) && table_->partition_key)
         return error(SqlState::kWrongObjectType,
                      "cannot split or merge the shards of partitioned table \"{}\"", table_->name)
             .hint("Split or merge its partitions.");
     if (!leaves_partitions) return {};
-    TRY(check_partitions_not_null(command, *table_, context_.catalog()));
-    // A key or foreign key is dropped from the partitions too, even with ONLY.
-    const ConstraintDescriptor* constraint = table_->find_constraint(command.name);
-    if (command.kind == kDropColumn ||
-        (command.kind == kDropConstraint && constraint && constraint->kind == 'c') ||
-        command.kind == kDropNotNull)
-        return error(SqlState::kInvalidTableDefinition,
-                     "cannot {} from only the partitioned table when partitions exist",
-                     command.kind == kDropColumn ? "drop column" : "remove constraint")
+    if (command.kind == kDropColumn)
+        return Error(SqlState::kInvalidTableDefinition,
+                     "cannot drop column from only the partitioned table when partitions exist")
             .hint("Do not specify the ONLY keyword.");
     if (command.kind == kAddConstraint &&
         command.constraint->kind == ast::ConstraintKind::kForeignKey)

@@ -8,6 +8,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_bound.h"
 #include "ddl/tables/partition_parts.h"
@@ -57,6 +58,7 @@ bool changes_shards(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
+    is_only_ = statement.only;
     std::vector<TableAlteration> descendants;
     const bool is_partitioned = table_->partition_key.has_value();
     if (std::ranges::any_of(statement.commands,
@@ -110,6 +112,7 @@ Status TableAlteration::define(const ast::AlterTableStatement& statement) {
         return error(SqlState::kSerializationFailure,
                      "table \"{}\" gained a parent or child table while its rows were being copied",
                      table_->name);
+    is_only_ = statement.only;
     for (const ast::AlterTableCommand* command : in_order(statement)) {
         if (pass_of(*command) > AlterPass::kAlterType) TRY(finish_types());
         TRY(apply(*command));
@@ -217,7 +220,8 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
     }
 }
 
-Status TableAlteration::save(const RelationDescriptor& changed) {
+Status TableAlteration::save(RelationDescriptor changed) {
+    TRY(complete_not_null(changed, context_));
     TRY(check_partitioned(changed, context_.catalog()));
     TRY(context_.save(changed));
     table_ = context_.catalog().relation(changed.oid);
@@ -283,26 +287,6 @@ Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
 
 namespace {
 
-/// Returns the statement with each DROP CONSTRAINT of a named NOT NULL constraint as DROP NOT NULL. The result refers to
-/// `commands` and `table`.
-ast::AlterTableStatement with_not_null_columns(ast::AlterTableStatement statement,
-                                               const RelationDescriptor& table,
-                                               std::vector<ast::AlterTableCommand>& commands) {
-    commands.assign(statement.commands.begin(), statement.commands.end());
-    for (ast::AlterTableCommand& command : commands) {
-        const ColumnDescriptor* column = not_null_column(table, command.name);
-        if (command.kind != ast::AlterTableKind::kDropConstraint || !column ||
-            table.find_constraint(command.name))
-            continue;
-        // Migrations for PostgreSQL 15 use the generated name for a temporary CHECK, and may drop that twice.
-        if (command.missing_ok && column->not_null_name.empty()) continue;
-        command.kind = ast::AlterTableKind::kDropNotNull;
-        command.name = column->name;
-    }
-    statement.commands = commands;
-    return statement;
-}
-
 Status alter_relation(const ast::AlterTableStatement& statement, RelationPtr relation,
                       StatementContext& context) {
     const auto check = [&]() -> Status {
@@ -323,9 +307,7 @@ Status alter_relation(const ast::AlterTableStatement& statement, RelationPtr rel
         relation = TRY(find_relation(statement.relation, context));
         TRY(check());
     }
-    std::vector<ast::AlterTableCommand> commands;
-    return TableAlteration(relation, context)
-        .apply(with_not_null_columns(statement, *relation, commands));
+    return TableAlteration(relation, context).apply(statement);
 }
 
 Status alter_relation_or_index(const ast::AlterTableStatement& statement,

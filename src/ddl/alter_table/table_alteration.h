@@ -50,7 +50,7 @@ class TableAlteration {
 
     // --- For callers that have descriptors instead of a statement. They check privileges and lock the table.
     /// Stores the new definition.
-    Status save(const RelationDescriptor& changed);
+    Status save(RelationDescriptor changed);
     /// Rewrites or validates the rows to match the new definition.
     Status rewrite_or_validate_rows();
     /// Makes `table` a partition. `validated_bound` is called once the tables are locked; see partition_bound.h.
@@ -119,7 +119,7 @@ class TableAlteration {
     Status set_options(const ast::AlterTableCommand& command);
     Status set_statistics(const ast::AlterTableCommand& command);
     /// Implements ALTER COLUMN ... SET (...). In addition to PostgreSQL's options it has `compression`, which is how
-    /// pg_dump prints the methods zstd and none, and for the same reason `virtual` and `not_null_name`.
+    /// pg_dump prints the methods zstd and none, and for the same reason `virtual`.
     Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
     /// Rejects a command that would make the table, or with ONLY its children, inconsistent with the inherited
@@ -168,6 +168,7 @@ class TableAlteration {
     RelationPtr before_retyping_;
     /// True if the table must be rewritten. Otherwise the stored rows remain readable as they are.
     bool writes_rows_ = false;
+    bool is_only_ = false;  // ALTER TABLE ONLY
 };
 
 }  // namespace aerolith

@@ -21,6 +21,7 @@
 #include "ddl/objects/user_classes.h"
 #include "ddl/sharding/storage_id.h"
 #include "ddl/tables/generated_names.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
@@ -213,7 +214,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
                                    ? kInvalidOid
                                    : TRY(user_class_of_column({}, "btree", part->type, context_));
         if (!user_class) TRY(check_has_order(part->type));
-        if (primary) part->not_null = true;
+        if (primary) TRY(require_not_null(table_, part->number, context_));
         constraint.columns.push_back(part->number);
         index.columns.push_back(
             {.number = part->number, .type = part->type, .user_class = user_class});

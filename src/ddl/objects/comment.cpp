@@ -82,13 +82,6 @@ Status on_large_object(const ast::CommentStatement& statement, std::string text,
     return LargeObjectStore(context).put(object);
 }
 
-/// pg_constraint does not list NOT NULL constraints, so their comments could never be read.
-Status on_not_null(std::string_view name, StatementContext& context) {
-    context.notice(Severity::kWarning, "the comment on NOT NULL constraint \"{}\" is not stored",
-                   name);
-    return {};
-}
-
 Status on_constraint(const ast::CommentStatement& statement, const std::string& text,
                      StatementContext& context) {
     RelationPtr table = TRY(find_relation(statement.object.on, context));
@@ -100,8 +93,6 @@ Status on_constraint(const ast::CommentStatement& statement, const std::string& 
         constraint.comment = text;
         found = true;
     }
-    if (!found && not_null_column(*table, statement.object.name.base()))
-        return on_not_null(statement.object.name.base(), context);
     if (!found)
         return error(SqlState::kUndefinedObject,
                      "constraint \"{}\" for table \"{}\" does not exist",
@@ -118,8 +109,6 @@ Status on_domain_constraint(const ast::CommentStatement& statement, std::string 
     TypeDescriptor changed = *context.catalog().types().find(domain.head.schema, domain.head.name);
     const std::string_view name = statement.object.name.base();
     const auto check = std::ranges::find(changed.checks, name, &DomainCheck::name);
-    if (check == changed.checks.end() && changed.not_null && changed.not_null_name == name)
-        return on_not_null(name, context);
     if (check == changed.checks.end())
         return error(SqlState::kUndefinedObject, "constraint \"{}\" for domain {} does not exist",
                      name, domain.name);

@@ -150,7 +150,7 @@ Result<std::string> execute_alter_server(const ast::AlterServerStatement& statem
 Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
                           StatementContext& context) {
     for (const ConstraintDescriptor& constraint : table.constraints) {
-        if (constraint.kind == 'c') continue;
+        if (constraint.kind == 'c' || constraint.kind == 'n') continue;
         return error(SqlState::kFeatureNotSupported,
                      "{} constraints are not supported on foreign tables",
                      constraint.kind == 'p'   ? "primary key"

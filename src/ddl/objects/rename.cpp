@@ -69,21 +69,16 @@ Status rename_column(const RelationPtr& relation, const ast::RenameStatement& st
 Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement& statement,
                          StatementContext& context) {
     const ConstraintDescriptor* constraint = relation->find_constraint(statement.old_name);
-    const ColumnDescriptor* required =
-        constraint ? nullptr : not_null_column(*relation, statement.old_name);
-    if (!constraint && !required)
+    if (!constraint)
         return error(SqlState::kUndefinedObject,
                      "constraint \"{}\" for table \"{}\" does not exist", statement.old_name,
                      relation->name);
-    if (constraint && constraint->index != kInvalidOid)
+    if (constraint->index != kInvalidOid)
         return rename_index(context.catalog().index(constraint->index), statement.new_name,
                             context);
-    const ColumnDescriptor* namesake = not_null_column(*relation, statement.new_name);
-    if (relation->find_constraint(statement.new_name) ||
-        (namesake && !namesake->not_null_name.empty()))
+    if (relation->find_constraint(statement.new_name))
         return duplicate_constraint(statement.new_name, relation->name);
     RelationDescriptor changed = *relation;
-    if (required) name_not_null(changed.columns.begin()[required->number - 1], statement.new_name);
     for (ConstraintDescriptor& candidate : changed.constraints) {
         if (candidate.name == statement.old_name) candidate.name = statement.new_name;
     }

@@ -83,12 +83,9 @@ class DomainChange {
         using Kind = ast::ConstraintKind;
         switch (constraint.kind) {
             case Kind::kNull:
-                domain_.not_null = false;
-                return {};
+                return drop_not_null();
             case Kind::kNotNull:
-                domain_.not_null = true;
-                domain_.not_null_name = constraint.name;
-                return {};
+                return set_not_null(constraint.name);
             case Kind::kDefault:
                 return set_default(*constraint.expr);
             case Kind::kCheck:
@@ -115,6 +112,18 @@ class DomainChange {
         return {};
     }
 
+    Status set_not_null(std::string_view name) {
+        if (std::exchange(domain_.not_null, true)) return {};
+        domain_.checks.push_back(
+            {TRY(context_.new_oid()), TRY(constraint_name(name, "not_null")), {}, true, {}});
+        return {};
+    }
+    Status drop_not_null() {
+        domain_.not_null = false;
+        std::erase_if(domain_.checks, [](const DomainCheck& check) { return !check.condition; });
+        return {};
+    }
+
   private:
     Status add_check(const ast::Constraint& constraint) {
         if (constraint.enforced)
@@ -122,13 +131,7 @@ class DomainChange {
                          "specifying constraint enforceability not supported for domains");
         const RelationDescriptor row = domain_row(domain_);
         DomainCheck check;
-        check.name = constraint.name.empty() ? free_name() : std::string(constraint.name);
-        for (const DomainCheck& other : domain_.checks) {
-            if (other.name == check.name)
-                return error(SqlState::kDuplicateObject,
-                             "constraint \"{}\" for domain \"{}\" already exists", check.name,
-                             domain_.name);
-        }
+        check.name = TRY(constraint_name(constraint.name, "check"));
         check.condition = TRY(define_expression(*constraint.expr, BoundTree::Kind::kCheck, &row,
                                                 context_.bind_environment()));
         check.oid = TRY(context_.new_oid());
@@ -136,13 +139,15 @@ class DomainChange {
         domain_.checks.push_back(std::move(check));
         return {};
     }
-    std::string free_name() const {
-        for (int number = 0;; ++number) {
-            stop_point();
-            std::string name = domain_.name + "_check" + (number ? std::to_string(number) : "");
-            if (std::ranges::find(domain_.checks, name, &DomainCheck::name) == domain_.checks.end())
-                return name;
-        }
+    /// Returns `given`, or if it is empty a free name that ends with `suffix`.
+    Result<std::string> constraint_name(std::string_view given, std::string_view suffix) const {
+        std::vector<std::string> taken;
+        for (const DomainCheck& check : domain_.checks) taken.push_back(check.name);
+        if (given.empty())
+            return choose_name(domain_.name, "", suffix, kInvalidOid, context_, taken);
+        if (std::ranges::count(taken, given) == 0) return std::string(given);
+        return error(SqlState::kDuplicateObject,
+                     "constraint \"{}\" for domain \"{}\" already exists", given, domain_.name);
     }
 
     TypeDescriptor& domain_;
@@ -172,9 +177,9 @@ class TypeChange {
                            ? DomainChange(type_, context_).set_default(*action.constraint.expr)
                            : Status();
             case Kind::kSetNotNull:
+                return DomainChange(type_, context_).set_not_null(action.constraint.name);
             case Kind::kDropNotNull:
-                type_.not_null = action.kind == Kind::kSetNotNull;
-                return {};
+                return DomainChange(type_, context_).drop_not_null();
             case Kind::kAddConstraint:
                 return DomainChange(type_, context_).add(action.constraint);
             case Kind::kDropConstraint:
@@ -296,16 +301,17 @@ class TypeChange {
     Status change_check(const ast::AlterTypeAction& action) {
         using Kind = ast::AlterTypeKind;
         const auto check = std::ranges::find(type_.checks, action.text, &DomainCheck::name);
-        if (check == type_.checks.end() && action.kind == Kind::kDropConstraint && type_.not_null &&
-            type_.not_null_name == action.text) {
-            type_.not_null = false;
-            return {};
-        }
         if (check == type_.checks.end())
             return context_.skip_or_fail(action.missing_ok,
                                          error(SqlState::kUndefinedObject,
                                                "constraint \"{}\" of domain \"{}\" does not exist",
                                                action.text, type_.name));
+        if (action.kind == Kind::kValidateConstraint && !check->condition)
+            return error(SqlState::kWrongObjectType,
+                         "constraint \"{}\" of domain \"{}\" is not a check constraint",
+                         action.text, type_.name);
+        if (action.kind == Kind::kDropConstraint && !check->condition)
+            return DomainChange(type_, context_).drop_not_null();
         if (action.kind == Kind::kDropConstraint)
             type_.checks.erase(check);
         else if (action.kind == Kind::kRenameConstraint)
@@ -338,7 +344,7 @@ Status expose_to_domain(const TypeDescriptor& domain, bool scans, StatementConte
     const Catalog& catalog = context.catalog();
     const Oid role = context.current_role();
     const auto can_keep = [&](const DomainCheck& check) {
-        return can_keep_values(*check.condition, catalog);
+        return check.condition && can_keep_values(*check.condition, catalog);
     };
     std::vector<Disclosure> tested;
     for (const auto& [oid, table] : catalog.relations()) {
@@ -375,7 +381,7 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
             EmbeddedExpressions embedded;
             std::string broken = nulls ? "value IS NOT DISTINCT FROM NULL" : "false";
             for (const DomainCheck& check : domain.checks)
-                if (!nulls && check.validated)
+                if (!nulls && check.condition && check.validated)
                     broken += " OR NOT " + embedded.embed(check.condition, value, "v");
             const std::string sql =
                 fmt::format("SELECT 1 FROM (SELECT {} AS value FROM ONLY {}) v WHERE {} LIMIT 1",
@@ -480,7 +486,7 @@ Result<std::string> execute_alter_type(const ast::AlterTypeStatement& statement,
     }
     const TypeDescriptor& after = change.type();
     auto validated = [](const TypeDescriptor& type) {
-        return std::ranges::count(type.checks, true, &DomainCheck::validated);
+        return std::ranges::count(type.checks, true, &DomainCheck::validated) - type.not_null;
     };
     const bool scans = (after.not_null && !before.not_null) || validated(after) > validated(before);
     if (scans || after.checks.size() > before.checks.size())

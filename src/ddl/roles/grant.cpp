@@ -1,6 +1,5 @@
 #include "parser/ast/grant.h"
 
-#include "catalog/maintain_privilege.h"
 #include "catalog/parameter_acl.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/acl_change.h"
@@ -128,9 +127,6 @@ class Grant {
             schemas.push_back(schema->oid);
         }
         TRY(require_existing_role(context_));
-        if (kind == AclKind::kLargeObject)
-            context_.notice(Severity::kWarning,
-                            "pg_dump omits default privileges on large objects");
         if (roles.empty()) roles.push_back(context_.current_role());
         if (schemas.empty()) schemas.push_back(kInvalidOid);
         for (Oid role : roles) {
@@ -182,8 +178,7 @@ class Grant {
     /// Returns the privileges requested on the whole object. Column privileges are handled separately, and fail with
     /// 0LP01 for non-relations.
     Result<Privileges> whole_privileges(AclKind kind, std::string_view word) {
-        if (statement_.privileges.empty())
-            return statement_.is_grant ? all_privileges(kind) : valid_privileges(kind);
+        if (statement_.privileges.empty()) return all_privileges(kind);
         Privileges sum = 0;
         for (const ast::Privilege& item : statement_.privileges) {
             if (!item.columns.empty()) {
@@ -199,11 +194,11 @@ class Grant {
                              item.name);
             if (kind == AclKind::kSequence &&
                 statement_.object_type != ast::ObjectType::kSequence &&
-                (one & valid_privileges(AclKind::kTable) & ~all_privileges(kind))) {
+                (one & all_privileges(AclKind::kTable) & ~all_privileges(kind))) {
                 warn("privilege {} is not supported for sequences", privilege_name(one));
                 continue;
             }
-            if (one & ~valid_privileges(kind)) {
+            if (one & ~all_privileges(kind)) {
                 return error(SqlState::kInvalidGrantOperation, "invalid privilege type {} for {}",
                              privilege_name(one), word);
             }
@@ -225,7 +220,7 @@ class Grant {
         const Privileges held =
             authority.granted(context_.current_role(), options_from,
                               kind == AclKind::kColumn ? AclKind::kTable : kind);
-        if (!allowed && !(held & valid_privileges(kind))) return denied;
+        if (!allowed && !(held & all_privileges(kind))) return denied;
         const std::string object =
             kind == AclKind::kColumn ? std::string(name) : fmt::format("\"{}\"", name);
         change.privileges = wanted & allowed;

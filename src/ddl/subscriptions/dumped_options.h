@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// pg_dump reads only the options that PostgreSQL 15 has, so the others are appended to pg_subscription.subconninfo.
+/// An older pg_dump does not read these options, so it finds them appended to pg_subscription.subconninfo.
 struct DumpedOption {
     std::string_view suffix;
     bool SubscriptionRecord::*flag;

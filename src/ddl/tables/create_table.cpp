@@ -14,6 +14,7 @@
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/filled_table.h"
 #include "ddl/tables/incremental_options.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/relation_oids.h"
@@ -161,7 +162,8 @@ Result<std::string> execute_create_table(const ast::CreateTableStatement& statem
     };
     TRY(add_constraints(false));
     for (TableLike& model : models) TRY(model.add_constraints(builder));
-    TRY(inherit_checks(table, context));
+    TRY(inherit_constraints(table, context));
+    TRY(complete_not_null(table, context));
     TRY(builder.finish_references());
     TRY(add_constraints(true));
     if (statement.partition_by) TRY(set_partition_key(table, *statement.partition_by, context));

@@ -4,6 +4,7 @@
 #include "catalog/object_lookup.h"
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/partition_bound.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/stored_expressions.h"
@@ -120,7 +121,7 @@ Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& se
 
 Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
                                           StatementContext& context) {
-    ColumnDescriptor copy{0, column.name, column.type, column.not_null};
+    ColumnDescriptor copy{0, column.name, column.type};
     copy.is_local = false;
     copy.collation = column.collation;
     copy.storage = column.storage;
@@ -135,7 +136,8 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
 Status check_constraint_mergeable(const ConstraintDescriptor& own, const RelationDescriptor& table,
                                   const ConstraintDescriptor& inherited,
                                   const RelationDescriptor& parent, CatalogView& session) {
-    if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
+    if (own.kind != 'c' ||
+        !TRY(same_expression(own.check, table, inherited.check, parent, session)))
         return duplicate_constraint(own.name, table.name);
     if (own.not_enforced && !inherited.not_enforced)
         return error(SqlState::kInvalidObjectDefinition,
@@ -165,9 +167,6 @@ Status check_inheritance_compatible(const RelationDescriptor& child,
             return error(SqlState::kCollationMismatch,
                          "child table \"{}\" has different collation for column \"{}\"", child.name,
                          own->name);
-        if (column.not_null && !own->not_null)
-            return error(kMismatch, "column \"{}\" in child table must be marked NOT NULL",
-                         own->name);
         if (column.generated && !own->generated)
             return error(kMismatch, "column \"{}\" in child table must be a generated column",
                          own->name);
@@ -190,7 +189,11 @@ Status check_inheritance_compatible(const RelationDescriptor& child,
                     parent.partition_key ? "on partitions" : "in inheritance hierarchies"));
     for (const ConstraintDescriptor& check : parent.constraints) {
         if (!check.is_inheritable()) continue;
-        const ConstraintDescriptor* own = child.find_constraint(check.name);
+        if (check.kind == 'n') {
+            TRY(check_has_not_null(child, check, parent));
+            continue;
+        }
+        const ConstraintDescriptor* own = find_counterpart(check, parent, child);
         if (!own) return error(kMismatch, "child table is missing constraint \"{}\"", check.name);
         if (!TRY(same_expression(own->check, child, check.check, parent, session)))
             return error(kMismatch,
@@ -206,12 +209,16 @@ Error circular_inheritance(const RelationDescriptor& parent, const RelationDescr
         .detail(fmt::format("\"{}\" is already a child of \"{}\".", parent.name, child.name));
 }
 
-Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
+Status inherit_constraints(RelationDescriptor& table, StatementContext& context) {
     std::set<Oid> merged;
     for (Oid oid : table.parents) {
         const RelationPtr parent = context.catalog().relation(oid);
         for (const ConstraintDescriptor& check : parent->constraints) {
             if (!check.is_inheritable()) continue;
+            if (check.kind == 'n') {
+                TRY(inherit_not_null(table, check, *parent, context));
+                continue;
+            }
             if (const auto own =
                     std::ranges::find(table.constraints, check.name, &ConstraintDescriptor::name);
                 own != table.constraints.end()) {
@@ -262,7 +269,7 @@ void report_merges(const std::vector<RelationPtr>& before, StatementContext& con
                            "merging definition of column \"{}\" for child \"{}\"", column.name,
                            child);
     for (const ConstraintDescriptor& check : root->constraints) {
-        if (!check.is_inheritable()) continue;
+        if (check.kind != 'c' || check.no_inherit) continue;
         const auto has_check = [&](const auto& table) { return table.find_constraint(check.name); };
         for (std::size_t count = merging(has_check).size(); count > 0; --count)
             report_merged_check(check.name, context);
@@ -327,7 +334,6 @@ Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_defau
         if (std::exchange(generated, given.generated).value_or(given.generated) != given.generated)
             return error(SqlState::kDatatypeMismatch,
                          "inherited column \"{}\" has a generation conflict", column.name);
-        column.not_null |= given.not_null;
         if (!column.storage) column.storage = given.storage;
         TRY(check_same_storage(given, column, "column"));
         TRY(column.is_local ? check_same_compression(given, column)

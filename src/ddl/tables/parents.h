@@ -26,9 +26,9 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
 Status check_constraint_mergeable(const ConstraintDescriptor& own, const RelationDescriptor& table,
                                   const ConstraintDescriptor& inherited,
                                   const RelationDescriptor& parent, CatalogView& session);
-/// Adds the parents' CHECK constraints that the table lacks. Fails with 42710 if it has a different constraint of the
-/// same name. REQUIRES: the table has its parents' columns.
-Status inherit_checks(RelationDescriptor& table, StatementContext& context);
+/// Adds the parents' CHECK and NOT NULL constraints that the table lacks. Fails with 42710 if it has a different
+/// constraint with the name of a CHECK. REQUIRES: the table has its parents' columns.
+Status inherit_constraints(RelationDescriptor& table, StatementContext& context);
 
 /// Sends a notice for each column and CHECK constraint that a command added to a parent, and that a child already had or
 /// inherits more than once. `before` has the altered table and its descendants as they were before the command.
@@ -52,7 +52,7 @@ class ChildTableBuilder {
     /// Adds a parent with the names and types of its columns. The table's own columns may later be merged with them.
     Status add_parent(const ast::RelationName& name);
     Status become_partition(const ast::RelationName& parent, const ast::PartitionBound& bound);
-    /// Inherits NOT NULL, defaults, generation expressions and storage settings. The columns in `null_defaults` inherit
+    /// Inherits defaults, generation expressions and storage settings. The columns in `null_defaults` inherit
     /// no default.
     Status complete_columns(std::span<const std::int16_t> null_defaults);
 

@@ -36,7 +36,10 @@ Status check_may_become_view(const RelationDescriptor& table, StatementContext& 
         {!table.parents.empty(), "has parent tables"},
         {table.row_security, "has row security enabled"},
         {!table.policies.empty(), "has row security policies"},
-        {!table.constraints.empty() || table.expiry || table.of_type, "has constraints"},
+        {std::ranges::count(table.constraints, 'n', &ConstraintDescriptor::kind) <
+                 std::ssize(table.constraints) ||
+             table.expiry || table.of_type,
+         "has constraints"},
         {!std::ranges::all_of(table.columns, is_plain), "has dropped or generated columns"},
         {is_referenced, "has statistics objects or publications"}};
     const auto refused = [&](std::string_view reason) {

@@ -7,6 +7,7 @@
 #include "ddl/alter_table/alter_identity.h"
 #include "ddl/objects/declared_type.h"
 #include "ddl/objects/foreign_data.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
@@ -27,12 +28,6 @@ void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table) {
         node->kind = ExprKind::kSlot;
         node->payload.emplace<ColumnId>(static_cast<ColumnId>(found - columns.begin()));
     });
-}
-
-void name_not_null(ColumnDescriptor& column, std::string_view name) {
-    column.not_null_name = name;
-    erase_option(column.options, "not_null_name");
-    if (!name.empty()) column.options.push_back(fmt::format("not_null_name={}", name));
 }
 
 namespace {
@@ -60,20 +55,24 @@ Result<ColumnDescriptor*> TableBuilder::column_named(std::string_view name, int 
 Result<std::string> TableBuilder::constraint_name(std::string_view given, std::string_view columns,
                                                   std::string_view kind) const {
     std::string name(given);
-    if (name.empty()) {
-        // As in PostgreSQL, no constraint of the schema has the name, such as a copy made by LIKE.
-        std::vector<std::string> taken = own_names();
-        for (const auto& [oid, other] : context_.catalog().relations())
-            for (const ConstraintDescriptor& constraint : other->constraints)
-                if (other->schema == table_.schema && oid != table_.oid &&
-                    constraint.name.starts_with(table_.name))
-                    taken.push_back(constraint.name);
-        name = choose_name(table_.name, columns, kind, table_.schema, context_, taken);
-    }
+    if (name.empty())
+        name = choose_name(table_.name, columns, kind, table_.schema, context_,
+                           taken_constraint_names());
     if (table_.find_constraint(name)) {
         return duplicate_constraint(name, table_.name);
     }
     return name;
+}
+
+// As in PostgreSQL, a generated name differs from all constraints of the schema, such as the copies made by LIKE.
+std::vector<std::string> TableBuilder::taken_constraint_names() const {
+    std::vector<std::string> taken = own_names();
+    for (const auto& [oid, other] : context_.catalog().relations()) {
+        if (other->schema != table_.schema || oid == table_.oid) continue;
+        for (const ConstraintDescriptor& constraint : other->constraints)
+            if (constraint.name.starts_with(table_.name)) taken.push_back(constraint.name);
+    }
+    return taken;
 }
 
 std::vector<std::string> TableBuilder::own_names() const {
@@ -96,16 +95,6 @@ Result<std::string> stored_collation(const ast::ObjectName& name, Type type, Cat
     std::string key = TRY(key_collation(name, type, session));
     if (key == "default" && !of_domain && base_type(type).oid != type_oid::kName) key.clear();
     return key;
-}
-
-const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name) {
-    for (const ColumnDescriptor& column : table.columns)
-        if (column.not_null && column.not_null_name == name) return &column;
-    for (const ColumnDescriptor& column : table.columns)
-        if (column.not_null && !column.dropped && column.not_null_name.empty() &&
-            name == fmt::format("{}_{}_not_null", table.name, column.name))
-            return &column;
-    return nullptr;
 }
 
 Error too_many_columns() {
@@ -164,7 +153,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));
         TRY(add_owned_sequence(current, options));
-        current.not_null = true;
+        TRY(require_not_null(table_, current.number, context_));
     }
     return add_column_constraints(current, syntax.constraints);
 }
@@ -182,14 +171,14 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
         };
         switch (constraint.kind) {
             case ast::ConstraintKind::kNull:
-                if (current.not_null || has(ast::ConstraintKind::kIdentity))
+                if (table_.not_null_constraint(current.number) ||
+                    has(ast::ConstraintKind::kIdentity))
                     return conflict("conflicting NULL/NOT NULL declarations");
                 break;
             case ast::ConstraintKind::kNotNull:
                 if (has(ast::ConstraintKind::kNull))
                     return conflict("conflicting NULL/NOT NULL declarations");
-                current.not_null = true;
-                current.not_null_name = constraint.name;
+                TRY(add_not_null(table_, current.number, constraint, context_));
                 break;
             case ast::ConstraintKind::kDefault:
                 if (current.default_value) return conflict("multiple default values specified");
@@ -344,8 +333,7 @@ Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constrain
         TRY(context_.save(sequences_.back()));
     }
     column.identity = syntax.generated_always ? 'a' : 'd';
-    column.not_null = true;
-    return {};
+    return column.not_null ? Status() : require_not_null(table_, column.number, context_);
 }
 
 Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_view column) {
@@ -360,10 +348,13 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
         case ast::ConstraintKind::kExclusion:
             return add_exclusion(syntax);
         case ast::ConstraintKind::kNotNull: {
-            ColumnDescriptor* named = TRY(column_named(syntax.columns[0].name, syntax.location));
-            named->not_null = true;
-            name_not_null(*named, syntax.name);
-            return {};
+            const std::string_view name = syntax.columns[0].name;
+            if (find_system_column(name))
+                return error(SqlState::kFeatureNotSupported,
+                             "cannot add not-null constraint on system column \"{}\"", name);
+            const ColumnDescriptor* named = table_.find_column(name);
+            if (!named) return undefined_column(name, table_.name);
+            return add_not_null(table_, named->number, syntax, context_);
         }
         default:
             break;

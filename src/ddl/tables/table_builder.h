@@ -76,6 +76,8 @@ class TableBuilder {
     const std::vector<std::int16_t>& null_defaults() const { return null_defaults_; }
     /// Returns the names used so far by the table and its indexes, constraints and sequences.
     std::vector<std::string> own_names() const;
+    /// Returns own_names(), and the names of the schema's other constraints that a generated name could equal.
+    std::vector<std::string> taken_constraint_names() const;
 
   private:
     Status add_column_constraints(ColumnDescriptor& column, ast::List<ast::Constraint> constraints);
@@ -126,16 +128,8 @@ class TableBuilder {
     int own_columns_ = 0;  // number of columns added by place_column() so far
 };
 
-/// Names the column's NOT NULL constraint, or with an empty `name` removes the name. Also sets the column option
-/// not_null_name, through which pg_dump keeps the name. Syntax that is valid in PostgreSQL 15 must not lead here, so that
-/// its dump is the same as there.
-void name_not_null(ColumnDescriptor& column, std::string_view name);
 /// Makes an expression that was bound over numbered_row() read from chunks with those columns.
 void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table);
-
-/// Returns the column whose NOT NULL constraint has this name, or null. A constraint that was given no name has
-/// the one that PostgreSQL 18 generates: table_column_not_null.
-const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name);
 
 /// Parses the value of a numeric sequence option as a bigint.
 Result<std::int64_t> sequence_number(const ast::Option& option);

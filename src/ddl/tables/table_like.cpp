@@ -8,6 +8,7 @@
 #include "ddl/objects/statistics_object.h"
 #include "ddl/sharding/storage_id.h"
 #include "ddl/tables/generated_names.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/utility_binder.h"
 #include "types/type_info.h"
@@ -60,10 +61,16 @@ Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDesc
 Status TableLike::add_columns(TableBuilder& builder) {
     for (const ColumnDescriptor& column : model_->columns) {
         if (column.dropped) continue;
-        ColumnDescriptor& copy =
-            *TRY(builder.place_column({0, column.name, column.type, column.not_null}));
+        ColumnDescriptor& copy = *TRY(builder.place_column({0, column.name, column.type}));
         numbers_[column.number] = copy.number;
         copy.collation = column.collation;
+        if (const ConstraintDescriptor* required = model_->not_null_constraint(column.number)) {
+            if (table_.find_constraint(required->name))
+                return duplicate_constraint(required->name, table_.name);
+            table_.constraints.push_back(TRY(copy_of(*required)));
+        } else if (column.not_null) {  // of a system table
+            TRY(require_not_null(table_, copy.number, context_));
+        }
         if (includes(ast::kLikeComments)) copy.comment = column.comment;
         if (includes(ast::kLikeStorage))
             copy.storage = column.storage ? column.storage : type_info(column.type.oid).storage;

@@ -94,21 +94,15 @@ Result<bool> RowChecks::belong(const Chunk& rows) const {
 
 Status RowChecks::check_nulls(const Chunk& rows, const Loader& load) const {
     const RelationDescriptor& table = *modify_.table;
-    bool has_virtual = false;
     for (std::size_t i = 0; i < modify_.row.size(); ++i) {
         const ColumnDescriptor& column = table.column(modify_.row[i]);
-        if (!column.not_null || !rows.columns[i].has_nulls()) continue;
-        if (is_virtual_column(column)) {
-            has_virtual = true;
-            continue;
-        }
+        if (!column.not_null || is_virtual_column(column) || !rows.columns[i].has_nulls()) continue;
         for (std::size_t row = 0; row < rows.size; ++row) {
             if (!rows.columns[i].is_null(row)) continue;
             return with_row(not_null_violation(table, column.name, context_.eval), rows, row, load);
         }
     }
-    return has_virtual ? check(RowCheck::Kind::kNotNull, TriggerDescriptor::kInsert, rows, load)
-                       : Status();
+    return check(RowCheck::Kind::kNotNull, TriggerDescriptor::kInsert, rows, load);
 }
 
 Error RowChecks::failure(const RowCheck& check) const {

@@ -49,6 +49,7 @@ Result<Value> get_constraint_definition(CatalogView& session, const std::vector<
     for (const auto& [oid, type] : session.catalog().types()) {
         for (const DomainCheck& check : type->checks) {
             if (check.oid != oid_at(arguments, 0)) continue;
+            if (!check.condition) return Value::text("NOT NULL");
             const RelationDescriptor row = domain_row(*type);
             return Value::text("CHECK (" +
                                TRY(shown_expression(session, check.condition, &row, pretty)) + ")" +

@@ -16,6 +16,7 @@ std::span<const FunctionSpec> privilege_functions();
 std::span<const FunctionSpec> privilege_tests();
 std::span<const FunctionSpec> routine_definition_functions();
 std::span<const FunctionSpec> sequence_functions();
+std::span<const SetFunctionSpec> sequence_sets();
 std::span<const FunctionSpec> signal_functions();
 std::span<const FunctionSpec> system_information_calls();
 std::span<const FunctionSpec> transaction_id_calls();
@@ -32,7 +33,8 @@ Feature catalog_functions_feature() {
                       partition_calls(), privilege_functions(), privilege_tests(),
                       routine_definition_functions(), sequence_functions(), signal_functions(),
                       system_information_calls(), transaction_id_calls(), visibility_functions()},
-        .set_functions = {change_stream_sets(), partition_sets(), system_information_sets()}};
+        .set_functions = {change_stream_sets(), partition_sets(), sequence_sets(),
+                          system_information_sets()}};
 }
 
 }  // namespace aerolith

@@ -2,7 +2,6 @@
 
 #include "catalog/built_in_access.h"
 #include "catalog/languages.h"
-#include "catalog/maintain_privilege.h"
 #include "catalog/parameter_acl.h"
 #include "catalog/row_security.h"
 #include "catalog/system_columns.h"
@@ -124,7 +123,7 @@ Result<Value> has_relation_privilege(CatalogView& session, const std::vector<Val
 
 Result<Value> has_table_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     return has_relation_privilege(
-        session, arguments, valid_privileges(AclKind::kTable) | all_privileges(AclKind::kSequence));
+        session, arguments, all_privileges(AclKind::kTable) | all_privileges(AclKind::kSequence));
 }
 
 Result<Value> has_sequence_privilege(CatalogView& session, const std::vector<Value>& arguments) {
@@ -360,17 +359,6 @@ Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments
     return Value::boolean(has_any);
 }
 
-/// Returns the INHERIT or SET option of the grant of a role to a member, or NULL if there is no such grant.
-template <bool is_inherit>
-Result<Value> granted_role_option(CatalogView& session, const std::vector<Value>& arguments) {
-    if (const RoleDescriptor* member = session.catalog().role(oid_of(arguments[1])))
-        for (const Membership& grant : member->member_of)
-            if (grant.role == oid_of(arguments[0]))
-                return Value::boolean(is_inherit ? grant.inherit.value_or(member->inherit)
-                                                 : !grant.no_set);
-    return Value::null({type_oid::kBool});
-}
-
 /// acldefault(kind, owner): the letters are those of pg_default_acl and pg_dump.
 Result<Value> default_privileges(CatalogView& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<char, AclKind> kKinds[] = {
@@ -456,12 +444,6 @@ std::vector<FunctionSpec> privilege_overloads() {
 }
 
 constexpr FunctionSpec kPrivilegeFunctions[] = {
-    stable_call<granted_role_option<true>>(
-        15886, "aerolith.membership_inherits(oid, oid) -> boolean",
-        "The INHERIT option of the grant of a role to a member."),
-    stable_call<granted_role_option<false>>(15887,
-                                            "aerolith.membership_allows_set(oid, oid) -> boolean",
-                                            "The SET option of the grant of a role to a member."),
     stable_call<has_largeobject_privilege>(
         15864, "has_largeobject_privilege(oid, text) -> boolean",
         "Tests whether a role has a privilege on a large object."),

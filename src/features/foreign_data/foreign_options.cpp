@@ -5,6 +5,7 @@
 #include "extensions/support/definitions.h"
 #include "features/foreign_data/foreign_access.h"
 #include "features/support/newer_connection_options.h"
+#include "postgresql/extension_comments.h"
 #include "session/session_function.h"
 #include "types/boolean/boolean.h"
 #include "types/text/database_encoding.h"
@@ -172,7 +173,7 @@ Result<CopyOptions> file_copy_options(const ForeignOptions& options) {
 
 // The file_fdw extension (PostgreSQL manual, F.16).
 BuiltInExtension file_fdw_extension() {
-    BuiltInExtension extension{"file_fdw", "1.0", "read files on the server as tables"};
+    BuiltInExtension extension{"file_fdw", "1.0", extension_comment::file_fdw};
     extension.trusted = false;
     extension.functions = {
         extension_call<file_fdw_validator>("file_fdw_validator(text[], oid) -> void"),

@@ -178,13 +178,8 @@ Result<std::string> Publisher::copy_source(const TableName& table,
         return error(SqlState::kUndefinedObject, "table \"{}.{}\" not found on publisher",
                      table.schema, table.name);
     // Before version 18, attnames can include generated columns that are not published.
-    std::string generated = major_ >= 12 && major_ < 18 ? "AND attgenerated = ''" : "";
-    if (is_aerolith_)
-        generated = fmt::format(
-            "AND (attgenerated = '' OR attnum IN (SELECT unnest(attrs::int2[]) FROM "
-            "pg_publication, "
-            "pg_get_publication_tables(pubname::text) WHERE {} AND relid = {}))",
-            in_publications(), oid);
+    const std::string generated =
+        major_ >= 12 && major_ < 18 && !is_aerolith_ ? "AND attgenerated = ''" : "";
     columns = TRY(column(fmt::format(
         "SELECT attname FROM pg_attribute WHERE attrelid = {} AND attnum > 0 AND NOT attisdropped "
         "{} {} ORDER BY attnum",

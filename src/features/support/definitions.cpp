@@ -268,6 +268,9 @@ Result<std::string> constraint_definition(CatalogView& session, const RelationDe
     } else if (constraint.kind == 'c') {
         text = "CHECK (" + TRY(shown_expression(session, constraint.check, &table, pretty)) + ")";
         if (constraint.no_inherit) text += " NO INHERIT";
+    } else if (constraint.kind == 'n') {
+        text = "NOT NULL " + shown_columns(session, table, constraint.columns);
+        if (constraint.no_inherit) text += " NO INHERIT";
     } else if (constraint.kind == 'x') {
         text =
             TRY(exclusion_definition(session, table, *table.find_index(constraint.index), pretty));

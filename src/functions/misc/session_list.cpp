@@ -3,7 +3,6 @@
 #include <cmath>
 
 #include "common/number_spelling.h"
-#include "common/version.h"
 #include "functions/argument_row.h"
 #include "functions/datetime/fields.h"
 #include "functions/families.h"
@@ -44,20 +43,20 @@ void current_schemas(EvalContext& context, bool implicit, std::string& out) {
 std::int32_t backend_pid(EvalContext& context) {
     return context.backend_pid();
 }
-std::string_view version() {
+Status version(EvalContext& context, std::string& out) {
 #ifdef __clang__
     static constexpr std::string_view kCompiler = "clang";
 #else
     static constexpr std::string_view kCompiler = "gcc";
 #endif
-    static const std::string text = [] {
+    static const std::string build = [] {
         utsname system{};
         uname(&system);
-        return fmt::format(
-            "PostgreSQL {} (AerolithDB 0.1.0) on {}-pc-linux-gnu, compiled by {}, 64-bit",
-            kPostgresVersion, system.machine, kCompiler);
+        return fmt::format("(AerolithDB 0.1.0) on {}-pc-linux-gnu, compiled by {}, 64-bit",
+                           system.machine, kCompiler);
     }();
-    return text;
+    out += fmt::format("PostgreSQL {} {}", TRY(context.setting("server_version", false)), build);
+    return {};
 }
 Status client_encoding(EvalContext& context, std::string& out) {
     out += TRY(context.setting("client_encoding", false));

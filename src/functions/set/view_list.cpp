@@ -202,11 +202,10 @@ std::span<const SetFunctionSpec> view_set_functions() {
                      "stats_reset:timestamptz">::spec(3195,
                                                       "pg_stat_get_archiver() -> setof record",
                                                       Volatility::kStable),
-        ViewFunction<
-            "pg_stat_wal",
-            "wal_records:int8 wal_fpi:int8 wal_bytes:numeric wal_buffers_full:int8 wal_write:int8 "
-            "wal_sync:int8 wal_write_time:float8 wal_sync_time:float8 stats_reset:timestamptz">::
-            spec(1136, "pg_stat_get_wal() -> setof record", Volatility::kStable),
+        ViewFunction<"pg_stat_wal",
+                     "wal_records:int8 wal_fpi:int8 wal_bytes:numeric wal_buffers_full:int8 "
+                     "stats_reset:timestamptz">::spec(1136, "pg_stat_get_wal() -> setof record",
+                                                      Volatility::kStable),
         {.oid = 1936,
          .signature = "pg_stat_get_backend_idset() -> setof integer",
          .summary = "Lists the IDs that the pg_stat_get_backend functions accept.",

@@ -67,10 +67,6 @@ void add_action(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
     if (c.is_rule(sql::RuleTableConstraint)) {
         command.kind = Kind::kAddConstraint;
         command.constraint = b.keep(table_constraint(b, c.enter()));
-        if (command.constraint->kind == ast::ConstraintKind::kNotNull) {
-            command.kind = Kind::kSetNotNull;
-            command.name = command.constraint->columns[0].name;
-        }
         return;
     }
     c.accept(sql::K_COLUMN);
@@ -184,7 +180,9 @@ void alter_action_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& com
         ast::Constraint constraint;
         constraint.location = b.place(c.token());
         constraint.name = command.name = ident(b, c);
+        const bool inherits = c.accept(sql::K_INHERIT);
         constraint_attributes(b, c, constraint);
+        if (inherits || constraint.no_inherit) constraint.kind = ast::ConstraintKind::kNotNull;
         command.constraint = b.keep(constraint);
         return;
     }

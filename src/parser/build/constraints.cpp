@@ -223,18 +223,6 @@ void check_table_attributes(const ast::Constraint& constraint) {
         reject(*constraint.enforced ? "ENFORCED" : "NOT ENFORCED");
 }
 
-// The catalog of PostgreSQL 15 cannot describe a NOT NULL constraint that is NOT VALID or NO INHERIT, but it can
-// describe the equivalent CHECK constraint. IS NOT NULL would also reject a composite value with a NULL field.
-void convert_to_check(BuildContext& b, ast::Constraint& constraint) {
-    const int location = constraint.location;
-    auto* column = b.make<ast::ColumnRef>(location);
-    column->parts = b.one(constraint.columns[0].name);
-    constraint.kind = ast::ConstraintKind::kCheck;
-    constraint.columns = {};
-    constraint.expr = make_operator(b, ast::OperatorKind::kDistinct, plain_name(b, "=", location),
-                                    column, b.make<ast::Constant>(location), location);
-}
-
 void constraint_attribute(Cursor c, ast::Constraint& constraint) {
     bool negated = c.accept(sql::K_NOT);
     constraint.has_timing |= c.is(sql::K_DEFERRABLE) || c.is(sql::K_INITIALLY);
@@ -274,8 +262,7 @@ void column_constraint(BuildContext& b, Cursor c, ast::ColumnDefinition& column,
         if (c.peek().is(sql::K_NO) && !constraints.empty() && !column.name.empty() &&
             constraints.back().kind == ast::ConstraintKind::kNotNull) {
             constraints.back().no_inherit = true;
-            constraints.back().columns = b.one(ast::Identifier{column.name});
-            return convert_to_check(b, constraints.back());
+            return;
         }
         if (c.peek().skipped(sql::K_NOT).is(sql::K_ENFORCED)) {
             if (constraints.empty() || !may_be_unenforced(constraints.back()))
@@ -306,9 +293,6 @@ ast::Constraint table_constraint(BuildContext& b, Cursor c) {
     table_constraint_body(b, c, constraint);
     constraint_attributes(b, c, constraint);
     check_table_attributes(constraint);
-    if (constraint.kind == ast::ConstraintKind::kNotNull &&
-        (constraint.not_valid || constraint.no_inherit))
-        convert_to_check(b, constraint);
     return constraint;
 }
 

@@ -98,6 +98,7 @@ ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
     }
     if (word == sql::K_ADD && !c.is_rule(sql::RuleTableConstraint)) {
         action.kind = TypeAction::kSetNotNull;
+        if (c.accept(sql::K_CONSTRAINT)) action.constraint.name = ident(b, c);
         return action;
     }
     if (word == sql::K_ADD) {

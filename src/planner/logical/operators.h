@@ -369,7 +369,7 @@ struct RowCheck {
         kViewOption,      // a view's WITH CHECK OPTION
         kViewOfOldRow,    // the existing row that ON CONFLICT updates must be visible in the view
         kPartition,       // the partition constraint
-        kNotNull,         // NOT NULL of the virtual generated column `name`
+        kNotNull,         // NOT NULL of the column `name`, which is virtual or not validated
     };
     Kind kind = Kind::kConstraint;
     std::string name;  // the constraint's, policy's or view's name; empty for several policies

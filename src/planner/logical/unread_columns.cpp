@@ -109,7 +109,7 @@ bool RequiredValues::by_table(const RelationDescriptor& table, const ScanColumn&
         return (trigger.events & events_) && (trigger.each_row || trigger.has_transition_table());
     };
     const auto is_key_with_column = [&](const ConstraintDescriptor& constraint) {
-        return constraint.kind != 'c' && has_column(constraint.columns);
+        return constraint.kind != 'c' && constraint.kind != 'n' && has_column(constraint.columns);
     };
     const auto reads_column = [&](const IndexDescriptor& index) {
         return has_column(index.included) ||

@@ -19,8 +19,9 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
         return error(SqlState::kUndefinedObject, "type with OID {} does not exist", oid);
     const RelationDescriptor row = domain_row(*prepared.type);
     for (const DomainCheck& check : prepared.type->checks)
-        prepared.checks.emplace_back(check.name,
-                                     TRY(sql_.prepare_condition(*check.condition, row)));
+        if (check.condition)
+            prepared.checks.emplace_back(check.name,
+                                         TRY(sql_.prepare_condition(*check.condition, row)));
     // Only a complete list of checks may be cached.
     known = std::move(prepared);
     return &known;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/global_settings.h"
+#include "common/version.h"
 #include "types/text/database_encoding.h"
 
 namespace aerolith {
@@ -198,6 +199,13 @@ Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
     if (spec.name == "client_encoding")
         value = TRY(client_encoding_name(value, *find_encoding(process_.use.encoding)));
     TRY(on_valid_change(spec, value));
+    if (spec.name == "aerolith.announced_version") {
+        const PostgresVersion& version =
+            *std::ranges::find(kPostgresVersions, value, &PostgresVersion::major);
+        set_internal("server_version", std::string(version.text));
+        set_internal("server_version_num", std::string(version.number));
+        if (process_.client) process_.client->parameter_status("server_version", version.text);
+    }
     if (spec.name == "lock_timeout")
         process_.slot->set_lock_timeout(std::chrono::milliseconds(std::stoll(value)));
     if (spec.name == "deadlock_timeout")

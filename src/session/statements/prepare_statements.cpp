@@ -1,5 +1,4 @@
 #include "catalog/inheritance.h"
-#include "catalog/maintain_privilege.h"
 #include "ddl/access/authorize.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
@@ -140,7 +139,7 @@ bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode,
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
     if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
     if (mode == RelationLockMode::kRowExclusive) any |= privilege::kInsert;
-    // An owner who has revoked its own privileges cannot lock the table, as in PostgreSQL 15.
+    // An owner who has revoked its own privileges cannot lock the table.
     const Acl acl = effective_acl(table.acl, AclKind::kTable, table.owner);
     return authority_of(session).granted(role, acl, AclKind::kTable) & (any | privilege::kMaintain);
 }

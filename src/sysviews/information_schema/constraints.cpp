@@ -31,11 +31,6 @@ RowBuilder& set_names(RowBuilder& row, const std::string& database, const std::s
         .set("table_name", table.name);
 }
 
-/// Returns the name under which a NOT NULL constraint is listed.
-std::string not_null_name(const RelationDescriptor& table, const ColumnDescriptor& column) {
-    return fmt::format("{}_{}_{}_not_null", table.schema, table.oid, column.number);
-}
-
 /// Returns the position, within the referenced key, of the column that a foreign key's column refers to.
 std::int64_t position_in_key(const Catalog& catalog, const ConstraintDescriptor& constraint,
                              std::int64_t position) {
@@ -78,18 +73,7 @@ Status produce_table_constraints(SystemViewContext& context, const ObjectFilter&
         }
         return row.emit();
     };
-    TRY(visit_constraints(catalog, emit_one, filter));
-    for (const auto& [oid, relation] : catalog.relations()) {
-        if (!filter.accepts(oid, relation->name)) continue;
-        if (relation->kind != RelationKind::kTable) continue;
-        for (const ColumnDescriptor& column : relation->columns) {
-            if (column.dropped || !column.not_null) continue;
-            ConstraintDescriptor constraint;
-            constraint.name = not_null_name(*relation, column);
-            TRY(emit_one(*relation, catalog.schema(relation->schema)->name, constraint));
-        }
-    }
-    return {};
+    return visit_constraints(catalog, emit_one, filter);
 }
 
 Status produce_check_constraints(SystemViewContext& context, RowBuilder& row) {
@@ -102,31 +86,27 @@ Status produce_check_constraints(SystemViewContext& context, RowBuilder& row) {
             .set("constraint_name", name);
         return row.set("check_clause", clause).emit();
     };
-    auto emit_check = [&](const std::string& schema, const auto& check, const StoredTree& condition,
-                          const RelationDescriptor& columns, bool no_inherit) -> Status {
-        const std::string text = TRY(shown_expression(context.session, condition, &columns));
-        return emit_one(schema, check.name,
-                        fmt::format("({}){}{}", text, no_inherit ? " NO INHERIT" : "",
-                                    check.validated ? "" : " NOT VALID"));
+    auto clause = [&](const StoredTree& condition, const RelationDescriptor& columns,
+                      std::string_view column) -> Result<std::string> {
+        if (!condition) return fmt::format("{} IS NOT NULL", column);
+        return shown_expression(context.session, condition, &columns);
     };
     const VisibilityFilter role(context.session);
     for (const auto& [oid, type] : catalog.objects<TypeDescriptor>()) {
         if (!role.owns(*type)) continue;
         for (const DomainCheck& check : type->checks)
-            TRY(emit_check(catalog.schema(type->schema)->name, check, check.condition,
-                           domain_row(*type), false));
+            TRY(emit_one(catalog.schema(type->schema)->name, check.name,
+                         TRY(clause(check.condition, domain_row(*type), "VALUE"))));
     }
     for (const auto& [oid, relation] : catalog.relations()) {
         if (!role.owns(*relation)) continue;
         const std::string& schema = catalog.schema(relation->schema)->name;
         for (const ConstraintDescriptor& constraint : relation->constraints) {
-            if (constraint.kind != 'c') continue;
-            TRY(emit_check(schema, constraint, constraint.check, *relation, constraint.no_inherit));
-        }
-        if (relation->kind != RelationKind::kTable) continue;
-        for (const ColumnDescriptor& column : relation->columns) {
-            if (column.dropped || !column.not_null) continue;
-            TRY(emit_one(schema, not_null_name(*relation, column), column.name + " IS NOT NULL"));
+            if (constraint.kind != 'c' && constraint.kind != 'n') continue;
+            const std::string column =
+                constraint.check ? "" : relation->column(constraint.columns[0]).name;
+            TRY(emit_one(schema, constraint.name,
+                         TRY(clause(constraint.check, *relation, column))));
         }
     }
     return {};
@@ -139,7 +119,7 @@ Status produce_key_column_usage(SystemViewContext& context, const ObjectFilter& 
     const VisibilityFilter role(context.session);
     auto emit_columns = [&](const RelationDescriptor& table, const std::string& schema,
                             const ConstraintDescriptor& constraint) -> Status {
-        if (constraint.kind == 'c' || constraint.kind == 'x') return {};
+        if (constraint.kind == 'c' || constraint.kind == 'n' || constraint.kind == 'x') return {};
         std::int64_t position = 0;
         for (std::int16_t number : constraint.columns) {
             ++position;

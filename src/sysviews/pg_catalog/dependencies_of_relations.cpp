@@ -111,6 +111,7 @@ class RelationDependencies {
         if (index && constraint.kind != 'f') return belongs_to(self, plain_columns(*index));
         TRY(belongs_to(self, Numbers(constraint.columns.begin(), constraint.columns.end())));
         if (constraint.kind == 'f') return add_references(self, constraint);
+        if (constraint.kind == 'n') return {};
         TRY(on_columns(self, constraint.columns, 'n'));
         return rows_.on_trees(self, {constraint.check});
     }

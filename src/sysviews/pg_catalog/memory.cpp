@@ -101,15 +101,15 @@ Status produce_pg_shmem_allocations(SystemViewContext& context, RowBuilder& row)
 /// Reports the memory that is tracked per session: its transaction's write set and its statement's allocations.
 Status produce_pg_backend_memory_contexts(SystemViewContext& context, RowBuilder& row) {
     auto set_bytes = [&](std::int64_t bytes) -> RowBuilder& {
-        return row.set("total_bytes", bytes).set("used_bytes", bytes).set("free_bytes", 0);
+        return row.set("type", "AllocSet")
+            .set("total_bytes", bytes)
+            .set("used_bytes", bytes)
+            .set("free_bytes", 0);
     };
     set_bytes(static_cast<std::int64_t>(context.session.transaction().write_memory_bytes()));
-    TRY(row.set("name", "TopTransactionContext").set("level", 0).emit());
+    TRY(row.set("name", "TopTransactionContext").set("level", 1).set("path", "{1}").emit());
     set_bytes(std::max<std::int64_t>(context.session.process().use.bytes.load(), 0));
-    return row.set("name", "PortalContext")
-        .set("parent", "TopTransactionContext")
-        .set("level", 1)
-        .emit();
+    return row.set("name", "PortalContext").set("path", "{1,2}").set("level", 2).emit();
 }
 
 }  // namespace aerolith

@@ -9,6 +9,7 @@
 #include "parser/option_comment.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -31,24 +32,24 @@ std::vector<std::string> portable_column_options(const std::vector<std::string>&
 
 RowBuilder& attribute_part(RowBuilder& row, Oid relation, std::int64_t number,
                            std::string_view name, const Type& type) {
-    row.set("attrelid", relation)
-        .set("attname", name)
-        .set("atttypid", type.oid)
-        .set("attstattarget", -1);
+    row.set("attrelid", relation).set("attname", name).set("atttypid", type.oid);
     const TypeInfo* info = find_type(type.oid);
     row.set("attlen", info ? info->length : 4)
         .set("attnum", number)
         .set("attndims", info && info->category == 'A' ? 1 : 0);
-    row.set("attcacheoff", -1)
-        .set("atttypmod", type.typmod)
-        .set("attbyval", !info || info->by_value);
+    row.set("atttypmod", type.typmod).set("attbyval", !info || info->by_value);
     row.set("attalign", info ? info->alignment : 'i')
         .set("attstorage", info ? info->storage : 'p')
         .set("attislocal", true);
     return row.set("attcollation", info ? info->collation : kInvalidOid);
 }
 
-Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
+/// Before version 17, -1 and not NULL stands for the default.
+void set_statistics_target(RowBuilder& row, int target, int version) {
+    if (target >= 0 || version < 17) row.set("attstattarget", target);
+}
+
+Status emit_column(RowBuilder& row, CatalogView& session, int version, Oid relation,
                    const ColumnDescriptor& column) {
     if (column.dropped) {
         attribute_part(row, relation, column.number,
@@ -59,9 +60,13 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
         .set("attnotnull", column.not_null);
     row.set("atthasdef", column.default_value && !column.identity)
         .set("atthasmissing", column.missing_value.has_value());
-    row.set("attstattarget", column.statistics_target).set("attislocal", column.is_local);
-    if (const RelationPtr table = session.catalog().relation(relation))
+    row.set("attislocal", column.is_local);
+    set_statistics_target(row, column.statistics_target, version);
+    if (const RelationPtr table = session.catalog().relation(relation)) {
         row.set("attinhcount", inherited_count(*table, column, session.catalog()));
+        if (const ConstraintDescriptor* required = table->not_null_constraint(column.number))
+            row.set("attnotnull", listed_kind(*required, version) != 'c');
+    }
     if (const Collation* collation =
             column.collation.empty() ? nullptr : find_collation(column.collation))
         row.set("attcollation", collation->oid);
@@ -72,8 +77,8 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
         options.emplace_back(column.compression == 'z' ? "compression=zstd" : "compression=none");
     else if (column.compression)
         row.set("attcompression", column.compression);
-    // pg_dump 15 would print a column with attgenerated 'v' as one with a default.
-    if (is_virtual_column(column)) options.emplace_back("virtual=true");
+    // An older pg_dump would print a column with attgenerated 'v' as one with a default.
+    if (is_virtual_column(column) && version < 18) options.emplace_back("virtual=true");
     if (!options.empty()) row.set("attoptions", array_text(portable_column_options(options)));
     if (!column.foreign_options.empty())
         row.set("attfdwoptions", array_text(column.foreign_options));
@@ -84,7 +89,7 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
                    value[0]);
         row.set("attmissingval", array_text(value));
     }
-    if (column.generated) row.set("attgenerated", 's');
+    if (column.generated) row.set("attgenerated", version < 18 ? 's' : column.generated);
     if (column.identity) row.set("attidentity", column.identity);
     if (column.acl) row.set("attacl", acl_array(session, *column.acl));
     return row.emit();
@@ -96,13 +101,12 @@ Status emit_system_columns(RowBuilder& row, Oid relation, CatalogView& session) 
             row.set("attacl", acl_array(session, *acl));
         TRY(attribute_part(row, relation, column.number, column.name, {column.type})
                 .set("attnotnull", true)
-                .set("attstattarget", 0)
                 .emit());
     }
     return {};
 }
 
-Status emit_index_columns(RowBuilder& row, const RelationDescriptor& table,
+Status emit_index_columns(RowBuilder& row, int version, const RelationDescriptor& table,
                           const IndexDescriptor& index) {
     std::int64_t number = 0;
     for (const std::string& name : index_attribute_names(index, table)) {
@@ -110,7 +114,7 @@ Status emit_index_columns(RowBuilder& row, const RelationDescriptor& table,
         const IndexColumn* key = at < index.columns.size() ? &index.columns[at] : nullptr;
         const std::int16_t source = key ? key->number : index.included[at - index.columns.size()];
         attribute_part(row, index.oid, number, name, key ? key->type : table.column(source).type);
-        if (key) row.set("attstattarget", key->statistics_target.value_or(-1));
+        set_statistics_target(row, key ? key->statistics_target.value_or(-1) : -1, version);
         if (source > 0 && table.column(source).storage)
             row.set("attstorage", table.column(source).storage);
         TRY(row.emit());
@@ -131,31 +135,33 @@ Status emit_sequence_columns(RowBuilder& row, Oid sequence) {
 
 Status produce_pg_attribute(SystemViewContext& context, const ObjectFilter& filter,
                             RowBuilder& row) {
+    const int version = announced_version(context.session);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (filter.accepts(oid, relation->name)) {
             if (relation->sequence) TRY(emit_sequence_columns(row, oid));
             if (relation->kind != RelationKind::kView)
                 TRY(emit_system_columns(row, oid, context.session));
             for (const ColumnDescriptor& column : relation->columns)
-                TRY(emit_column(row, context.session, oid, column));
+                TRY(emit_column(row, context.session, version, oid, column));
         }
         for (const IndexDescriptor& index : relation->indexes)
             if (filter.accepts(index.oid, index.name))
-                TRY(emit_index_columns(row, *relation, index));
+                TRY(emit_index_columns(row, version, *relation, index));
     }
     for (const RelationPtr& toast : toast_tables(filter, context.session.catalog())) {
         for (const ColumnDescriptor& column : toast->columns)
-            TRY(emit_column(row, context.session, toast->oid, column));
-        TRY(emit_index_columns(row, *toast, toast->indexes.front()));
+            TRY(emit_column(row, context.session, version, toast->oid, column));
+        TRY(emit_index_columns(row, version, *toast, toast->indexes.front()));
     }
     for (const auto& [oid, type] : context.session.catalog().types()) {
         if (!filter.accepts(type->relation, type->name)) continue;
         for (const ColumnDescriptor& attribute : type->attributes)
-            TRY(emit_column(row, context.session, type->relation, attribute));
+            TRY(emit_column(row, context.session, version, type->relation, attribute));
     }
     for (const auto& [oid, table] : VirtualTables::keys().relations()) {
         for (const IndexDescriptor& index : table->indexes)
-            if (filter.accepts(index.oid, index.name)) TRY(emit_index_columns(row, *table, index));
+            if (filter.accepts(index.oid, index.name))
+                TRY(emit_index_columns(row, version, *table, index));
     }
     for (const SystemTableDef& fact : system_table_defs()) {
         if (!filter.accepts(fact.oid, fact.name)) continue;

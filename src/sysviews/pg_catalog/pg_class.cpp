@@ -11,6 +11,7 @@
 #include "functions/text/text_functions.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/facts.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
@@ -60,8 +61,10 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     char kind = relation.partition_key ? 'p' : static_cast<char>(relation.kind);
     common_part(row, relation.oid, relation.name, relation.schema, relation.owner, kind);
     bool is_table = relation.has_rows();
-    std::int64_t checks =
-        std::ranges::count(relation.constraints, 'c', &ConstraintDescriptor::kind);
+    std::int64_t checks = std::ranges::count(
+        relation.constraints, 'c', [version = announced_version(session)](const auto& each) {
+            return listed_kind(each, version);
+        });
     if (is_table) row.set("relfilenode", file_node(relation));
     row.set("relispopulated", relation.populated);
     row.set("reltype", relation.row_type).set("relam", is_table ? kHeapMethod : kInvalidOid);

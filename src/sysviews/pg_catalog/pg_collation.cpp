@@ -14,7 +14,7 @@ Status produce_pg_collation(SystemViewContext& context, RowBuilder& row) {
             row.set("collcollate", options.locale)
                 .set("collctype", options.ctype.empty() ? options.locale : options.ctype);
         else if (options.provider != 'd')
-            row.set("colliculocale", options.locale);
+            set_locale(row, "colllocale", "collicurules", options.locale);
         return row.emit();
     };
     for (const Collation& each : all_collations())

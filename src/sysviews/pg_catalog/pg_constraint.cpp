@@ -5,6 +5,7 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/system_view_context.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -14,6 +15,7 @@ namespace {
 
 RowBuilder& set_no_foreign_key(RowBuilder& row) {
     return row.set("conislocal", true)
+        .set("conenforced", true)
         .set("confupdtype", ' ')
         .set("confdeltype", ' ')
         .set("confmatchtype", ' ');
@@ -72,24 +74,26 @@ void set_key_operators(RowBuilder& row, const ConstraintDescriptor& key,
 
 Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& filter,
                              RowBuilder& row) {
+    const int version = announced_version(context.session);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (!filter.accepts(oid, relation->name)) continue;
         for (const ConstraintDescriptor& constraint : relation->constraints) {
+            const char kind = listed_kind(constraint, version);
+            if (!kind) continue;
             row.set("oid", constraint.oid)
                 .set("conname", constraint.name)
                 .set("connamespace", relation->schema);
-            // For a version 15 server, pg_dump rebuilds a key from its columns, which would lose WITHOUT OVERLAPS.
-            // It prints an exclusion constraint with pg_get_constraintdef().
-            const char kind = constraint.operators.empty() ? constraint.kind : 'x';
+            row.set("conenforced", !constraint.not_enforced)
+                .set("conperiod", constraint.has_period);
             row.set("contype", kind).set("convalidated", constraint.validated).set("conrelid", oid);
             row.set("conindid", constraint.index).set("conislocal", constraint.is_local);
             row.set("coninhcount",
                     inherited_count(*relation, constraint, context.session.catalog()));
             row.set("conparentid", constraint.parent);
-            row.set("connoinherit", constraint.kind == 'c' ? constraint.no_inherit
-                                    : constraint.kind == 'f'
-                                        ? !relation->partition_key && !constraint.parent
-                                        : !constraint.parent);
+            row.set("connoinherit",
+                    constraint.kind == 'c' || constraint.kind == 'n' ? constraint.no_inherit
+                    : constraint.kind == 'f' ? !relation->partition_key && !constraint.parent
+                                             : !constraint.parent);
             bool foreign = constraint.kind == 'f';
             row.set("confupdtype", foreign ? constraint.on_update : ' ')
                 .set("confdeltype", foreign ? constraint.on_delete : ' ');
@@ -109,8 +113,9 @@ Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& fil
                     row.set("confdelsetcols", array_text(constraint.set_columns));
             }
             // An exclusion constraint may include expressions, which are listed as column 0.
-            const IndexDescriptor* index =
-                kind == 'x' ? relation->find_index(constraint.index) : nullptr;
+            const IndexDescriptor* index = constraint.kind == 'x' || !constraint.operators.empty()
+                                               ? relation->find_index(constraint.index)
+                                               : nullptr;
             std::vector<std::int16_t> columns =
                 index ? std::vector<std::int16_t>() : constraint.columns;
             for (std::size_t i = 0; index && i < index->columns.size(); ++i)
@@ -137,11 +142,12 @@ Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& fil
     }
     for (const auto& [oid, type] : context.session.catalog().types()) {
         for (const DomainCheck& check : type->checks) {
+            if (!check.condition && version < 17) continue;
             row.set("oid", check.oid).set("conname", check.name).set("connamespace", type->schema);
-            row.set("contype", 'c')
+            row.set("contype", check.condition ? 'c' : 'n')
                 .set("convalidated", check.validated)
-                .set("contypid", oid)
-                .set("conbin", TreeAddress{oid, check.oid}.text());
+                .set("contypid", oid);
+            if (check.condition) row.set("conbin", TreeAddress{oid, check.oid}.text());
             TRY(set_no_foreign_key(row).emit());
         }
     }

@@ -6,10 +6,12 @@ namespace aerolith {
 Status produce_pg_hba_file_rules(SystemViewContext& context, RowBuilder& row) {
     const auto& access_rules = context.session.parts().options.access_rules;
     if (!access_rules) return {};
+    int number = 0;
     for (const AccessRule& rule : TRY(access_rules())) {
         row.set("line_number", rule.line);
         if (rule.error.empty()) {
-            row.set("type", rule.type)
+            row.set("rule_number", ++number)
+                .set("type", rule.type)
                 .set("database", array_text(rule.databases))
                 .set("user_name", array_text(rule.users));
             if (!rule.address.empty()) row.set("address", rule.address);

@@ -17,6 +17,7 @@ Status produce_pg_publication(SystemViewContext& context, RowBuilder& row) {
             .set("pubupdate", (events & TriggerDescriptor::kUpdate) != 0)
             .set("pubdelete", (events & TriggerDescriptor::kDelete) != 0)
             .set("pubtruncate", (events & TriggerDescriptor::kTruncate) != 0);
+        row.set("pubgencols", publication->generated_columns ? 's' : 'n');
         TRY(row.set("pubviaroot", publication->via_root).emit());
     }
     return {};
@@ -51,11 +52,11 @@ Status produce_pg_publication_tables(SystemViewContext& context, RowBuilder& row
         for (const RelationPtr& table : published_tables(*publication, catalog)) {
             const auto entry = restricting_entry(oid, *table, catalog);
             std::vector<std::string> names;
-            // As in PostgreSQL 15, a stored generated column is listed even if it is not published.
             for (const ColumnDescriptor& column : table->columns) {
                 const bool is_listed = entry && !entry->columns.empty()
                                            ? std::ranges::count(entry->columns, column.number) > 0
-                                           : !column.generated || column.generated == 's';
+                                           : !column.generated || (column.generated == 's' &&
+                                                                   publication->generated_columns);
                 if (is_listed && !column.dropped) names.push_back(column.name);
             }
             if (!names.empty()) row.set("attnames", array_text(names));

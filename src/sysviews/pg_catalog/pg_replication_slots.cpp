@@ -18,6 +18,9 @@ Status produce_pg_replication_slots(SystemViewContext& context, RowBuilder& row)
         row.set("datoid", slot.database).set("temporary", slot.temporary).set("two_phase", false);
         if (const auto database = databases.find(slot.database); database != databases.end())
             row.set("database", database->second->name);
+        // A slot is valid on every node, so none is a copy on a standby.
+        row.set("conflicting", false).set("failover", true).set("synced", false);
+        if (state.invalidated) row.set("invalidation_reason", "wal_removed");
         row.set("active", status.active_process.has_value());
         if (status.active_process) row.set("active_pid", *status.active_process);
         if (state.consistent != Timestamp())

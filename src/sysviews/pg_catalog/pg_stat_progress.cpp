@@ -78,10 +78,11 @@ Status produce_pg_stat_progress_create_index(SystemViewContext& context, RowBuil
 }
 
 Status produce_pg_stat_progress_vacuum(SystemViewContext& context, RowBuilder& row) {
-    return produce_command_progress(ProgressView::kVacuum,
-                                    {"heap_blks_total", "heap_blks_scanned", "heap_blks_vacuumed",
-                                     "index_vacuum_count", "max_dead_tuples", "num_dead_tuples"},
-                                    context, row);
+    return produce_command_progress(
+        ProgressView::kVacuum,
+        {"heap_blks_total", "heap_blks_scanned", "heap_blks_vacuumed", "index_vacuum_count",
+         "max_dead_tuple_bytes", "num_dead_item_ids"},
+        context, row);
 }
 
 }  // namespace aerolith

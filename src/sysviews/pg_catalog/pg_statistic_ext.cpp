@@ -4,6 +4,7 @@
 #include "planner/bind/masks/row_inputs.h"
 #include "session/state/stored_text.h"
 #include "session/system_view_context.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/column_statistics_row.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -121,7 +122,9 @@ Status produce_pg_statistic_ext(SystemViewContext& context, RowBuilder& row) {
     for (const auto& [oid, object] : context.session.catalog().objects<StatisticsDescriptor>()) {
         row.set("oid", oid).set("stxrelid", object->table).set("stxname", object->name);
         row.set("stxnamespace", object->schema).set("stxowner", object->owner);
-        row.set("stxstattarget", object->target).set("stxkeys", vector_text(object->columns));
+        if (object->target >= 0 || announced_version(context.session) < 17)
+            row.set("stxstattarget", object->target);
+        row.set("stxkeys", vector_text(object->columns));
         if (!object->expressions.empty()) row.set("stxexprs", TreeAddress{oid}.text());
         TRY(row.set("stxkind", statistics_kind_array(*object)).emit());
     }

@@ -4,6 +4,7 @@
 #include "ddl/subscriptions/subscription_store.h"
 #include "replication/stream/lsn.h"
 #include "session/system_view_context.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/datetime/epoch.h"
@@ -39,10 +40,14 @@ Status produce_pg_subscription(SystemViewContext& context, RowBuilder& row) {
             .set("subskiplsn", lsn_text(each.skip_lsn));
         row.set("subname", each.name).set("subowner", each.owner).set("subenabled", each.enabled);
         row.set("subbinary", each.binary)
-            .set("substream", each.streaming)
+            .set("substream", each.streaming ? 't' : 'f')
             .set("subtwophasestate", each.two_phase ? 'p' : 'd');
         row.set("subdisableonerr", each.disable_on_error)
-            .set("subconninfo", dumped_connection(each));
+            .set("subconninfo", announced_version(context.session) < 17 ? dumped_connection(each)
+                                                                        : each.connection);
+        row.set("suborigin", each.only_local ? "none" : "any").set("subfailover", each.failover);
+        row.set("subpasswordrequired", each.password_required)
+            .set("subrunasowner", each.run_as_owner);
         if (!each.slot.empty()) row.set("subslotname", each.slot);
         TRY(row.set("subsynccommit", each.synchronous_commit)
                 .set("subpublications", array_text(each.publications))
@@ -75,6 +80,8 @@ Status produce_pg_stat_subscription(SystemViewContext& context, RowBuilder& row)
                 return row.set("subid", each.oid).set("subname", each.name).emit();
             for (const SubscriptionStatus::Worker& worker : status.workers) {
                 row.set("subid", each.oid).set("subname", each.name).set("pid", worker.process_id);
+                row.set("worker_type",
+                        worker.table == kInvalidOid ? "apply" : "table synchronization");
                 if (worker.table != kInvalidOid) row.set("relid", worker.table);
                 const ApplyProgress progress =
                     worker.table == kInvalidOid ? status.progress : ApplyProgress();

@@ -21,6 +21,9 @@ Status produce_pg_prepared_statements(SystemViewContext& context, RowBuilder& ro
             .set("prepare_time", statement->prepare_time);
         row.set("parameter_types", array_text(statement->parameters))
             .set("from_sql", statement->from_sql);
+        std::vector<Oid> results;
+        for (const ResultField& field : statement->fields) results.push_back(field.type.oid);
+        if (!results.empty()) row.set("result_types", array_text(results));
         TRY(row.set("generic_plans", statement->generic_runs)
                 .set("custom_plans", statement->custom_runs)
                 .emit());

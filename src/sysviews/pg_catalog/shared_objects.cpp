@@ -6,6 +6,7 @@
 #include "ddl/objects/resource_group.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
+#include "sysviews/announced_version.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/text/encoding.h"
@@ -20,6 +21,21 @@ std::vector<RoleSettings> visible_role_settings(RoleDescriptor role, StatementCo
     return std::move(role.settings);
 }
 
+/// pg_dumpall requires a chain of grants with the ADMIN option from the bootstrap superuser to each grantor. A role that
+/// has granted as a superuser or with CREATEROLE has none.
+Oid listed_grantor(const Membership& membership, const Catalog& catalog) {
+    std::set<Oid> seen;
+    for (Oid grantor = membership.grantor; grantor != kBootstrapRole;) {
+        const RoleDescriptor* role = catalog.role(grantor);
+        if (!role || !seen.insert(grantor).second) return kBootstrapRole;
+        const auto own = std::ranges::find(role->member_of, membership.role, &Membership::role);
+        if (own == role->member_of.end() || !own->admin)
+            return seen.size() > 1 ? membership.grantor : kBootstrapRole;
+        grantor = own->grantor;
+    }
+    return membership.grantor;
+}
+
 }  // namespace
 
 Status produce_pg_database(SystemViewContext& context, RowBuilder& row) {
@@ -27,7 +43,7 @@ Status produce_pg_database(SystemViewContext& context, RowBuilder& row) {
         row.set("oid", oid).set("datname", database->name).set("datdba", database->owner);
         const DatabaseLocale locale = database->locale.value_or(DatabaseLocale());
         row.set("encoding", find_encoding(locale.encoding)->number);
-        if (locale.provider != 'c') row.set("daticulocale", locale.locale);
+        if (locale.provider != 'c') set_locale(row, "datlocale", "daticurules", locale.locale);
         if (!locale.version.empty()) row.set("datcollversion", locale.version);
         row.set("datlocprovider", locale.provider)
             .set("datistemplate", database->is_template)
@@ -56,7 +72,8 @@ Status produce_pg_db_role_setting(SystemViewContext& context, RowBuilder& row) {
             if (all.empty() || all.front().database != kInvalidOid) all.emplace(all.begin());
             all.front().settings.push_back(fmt::format("{}={}", name, value));
         };
-        add_computed(kMembershipsSetting, membership_grants(*role, context.session.catalog()));
+        if (announced_version(context.session) < 16)
+            add_computed(kMembershipsSetting, membership_grants(*role, context.session.catalog()));
         if (oid == kBootstrapRole)
             add_computed(kResourceGroupsSetting, dump_resource_groups(context.session.catalog()));
         for (const auto& [database, settings] : all) {
@@ -92,7 +109,9 @@ Status produce_pg_auth_members(SystemViewContext& context, RowBuilder& row) {
         for (const Membership& membership : role->member_of) {
             row.set("roleid", membership.role)
                 .set("member", oid)
-                .set("grantor", membership.grantor);
+                .set("grantor", listed_grantor(membership, context.session.catalog()));
+            row.set("inherit_option", membership.inherit.value_or(role->inherit))
+                .set("set_option", !membership.no_set);
             TRY(row.set("admin_option", membership.admin).emit());
         }
     }

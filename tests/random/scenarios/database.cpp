@@ -106,7 +106,9 @@ Answer ScenarioDatabase::inspect(const std::string& sql) {
 
 Answer ScenarioDatabase::dump_and_restore() {
     const std::string dump = files_.path() + "/dump.sql", log = files_.path() + "/log";
-    Answer answer = run_client({"pg_dump", "--no-sync", "-f", dump, conninfo(name_)}, log);
+    Answer answer = run_client({"pg_dump", "--no-sync", "-f", dump,
+                                conninfo(name_) + " options=-caerolith.announced_version=15"},
+                               log);
     if (!answer.ok()) return answer;
     administer("DROP DATABASE IF EXISTS " + spare_name_ + " WITH (FORCE)");
     administer("CREATE DATABASE " + spare_name_);

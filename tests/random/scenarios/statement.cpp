@@ -60,7 +60,8 @@ std::string format_script(const Script& script) {
         if (statement.is_restore()) {
             text += fmt::format(
                 "CREATE DATABASE restored{0};\n\\setenv PGDATABASE :DBNAME\n"
-                "\\! pg_dump | psql -q -v ON_ERROR_STOP=1 restored{0}\n\\connect restored{0}\n",
+                "\\! PGOPTIONS=-caerolith.announced_version=15 pg_dump | psql -q -v "
+                "ON_ERROR_STOP=1 restored{0}\n\\connect restored{0}\n",
                 ++restores);
         } else if (statement.sql.starts_with("SET LOCAL")) {
             text += fmt::format("BEGIN; {}; COMMIT;\n", statement.sql);

@@ -71,6 +71,9 @@ Tally Runner::run(const std::string& path) {
 void Runner::run_records() {
     for (const Record& record : script_.records) {
         if (!record.runs_on(server_.kind())) continue;
+        if (record.since > 0 && server_.kind() == "postgresql" &&
+            connection("").major_version() < record.since)
+            continue;
         if (record.kind == Record::Kind::kHalt) break;
         const Stopwatch stopwatch;
         run_record(record);

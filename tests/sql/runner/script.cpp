@@ -42,6 +42,8 @@ class Reader {
             (word == "skipif" ? next_.skip : next_.only).insert(argument);
             if (next_.skip.contains("aerolith") || next_.only.contains("postgresql"))
                 fail("records cannot be skipped on aerolith; use \"xfail aerolith REASON\"");
+        } else if (word == "since") {
+            if (!(words >> next_.since)) fail("which version of PostgreSQL?");
         } else if (word == "xfail") {
             if (!(words >> next_.fails_on >> argument))
                 fail("xfail requires a server and a reason");

@@ -29,6 +29,7 @@ struct Record {
     std::string file;
     std::size_t line = 0;  ///< of "statement" or "query", counted from 1
     std::set<std::string> skip, only;
+    int since = 0;           ///< the first major version of PostgreSQL with the expected result
     std::string fails_on;    ///< the server named by xfail, or empty
     std::string connection;  ///< empty: the first one
     std::string sql;

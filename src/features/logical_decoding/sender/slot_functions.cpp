@@ -1,3 +1,4 @@
+#include "catalog/partitions.h"
 #include "catalog/publications.h"
 #include "catalog/tree_owners.h"
 #include "features/logical_decoding/sender/client_slots.h"
@@ -60,33 +61,53 @@ Result<Value> call_drop_slot(SessionContext& session, const std::vector<Value>& 
     return void_value();
 }
 
-SetRows call_publication_tables(std::span<const Value> arguments, CatalogView& session) {
-    const auto name = arguments[0].as<std::string_view>();
-    const Catalog& catalog = session.catalog();
-    const PublicationDescriptor& publication = *TRY(get_publication(name, catalog));
-    PendingRows rows;
-    for (const RelationPtr& table : published_tables(publication, catalog)) {
-        Value columns = Value::null({type_oid::kInt2Vector}),
-              filter = Value::null({type_oid::kPgNodeTree});
-        const auto entry = restricting_entry(publication.oid, *table, catalog);
-        std::vector<std::int16_t> numbers;
-        if (entry) numbers = entry->columns;
-        // Subscribers copy a generated column only if it is listed here.
-        if (numbers.empty() && publication.generated_columns)
-            for (const ColumnDescriptor& column : table->columns)
-                if (!column.dropped && (!column.generated || column.generated == 's'))
-                    numbers.push_back(column.number);
-        if (!numbers.empty()) {
-            std::string bytes;
-            TRY(type_info(type_oid::kInt2Vector)
-                    .parse(fmt::format("{}", fmt::join(numbers, " ")), -1, session.format(),
-                           bytes));
-            columns = Value::of<std::string_view>(columns.type(), bytes);
-        }
-        if (entry && entry->filter)
-            filter = Value::of<std::string_view>(filter.type(), TreeAddress{entry->oid}.text());
-        rows.push_back({oid_value(table->oid), columns, filter});
+Result<std::vector<Value>> published_table_row(const PublicationDescriptor& publication,
+                                               const RelationDescriptor& table,
+                                               CatalogView& session) {
+    Value columns = Value::null({type_oid::kInt2Vector}),
+          filter = Value::null({type_oid::kPgNodeTree});
+    const auto entry = restricting_entry(publication.oid, table, session.catalog());
+    std::vector<std::int16_t> numbers;
+    if (entry) numbers = entry->columns;
+    if (numbers.empty())
+        for (const ColumnDescriptor& column : table.columns)
+            if (!column.dropped &&
+                (!column.generated || (column.generated == 's' && publication.generated_columns)))
+                numbers.push_back(column.number);
+    if (!numbers.empty()) {
+        std::string bytes;
+        TRY(type_info(type_oid::kInt2Vector)
+                .parse(fmt::format("{}", fmt::join(numbers, " ")), -1, session.format(), bytes));
+        columns = Value::of<std::string_view>(columns.type(), bytes);
     }
+    if (entry && entry->filter)
+        filter = Value::of<std::string_view>(filter.type(), TreeAddress{entry->oid}.text());
+    return std::vector{oid_value(publication.oid), oid_value(table.oid), columns, filter};
+}
+
+/// Omits a partition if one of the publications publishes it through an ancestor.
+SetRows call_publication_tables(std::span<const Value> arguments, CatalogView& session) {
+    const Catalog& catalog = session.catalog();
+    std::vector<std::pair<const PublicationDescriptor*, RelationPtr>> published;
+    std::set<Oid> listed;
+    const ArrayView names(arguments[0].as<std::string_view>());
+    for (ArrayView::Cursor name = names.elements(); name.next();) {
+        if (name.is_null())
+            return Error(SqlState::kNullValueNotAllowed,
+                         "null array element not allowed in this context");
+        const PublicationDescriptor& publication =
+            *TRY(get_publication(name.datum().as<std::string_view>(), catalog));
+        for (const RelationPtr& table : published_tables(publication, catalog)) {
+            published.emplace_back(&publication, table);
+            listed.insert(table->oid);
+        }
+    }
+    PendingRows rows;
+    const auto is_listed = [&](const RelationPtr& table) { return listed.contains(table->oid); };
+    for (const auto& [publication, table] : published)
+        if (std::ranges::count_if(partition_ancestors(table, catalog), is_listed) ==
+            1)  // only itself
+            rows.push_back(TRY(published_table_row(*publication, *table, session)));
     return listed_rows(std::move(rows));
 }
 
@@ -224,8 +245,10 @@ constexpr SetColumn kTextChangeColumns[] = {
     {"lsn", type_oid::kPgLsn}, {"xid", type_oid::kXid}, {"data", type_oid::kText}};
 constexpr SetColumn kBinaryChangeColumns[] = {
     {"lsn", type_oid::kPgLsn}, {"xid", type_oid::kXid}, {"data", type_oid::kBytea}};
-constexpr SetColumn kPublishedTableColumns[] = {
-    {"relid", type_oid::kOid}, {"attrs", type_oid::kInt2Vector}, {"qual", type_oid::kPgNodeTree}};
+constexpr SetColumn kPublishedTableColumns[] = {{"pubid", type_oid::kOid},
+                                                {"relid", type_oid::kOid},
+                                                {"attrs", type_oid::kInt2Vector},
+                                                {"qual", type_oid::kPgNodeTree}};
 
 constexpr SetFunctionSpec kSlotSets[] = {
     session_set<call_create_slot>(3786,
@@ -270,8 +293,8 @@ constexpr SetFunctionSpec kSlotSets[] = {
         "Returns the changes of a slot as bytea without consuming them.", kBinaryChangeColumns,
         Volatility::kVolatile, Nulls::kCalled),
     session_set<call_publication_tables>(
-        6119, "pg_get_publication_tables(text) -> setof record",
-        "Lists the tables of a publication with their column lists and row filters.",
+        6119, "pg_get_publication_tables(variadic text[]) -> setof record",
+        "Lists the tables of publications with their column lists and row filters.",
         kPublishedTableColumns, Volatility::kStable),
 };
 

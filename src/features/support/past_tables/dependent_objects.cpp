@@ -257,7 +257,7 @@ Status DependentObjects::add_trigger(const RelationDescriptor& old, TriggerDescr
 
 Status DependentObjects::add_checks_and_indexes(const RelationDescriptor& old) {
     for (const ConstraintDescriptor& check : old.constraints)
-        if (check.kind == 'c')
+        if (check.kind == 'c' || (check.kind == 'n' && !check.validated))
             TRY(attempt(
                 old, "constraint", check.name, [&] { return add_check(old, check, false); },
                 [&] { return constraint_definition(session_, old, check, false); }));

@@ -23,8 +23,8 @@ bool definition_lasts(const TypeDescriptor& old, const TypeDescriptor& current, 
         });
     };
     const auto was_there = [&](const DomainCheck& check) {
-        return std::ranges::any_of(old.checks, [&](const DomainCheck& other) {
-            return other.condition->nodes == check.condition->nodes &&
+        return !check.condition || std::ranges::any_of(old.checks, [&](const DomainCheck& other) {
+            return other.condition && other.condition->nodes == check.condition->nodes &&
                    other.condition->constants == check.condition->constants &&
                    other.condition->objects == check.condition->objects;
         });

@@ -58,7 +58,8 @@ void keep_essentials(RelationDescriptor& relation) {
     }
     if (!relation.find_index(relation.identity_index)) relation.identity_index = kInvalidOid;
     relation.indexes.clear();
-    relation.constraints.clear();
+    std::erase_if(relation.constraints,
+                  [](const auto& each) { return each.kind != 'n' || !each.validated; });
     relation.triggers.clear();
     relation.policies.clear();
     relation.rules.clear();

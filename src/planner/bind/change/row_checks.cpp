@@ -26,16 +26,26 @@ Status bind_generated(BindContext& context, LogicalModify& modify) {
     return {};
 }
 
-/// Adds the NOT NULL constraints of virtual columns, and expands these columns in all constraints. The expansion of the
-/// statement does not reach the constraints of partitions, or those of COPY.
+/// Adds the NOT NULL constraints that the executor cannot check by ColumnDescriptor::not_null: those that are NOT VALID,
+/// and those of virtual columns.
+void bind_not_null_checks(LogicalModify& modify) {
+    const RelationDescriptor& table = *modify.table;
+    for (const ConstraintDescriptor& constraint : table.constraints) {
+        if (constraint.kind != 'n') continue;
+        const ColumnDescriptor& column = table.column(constraint.columns[0]);
+        if (constraint.validated && !is_virtual_column(column)) continue;
+        const auto read = std::ranges::find(modify.row, column.number, &ScanColumn::number);
+        if (read == modify.row.end()) continue;
+        modify.checks.push_back(
+            {RowCheck::Kind::kNotNull, column.name,
+             make_predicate(ExprKind::kIsNotNull, make_column(read->id, read->type))});
+    }
+}
+
+/// Expands the virtual columns in all constraints. The expansion of the statement does not reach the constraints of
+/// partitions, or those of COPY.
 Status bind_virtual_checks(BindContext& context, LogicalModify& modify) {
     const RelationDescriptor& table = *modify.table;
-    for (const ScanColumn& each : modify.row)
-        if (const ColumnDescriptor& column = table.column(each.number);
-            is_virtual_column(column) && column.not_null)
-            modify.checks.push_back(
-                {RowCheck::Kind::kNotNull, column.name,
-                 make_predicate(ExprKind::kIsNotNull, make_column(each.id, each.type))});
     for (RowCheck& check : modify.checks)
         if (check.kind == RowCheck::Kind::kConstraint || check.kind == RowCheck::Kind::kNotNull)
             check.condition =
@@ -91,6 +101,7 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
+    bind_not_null_checks(modify);
     if (has_virtual_columns(*modify.table)) TRY(bind_virtual_checks(context, modify));
     if (modify.table->partition_key) return {};  // partition routing checks the bound
     if (ExprPtr within = TRY(bind_partition_condition(context, *modify.table, modify.row)))

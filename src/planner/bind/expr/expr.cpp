@@ -8,7 +8,7 @@
 #include "planner/bind/expr/arrays.h"
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/let.h"
-#include "planner/bind/expr/newer_columns.h"
+#include "planner/bind/expr/older_columns.h"
 #include "planner/bind/expr/operators.h"
 #include "planner/bind/expr/parts.h"
 #include "planner/bind/expr/rows.h"
@@ -304,13 +304,13 @@ Result<ExprPtr> bind_name(BindContext& context, const ast::ColumnRef& ref, const
                : bind_indirection(context, ref, {}, scope, place, ref.location);
 }
 
-/// PostgreSQL 15 lacks SYSTEM_USER and the newer catalog columns, so a column or variable of the same name hides them.
-Result<ExprPtr> bind_name_or_newer_name(BindContext& context, const ast::ColumnRef& ref,
-                                        const Scope& scope, ExprPlace place) {
+/// A column or variable of the same name hides SYSTEM_USER and the older catalog columns.
+Result<ExprPtr> bind_name_or_hidden_name(BindContext& context, const ast::ColumnRef& ref,
+                                         const Scope& scope, ExprPlace place) {
     Result<ExprPtr> bound = bind_name(context, ref, scope, place);
     if (!bound.ok()) TRY(check_system_column(ref, place));
     if (!bound.ok() && !ref.star && bound.error().state() == SqlState::kUndefinedColumn) {
-        if (ExprPtr newer = TRY(bind_newer_column(context, ref, scope))) return newer;
+        if (ExprPtr older = TRY(bind_older_column(context, ref, scope))) return older;
     }
     if (bound.ok() || ref.star || ref.parts.size() != 1 || ref.parts[0] != "system_user" ||
         (place != ExprPlace::kDefault && bound.error().state() != SqlState::kUndefinedColumn))
@@ -326,7 +326,7 @@ static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& 
     TRY(check_stack_depth());
     switch (expr.kind) {
         case ast::ExprKind::kColumnRef:
-            return bind_name_or_newer_name(context, expr.as<ast::ColumnRef>(), scope, place);
+            return bind_name_or_hidden_name(context, expr.as<ast::ColumnRef>(), scope, place);
         case ast::ExprKind::kConstant:
             return bind_constant(context, expr.as<ast::Constant>());
         case ast::ExprKind::kParam:

@@ -55,7 +55,8 @@ void visit_called_functions(std::vector<ObjectUse> uses, const Catalog& catalog,
             uses.push_back({op->descriptor.function});
         if (const TypePtr domain = catalog.types().find(object)) {
             uses.push_back({domain->base.oid});
-            for (const DomainCheck& check : domain->checks) follow(check.condition);
+            for (const DomainCheck& check : domain->checks)
+                if (check.condition) follow(check.condition);
         }
         if (const RoutinePtr routine = catalog.routines().find(object); routine && visit(routine))
             std::ranges::for_each(routine->descriptor.statements, follow);
