@@ -24,7 +24,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-const std::string kPostgresBin = "/usr/lib/postgresql/15/bin/";
+/// PG_BIN selects another installation of PostgreSQL.
+const std::string kPostgresBin =
+    std::string(std::getenv("PG_BIN") ? std::getenv("PG_BIN") : "/usr/lib/postgresql/15/bin") + "/";
 
 /// A server started by us as a child process.
 class ChildServer : public Server {

@@ -102,7 +102,7 @@ def run(suite, names, server, options, folder):
 
 def reference_outputs(suite, names, options):
     """Returns a folder with PostgreSQL's outputs, which is reused as long as the inputs stay the same."""
-    inputs = repr([ENVIRONMENT, suite.client] + [suite.input(name) for name in names])
+    inputs = repr([os.environ["PG_BIN"], ENVIRONMENT, suite.client] + [suite.input(name) for name in names])
     folder = options.build / "regress/reference" / hashlib.sha256(inputs.encode()).hexdigest()[:16]
     if not (folder / "complete").exists():
         if not run(suite, names, "postgres", options, folder):

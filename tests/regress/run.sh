@@ -1,13 +1,13 @@
 #!/bin/bash
-# run.sh <build folder> [suite] [arguments of compare.py]: downloads Debian's source of PostgreSQL 15 once, and compares
-# one of its suites.
+# run.sh <build folder> [suite] [arguments of compare.py]: downloads Debian's source and conda-forge's build of
+# PostgreSQL 18 once, and compares one of its suites. PG_BIN can name another installation.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 build=$(realpath "$1")
 shift
 suite=core
 if [[ ${1:--} != -* ]]; then suite=$1; shift; fi
-sources=$build/regress/postgresql
+sources=$build/regress/postgresql-18
 
 # Uses the machine's Debian mirrors with a private package list, which leaves apt's configuration as it is.
 download() (
@@ -15,18 +15,24 @@ download() (
     trap 'rm -rf "$scratch"' EXIT
     cd "$scratch"
     mkdir -p lists/partial unpacked
-    apt-get indextargets --format 'deb-src $(REPO_URI) $(RELEASE) main' 'Created-By: Packages' 'Origin: Debian' \
-        | sort -u >sources.list
+    apt-get indextargets --format 'deb-src $(REPO_URI) sid main' 'Created-By: Packages' 'Origin: Debian' \
+        'Label: Debian' | sort -u >sources.list
     options=(-qq -o "Dir::Etc::sourcelist=$scratch/sources.list" -o Dir::Etc::sourceparts=-
         -o "Dir::State::lists=$scratch/lists" -o "Dir::Cache=$scratch" -o "APT::Sandbox::User=$(id -un)")
     apt-get "${options[@]}" update
-    apt-get "${options[@]}" source --download-only postgresql-15
-    tar -xf postgresql-15_*.orig.tar.bz2 -C unpacked --strip-components=1 --wildcards '*/src/test/*' '*/src/pl/*' '*/contrib/*'
+    apt-get "${options[@]}" source --download-only postgresql-18
+    tar -xf postgresql-18_*.orig.tar.bz2 -C unpacked --strip-components=1 --wildcards '*/src/test/*' '*/src/pl/*' '*/contrib/*'
     mkdir -p "$build/regress"
     mv unpacked "$sources"
 )
 
-[[ -d $sources ]] || { echo "Downloading the source of PostgreSQL 15"; download; }
+[[ -d $sources ]] || { echo "Downloading the source of PostgreSQL 18"; download; }
+if [[ -z ${PG_BIN:-} ]]; then
+    # PostgreSQL does not run as root, so its user must be able to read the folder.
+    export PG_BIN=/var/tmp/aerolith-postgresql-18/bin
+    [[ -d $PG_BIN ]] || micromamba create --quiet --yes --prefix "${PG_BIN%/bin}" --override-channels --channel conda-forge postgresql=18
+fi
+export PATH=$PG_BIN:$PATH
 case $suite in
     core) folder=src/test/regress ;;
     isolation) folder=src/test/isolation ;;

@@ -128,8 +128,13 @@ struct PeerForTest {
 
 using Tcp = boost::asio::ip::tcp;
 
-inline Tcp::socket dial_loopback(boost::asio::io_context& io, std::uint16_t port) {
-    Tcp::socket socket(io);
+/// TCP_MAXSEG. The kernel sizes the send buffers of both sides by it. 0 is the default.
+using SegmentSize = boost::asio::detail::socket_option::integer<IPPROTO_TCP, TCP_MAXSEG>;
+
+inline Tcp::socket dial_loopback(boost::asio::io_context& io, std::uint16_t port,
+                                 SegmentSize size = {}) {
+    Tcp::socket socket(io, Tcp::v4());
+    socket.set_option(size);
     socket.connect({boost::asio::ip::address_v4::loopback(), port});
     return socket;
 }
@@ -137,13 +142,11 @@ inline Tcp::socket dial_loopback(boost::asio::io_context& io, std::uint16_t port
 /// A connection with a node's certificate, for what no node would send.
 class RawPeer {
   public:
-    RawPeer(const PeerNetworkOptions& options, std::uint16_t port)
-        : socket_(dial_loopback(io_, port)), tls_(secure(options, TlsSide::kClient)) {}
+    RawPeer(const PeerNetworkOptions& options, std::uint16_t port, SegmentSize size = {})
+        : socket_(dial_loopback(io_, port, size)), tls_(secure(options, TlsSide::kClient)) {}
     /// Waits until another node dials this one.
-    explicit RawPeer(const PeerNetworkOptions& options)
-        : socket_(Tcp::acceptor(io_, {boost::asio::ip::address_v4::loopback(), options.listen.port})
-                      .accept()),
-          tls_(secure(options, TlsSide::kServer)) {}
+    RawPeer(const PeerNetworkOptions& options, SegmentSize size)
+        : socket_(accept(options.listen.port, size)), tls_(secure(options, TlsSide::kServer)) {}
 
     void send(std::string_view bytes) {
         for (IoResult result; !bytes.empty(); bytes.remove_prefix(result.bytes))
@@ -161,6 +164,14 @@ class RawPeer {
     }
 
   private:
+    Tcp::socket accept(std::uint16_t port, SegmentSize size) {
+        Tcp::acceptor acceptor(io_, Tcp::v4());
+        acceptor.set_option(size);
+        acceptor.set_option(Tcp::acceptor::reuse_address(true));
+        acceptor.bind({boost::asio::ip::address_v4::loopback(), port});
+        acceptor.listen();
+        return acceptor.accept();
+    }
     TlsSession secure(const PeerNetworkOptions& options, TlsSide side) {
         signal(SIGPIPE, SIG_IGN);
         return {TlsContext::load_mutual(options.authority_file, options.certificate_file,

@@ -280,7 +280,7 @@ TEST_SUITE("peer network refuses") {
     }
 
     TEST_CASE("to queue pongs without limit for a peer that does not read them") {
-        constexpr std::uint64_t kBatch = 20'000, kMaxPings = 5'000'000;
+        constexpr std::uint64_t kBatch = 2'000, kMaxPings = 5'000'000;
         proto::Envelope ping;
         ping.mutable_ping()->set_sent_nanos(1);
         std::string batch;
@@ -290,8 +290,9 @@ TEST_SUITE("peer network refuses") {
             PeerNetworkOptions options = cluster.options(1);
             options.outbox_bytes = 100'000;
             PeerForTest one(options, cluster.book());
-            RawPeer raw = is_dialled ? RawPeer(cluster.options(2))
-                                     : RawPeer(cluster.options(2), one.network.port());
+            const SegmentSize small(1000);
+            RawPeer raw = is_dialled ? RawPeer(cluster.options(2), small)
+                                     : RawPeer(cluster.options(2), one.network.port(), small);
             raw.send(encode_frame(make_hello(cluster.options(2))));
             const auto traffic = [&] { return one.network.traffic()[2]; };
             // The buffers of the sockets take the first pongs.
