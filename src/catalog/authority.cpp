@@ -28,12 +28,12 @@ bool AccessChecker::reaches(Oid role, Oid group, Through through, int depth) con
     if (role == group) return true;
     const RoleDescriptor* found = catalog_.role(role);
     if (!found || depth > 100) return false;
-    if (group == kDatabaseOwnerRole && (through != Through::kInherit || found->inherit)) {
+    if (group == kDatabaseOwnerRole) {
         auto database = catalog_.databases().find(database_);
         if (database != catalog_.databases().end() && database->second->owner == role) return true;
     }
     for (const Membership& membership : found->member_of) {
-        if (through == Through::kInherit && !membership.inherit.value_or(found->inherit)) continue;
+        if (through == Through::kInherit && !membership.inherit) continue;
         if (through == Through::kSet && membership.no_set) continue;
         if (reaches(membership.role, group, through, depth + 1)) return true;
     }
@@ -51,14 +51,25 @@ bool AccessChecker::may_become(Oid role, Oid group) const {
     return is_superuser(role) || reaches(role, group, Through::kSet, 0);
 }
 
-bool AccessChecker::is_admin_of(Oid role, Oid group) const {
-    if (is_superuser(role)) return true;
-    for (const auto& [oid, holder] : catalog_.roles()) {
+Oid AccessChecker::nearest_admin(Oid role, Oid group, Through through) const {
+    if (role == group) return kInvalidOid;
+    std::vector<Oid> queue{role};
+    std::set<Oid> seen{role};
+    for (std::size_t next = 0; next < queue.size(); ++next) {
+        const RoleDescriptor* holder = catalog_.role(queue[next]);
+        if (!holder) continue;
         for (const Membership& membership : holder->member_of) {
-            if (membership.role == group && membership.admin && is_member(role, oid)) return true;
+            if (membership.role == group && membership.admin) return holder->oid;
+            if ((through == Through::kAny || membership.inherit) &&
+                seen.insert(membership.role).second)
+                queue.push_back(membership.role);
         }
     }
-    return false;
+    return kInvalidOid;
+}
+
+bool AccessChecker::is_admin_of(Oid role, Oid group) const {
+    return is_superuser(role) || nearest_admin(role, group, Through::kAny) != kInvalidOid;
 }
 
 Privileges AccessChecker::granted(Oid role, const Acl& acl, AclKind kind) const {

@@ -34,6 +34,11 @@ class AccessChecker {
     bool may_become(Oid role, Oid group) const;
     /// Returns whether `role` holds ADMIN OPTION on `group`, directly or through another role.
     bool is_admin_of(Oid role, Oid group) const;
+    /// Returns `role` or the nearest role that it inherits from, if that holds ADMIN OPTION on `group`, and otherwise
+    /// kInvalidOid. Being a superuser does not count.
+    Oid best_admin(Oid role, Oid group) const {
+        return nearest_admin(role, group, Through::kInherit);
+    }
     /// Returns whether `role` has the privileges of the role `owner`.
     bool owns(Oid role, Oid owner) const { return is_superuser(role) || acts_as(role, owner); }
 
@@ -62,10 +67,21 @@ class AccessChecker {
     /// The option that every membership in a chain must have.
     enum class Through : std::uint8_t { kAny, kInherit, kSet };
     bool reaches(Oid role, Oid group, Through through, int depth) const;
+    Oid nearest_admin(Oid role, Oid group, Through through) const;
 
     const Catalog& catalog_;
     Oid database_;
 };
+
+/// Returns the detail of an error for an `action` that needs the privileges of a predefined role.
+inline std::string only_for_role(std::string_view role, std::string_view action) {
+    return fmt::format("Only roles with privileges of the \"{}\" role may {}.", role, action);
+}
+
+/// Returns the same detail in the wording that PostgreSQL uses for a user's role.
+inline std::string only_for_privileges_of(std::string_view role, std::string_view action) {
+    return fmt::format("Only roles with privileges of role \"{}\" may {}.", role, action);
+}
 
 /// Sets the owner, ACL and comment of a schema that exists in every new database.
 void set_initial_privileges(SchemaDescriptor& schema);

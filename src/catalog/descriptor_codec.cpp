@@ -252,7 +252,7 @@ class DescriptorMapper {
     }
 
     void map(Membership& d, catalog_proto::Membership& m) {
-        VALUE(role), VALUE(grantor), VALUE(admin), OPTIONAL_VALUE(inherit), VALUE(no_set);
+        VALUE(role), VALUE(grantor), VALUE(admin), VALUE(inherit), VALUE(no_set);
     }
 
     void map(RoleSettings& d, catalog_proto::RoleSettings& m) {

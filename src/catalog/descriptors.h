@@ -92,13 +92,13 @@ struct SchemaDescriptor {
     std::vector<BuiltInAcl> built_in_acls = {};
 };
 
-/// A role's membership in another role: a row of pg_auth_members.
+/// A role's membership in another role: a row of pg_auth_members. Each grantor of the same role has its own.
 struct Membership {
     Oid role = kInvalidOid;  // the role that was granted
+    /// The bootstrap superuser, or a role that holds `role` with the ADMIN option.
     Oid grantor = kInvalidOid;
     bool admin = false;
-    /// Whether the member inherits the role's privileges. nullopt means the member's INHERIT attribute.
-    std::optional<bool> inherit = {};
+    bool inherit = true;  // whether the member has the role's privileges without SET ROLE
     bool no_set = false;  // WITH SET FALSE: the member cannot SET ROLE through this membership
 };
 

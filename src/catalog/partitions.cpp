@@ -70,13 +70,11 @@ const IndexDescriptor* partition_of_index(const RelationDescriptor& partition, O
 
 std::string name_at_partition(const ConstraintDescriptor& key, const RelationDescriptor& table,
                               Oid partition, const Catalog& catalog) {
-    std::string stem = table.name;
-    for (std::int16_t column : key.columns) stem += "_" + table.column(column).name;
     auto older =
         std::ranges::count_if(descendants_of(key.referenced_table, catalog),
                               [&](const RelationPtr& other) { return other->oid < partition; });
-    for (int number = 0;; ++number) {
-        std::string name = fmt::format("{}_fkey{}", stem, number ? std::to_string(number) : "");
+    for (int number = 1;; ++number) {
+        std::string name = fmt::format("{}_{}", key.name, number);
         if (!table.find_constraint(name) && older-- == 0) return name;
     }
 }

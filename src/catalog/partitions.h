@@ -15,7 +15,7 @@ RelationPtr default_partition(const RelationDescriptor& table, const Catalog& ca
 /// Returns the index of `partition` that is attached to the parent's index `index`, or null if there is none.
 const IndexDescriptor* partition_of_index(const RelationDescriptor& partition, Oid index);
 /// Returns the name that error messages use for the foreign key `key` of `table` at one partition of the referenced
-/// table. PostgreSQL creates a constraint per referenced partition and numbers them: t_a_fkey1, t_a_fkey2, ...
+/// table. PostgreSQL creates a constraint per referenced partition and numbers them: t_a_fkey_1, t_a_fkey_2, ...
 std::string name_at_partition(const ConstraintDescriptor& key, const RelationDescriptor& table,
                               Oid partition, const Catalog& catalog);
 

@@ -44,7 +44,8 @@ std::set<Oid> shared_references_of(Oid object, const Catalog& catalog) {
             add_mentioned_roles(kBootstrapRole, entry.acl, found);
     }
     if (const RoleDescriptor* role = catalog.role(object))
-        for (const Membership& membership : role->member_of) found.insert(membership.role);
+        for (const Membership& membership : role->member_of)
+            found.insert({membership.role, membership.grantor});
     catalog.with_object(object, [&](const auto& descriptor) {
         add_mentioned_roles(descriptor.owner, descriptor.acl, found);
     });

@@ -14,6 +14,8 @@ struct UpdatableCatalogColumn {
 /// The columns that migrations and test tools commonly update. Their names are distinct, and
 /// features/catalog_functions/catalog_updates.cpp implements each of them.
 inline constexpr UpdatableCatalogColumn kUpdatableCatalogColumns[] = {
+    {"pg_class", "oid", "relpages", "int4"},
+    {"pg_class", "oid", "reltuples", "float4"},
     {"pg_database", "oid", "datallowconn", "bool"},
     {"pg_database", "oid", "datconnlimit", "int4"},
     {"pg_database", "oid", "datistemplate", "bool"},

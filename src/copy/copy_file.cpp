@@ -13,10 +13,10 @@ Status check_role(bool for_reading, CatalogView& session) {
             .acts_as(session.current_role(),
                      for_reading ? kReadServerFilesRole : kWriteServerFilesRole))
         return {};
-    return error(SqlState::kInsufficientPrivilege,
-                 "must be superuser or have privileges of the pg_{}_server_files role to COPY {} a "
-                 "file",
-                 for_reading ? "read" : "write", for_reading ? "from" : "to")
+    const std::string_view action = for_reading ? "COPY from a file" : "COPY to a file";
+    return error(SqlState::kInsufficientPrivilege, "permission denied to {}", action)
+        .detail(
+            only_for_role(for_reading ? "pg_read_server_files" : "pg_write_server_files", action))
         .hint(
             "Anyone can COPY to stdout or from stdin. psql's \\copy command also works for "
             "anyone.");

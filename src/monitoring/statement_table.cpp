@@ -16,7 +16,7 @@ bool StatementRecord::Key::matches(const Key& pattern) const {
 void StatementRecord::Durations::add(std::int64_t nanos) {
     ++count;
     total_nanos += nanos;
-    min_nanos = std::min(min_nanos, nanos);
+    min_nanos = max_nanos == 0 ? nanos : std::min(min_nanos, nanos);
     max_nanos = std::max(max_nanos, nanos);
     squared_nanos += static_cast<double>(nanos) * static_cast<double>(nanos);
 }
@@ -49,6 +49,8 @@ bool StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
             ++evictions_;
         }
         found = stripe.entries.emplace(key, Entry{{key}}).first;
+        found->second.record.since = found->second.record.extremes_since =
+            system_clock().wall_micros();
     }
     ++found->second.usage;
     StatementRecord& record = found->second.record;
@@ -98,14 +100,26 @@ std::vector<StatementTable::Recent> StatementTable::take_recent(bool wants_plans
     return taken;
 }
 
-void StatementTable::reset(const StatementRecord::Key& pattern) {
-    if (pattern == StatementRecord::Key{}) {
+void StatementTable::reset(const StatementReset& reset) {
+    const std::int64_t now = system_clock().wall_micros();
+    if (reset.pattern == StatementRecord::Key{} && !reset.only_extremes) {
         evictions_ = 0;
-        reset_time_ = system_clock().wall_micros();
+        reset_time_ = now;
     }
     for (Stripe& stripe : stripes_) {
         const std::lock_guard lock(stripe.mutex);
-        erase_if(stripe.entries, [&](const auto& entry) { return entry.first.matches(pattern); });
+        if (!reset.only_extremes) {
+            erase_if(stripe.entries,
+                     [&](const auto& entry) { return entry.first.matches(reset.pattern); });
+            continue;
+        }
+        for (auto& [key, entry] : stripe.entries) {
+            if (!key.matches(reset.pattern)) continue;
+            for (StatementRecord::Durations* phase :
+                 {&entry.record.executions, &entry.record.plans})
+                phase->min_nanos = phase->max_nanos = 0;
+            entry.record.extremes_since = now;
+        }
     }
 }
 

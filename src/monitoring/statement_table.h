@@ -33,8 +33,9 @@ struct StatementRecord {
 
     /// A summary of the durations of one phase of the statement.
     struct Durations {
-        std::int64_t count = 0, total_nanos = 0, min_nanos = INT64_MAX, max_nanos = 0;
-        double squared_nanos = 0;  ///< sum of the squared durations
+        std::int64_t count = 0, total_nanos = 0;
+        std::int64_t min_nanos = 0, max_nanos = 0;  ///< 0 if there was no run since their reset
+        double squared_nanos = 0;                   ///< sum of the squared durations
 
         void add(std::int64_t nanos);
         template <class Archive>
@@ -50,11 +51,21 @@ struct StatementRecord {
     std::string text;
     std::int64_t rows = 0;
     Durations executions, plans;
+    /// When the counting began, and when the extremes were last reset, in microseconds since 1970.
+    std::int64_t since = 0, extremes_since = 0;
 
     template <class Archive>
     void fields(Archive& archive) {
-        archive(key, text, rows, executions, plans);
+        archive(key, text, rows, executions, plans, since, extremes_since);
     }
+};
+
+/// The arguments of pg_stat_statements_reset().
+struct StatementReset {
+    StatementRecord::Key pattern;
+    bool only_extremes = false;  ///< keeps the entries, apart from their minimum and maximum times
+
+    void fields(auto& archive) { archive(pattern, only_extremes); }
 };
 
 /// The successful executions of one statement within some period.
@@ -91,7 +102,7 @@ class StatementTable {
     void set_plan(const StatementRecord::Key& key, std::int64_t nanos, std::string_view plan);
     /// Returns the top-level statements that have run since the last call. `wants_plans` applies until the next call.
     std::vector<Recent> take_recent(bool wants_plans);
-    void reset(const StatementRecord::Key& pattern);
+    void reset(const StatementReset& reset);
     std::vector<StatementRecord> read() const;
     /// Returns how often entries were evicted since all were last reset.
     std::int64_t evictions() const { return evictions_; }

@@ -35,7 +35,7 @@ Status TempSpace::take(std::uint64_t bytes, ResourceShare* share) {
     give_back(bytes, share);
     if (exceeds_own)
         return error(SqlState::kConfigurationLimitExceeded,
-                     "temporary file size exceeds temp_file_limit ({}kB)", limit);
+                     "temporary file size exceeds \"temp_file_limit\" ({}kB)", limit);
     return error(SqlState::kConfigurationLimitExceeded,
                  "temporary files exceed the temp_space of the resource group ({}kB)",
                  shared_limit / 1024)

@@ -10,20 +10,25 @@ await() { sql -d app -c "DO \$\$ BEGIN WHILE NOT ($1) LOOP COMMIT; PERFORM pg_sl
 sql <<'SQL'
 CREATE ROLE "z'; top"; CREATE ROLE middle; CREATE ROLE low NOINHERIT; CREATE ROLE plain LOGIN;
 GRANT "z'; top" TO middle WITH INHERIT FALSE, ADMIN TRUE;
+GRANT middle TO plain WITH ADMIN TRUE;
 GRANT middle TO low WITH INHERIT TRUE, SET FALSE GRANTED BY plain;
-GRANT middle TO plain;
+GRANT middle TO low WITH SET FALSE;
 ALTER ROLE low SET work_mem = '7MB';
 SQL
 memberships() {
     sql -c "SELECT roleid::regrole::text, member::regrole::text, grantor::regrole, admin_option,
-                pg_has_role(member, roleid, 'USAGE'), pg_has_role(member, roleid, 'SET')
-            FROM pg_auth_members ORDER BY 1, 2"
+                inherit_option, set_option
+            FROM pg_auth_members ORDER BY 1, 2, grantor::regrole::text"
 }
 before=$(memberships)
 roles=$("$bin/pg_dumpall" --roles-only | grep -vx "CREATE ROLE $(sql -c 'SELECT current_user');")
 sql -c "DROP ROLE \"z'; top\", middle, low, plain"
 sql <<<"$roles"
 expect "$before" "$(memberships)"
+
+# A dump of PostgreSQL 15 can name a grantor without the ADMIN option.
+sql -c "GRANT pg_read_all_data TO low GRANTED BY plain"
+expect postgres "$(sql -c "SELECT grantor::regrole FROM pg_auth_members WHERE roleid = 'pg_read_all_data'::regrole")"
 
 # The setting gives a role no way to grant itself anything.
 if sql -c "SET ROLE plain" -c "ALTER ROLE plain SET aerolith.memberships TO 'GRANT pg_monitor TO plain'"; then exit 1; fi

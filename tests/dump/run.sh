@@ -32,4 +32,4 @@ dump restored --create --clean | diff -u "$scratch/whole.sql" -
 drop
 diff -u "$scratch/first.sql" "$scratch/second.sql"
 if [[ $update == 1 ]]; then cp "$scratch/first.sql" "$expected"; fi
-diff -u "$expected" "$scratch/first.sql"
+tests/harness/diff_views.sh "$expected" "$scratch/first.sql"

@@ -176,13 +176,7 @@ collector() {
     await shown && ! grep 'could not export traces' "$work/log"
 }
 
-# Sets PG_BIN, unless it already names an installation.
-postgresql_18() {
-    [[ -z ${PG_BIN:-} ]] || return 0
-    export PG_BIN=$work/pg18/bin
-    chmod a+x "$work" # PostgreSQL does not run as root.
-    [[ -d $PG_BIN ]] || micromamba create --quiet --yes --prefix "$work/pg18" --override-channels --channel conda-forge postgresql=18
-}
+postgresql_18() { PG_BIN=$(tests/harness/postgresql_18.sh) && export PG_BIN; }
 
 sign_on() (postgresql_18 && /usr/bin/python3 -B tests/api/clients/sign_on.py "$build/aerolith")
 

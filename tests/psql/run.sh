@@ -21,7 +21,7 @@ for file in "$@"; do
     psql -X -q -d postgres -c "DROP DATABASE psql_test" -c "DROP ROLE reader, writer, boss" >/dev/null 2>&1
     if [ $update = 1 ]; then
         cp "$scratch/$name.out" "${file%.sql}.out"
-    elif ! diff -u "${file%.sql}.out" "$scratch/$name.out"; then
+    elif ! tests/harness/diff_views.sh "${file%.sql}.out" "$scratch/$name.out"; then
         echo "FAILED $file"
         failed=1
     fi

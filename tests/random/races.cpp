@@ -75,7 +75,8 @@ WHERE t.relnamespace = 'race'::regnamespace AND t.relkind IN ('r', 'v') AND a.at
 UNION ALL SELECT format('%s %s', conname, pg_get_constraintdef(oid)) FROM pg_constraint
 WHERE connamespace = 'race'::regnamespace AND contype <> 'n'
 UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'race'
-UNION ALL SELECT format('%s %s', viewname, definition) FROM pg_views WHERE schemaname = 'race'
+UNION ALL SELECT format('%s %s', viewname, regexp_replace(definition, ' [pq][.]', ' ', 'g')) FROM pg_views
+WHERE schemaname = 'race'
 ORDER BY 1)";
 
 struct Outcome {

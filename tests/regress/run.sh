@@ -27,11 +27,8 @@ download() (
 )
 
 [[ -d $sources ]] || { echo "Downloading the source of PostgreSQL 18"; download; }
-if [[ -z ${PG_BIN:-} ]]; then
-    # PostgreSQL does not run as root, so its user must be able to read the folder.
-    export PG_BIN=/var/tmp/aerolith-postgresql-18/bin
-    [[ -d $PG_BIN ]] || micromamba create --quiet --yes --prefix "${PG_BIN%/bin}" --override-channels --channel conda-forge postgresql=18
-fi
+PG_BIN=$("$here/../harness/postgresql_18.sh")
+export PG_BIN
 export PATH=$PG_BIN:$PATH
 case $suite in
     core) folder=src/test/regress ;;

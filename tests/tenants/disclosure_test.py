@@ -409,6 +409,7 @@ def test_copy_of_a_database_stays_masked_and_audited(node):
 
 def test_audit_role_cannot_be_lost(node):
     node.sql("CREATE ROLE manager LOGIN CREATEROLE", "CREATE ROLE marker",
+             "GRANT audited, marker TO manager WITH ADMIN OPTION",
              "ALTER ROLE keeper SET pgaudit.role = marker", PLAIN)
     for role in "audited", "marker":
         node.database("postgres", "manager").fails("55006", f"ALTER ROLE {role} RENAME TO x")

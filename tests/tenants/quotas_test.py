@@ -220,6 +220,7 @@ def test_no_escape():
     app, name = tenant.app, tenant.name
     node.sql("CREATE ROLE admin LOGIN CREATEROLE", f"CREATE ROLE friend ROLE {name}", "CREATE ROLE stranger",
              f"GRANT ALL ON SCHEMA {name} TO PUBLIC", f"GRANT SET ON PARAMETER aerolith.storage_quota TO {name}")
+    node.sql(f"CREATE ROLE manager ROLE {name}", "GRANT stranger TO manager WITH ADMIN TRUE, SET FALSE, INHERIT FALSE")
     node.sql("CREATE RESOURCE GROUP inherited_too", f"ALTER ROLE {name} RESOURCE GROUP inherited_too")
     app.sql(f"INSERT INTO t {rows(1, 600)}", "SELECT lo_create(7002)", "CREATE ROLE child LOGIN CREATEROLE", f"GRANT child TO {name}",
             "CREATE DATABASE own")
@@ -228,6 +229,7 @@ def test_no_escape():
                       "GRANT stranger TO child", "ALTER ROLE stranger LOGIN", "ALTER TABLE t SET (retention = '1 year')",
                       "ALTER ROLE child RESET aerolith.shared_storage_quotas", "ALTER DATABASE own STORAGE QUOTA '1TB'"):
         app.fails("42501", statement)
+    node.sql(f"GRANT {name}, child TO admin WITH ADMIN TRUE, SET FALSE, INHERIT FALSE")
     admin = node.database("postgres", "admin")
     for statement in (f"ALTER ROLE {name} STORAGE QUOTA NONE", f"ALTER ROLE {name} RENAME TO x"):
         admin.fails("42501", statement)

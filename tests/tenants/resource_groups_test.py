@@ -111,13 +111,14 @@ def test_a_member_cannot_leave():
             "ALTER ROLE boss RESET aerolith.resource_group", "ALTER DATABASE own SET aerolith.resource_group TO DEFAULT",
             "ALTER ROLE boss IN DATABASE own SET aerolith.resource_group = of_role",
             "ALTER ROLE ALL IN DATABASE own RESET aerolith.resource_group",
-            "ALTER ROLE boss SET aerolith.resource_groups = 'ALTER RESOURCE GROUP boss RESET (max_work_mem)'"):
+            "ALTER ROLE boss SET aerolith.resource_groups = 'ALTER RESOURCE GROUP boss RESET (max_work_mem)'",
+            "GRANT free TO boss", "CREATE ROLE x IN ROLE free", "GRANT pg_write_server_files TO boss"):
         boss.fails("42501", statement)
+    node.sql("GRANT free TO boss WITH ADMIN TRUE, SET FALSE, INHERIT FALSE")
     for statement in (
-            "ALTER ROLE free PASSWORD 'x'", "ALTER ROLE free RENAME TO x", "GRANT free TO boss", "CREATE ROLE x IN ROLE free",
+            "ALTER ROLE free PASSWORD 'x'", "ALTER ROLE free RENAME TO x",
             "SELECT aerolith.create_api_token('free', 'x')", "ALTER ROLE free SET search_path = boss", "DROP ROLE free",
-            "SET ROLE granted; ALTER ROLE granted SET search_path = boss", "GRANT pg_write_server_files TO boss",
-            "CREATE ROLE x IN ROLE pg_execute_server_program", "ALTER TABLE sampled OWNER TO granted",
+            "SET ROLE granted; ALTER ROLE granted SET search_path = boss", "ALTER TABLE sampled OWNER TO granted",
             "SET ROLE granted; CREATE TABLE public.t (i int); CREATE STATISTICS public.s ON (i + 1) FROM public.t",
             "SET ROLE granted; ALTER ROLE granted PASSWORD 'x'", "SET ROLE granted; SELECT cron.schedule('@daily', 'SELECT')",
             "ALTER TABLE expiring OWNER TO granted", "REASSIGN OWNED BY boss TO granted",

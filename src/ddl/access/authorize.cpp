@@ -138,7 +138,7 @@ Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContex
 
 Status require_may_become(const RoleDescriptor& role, CatalogView& context) {
     if (authority_of(context).may_become(context.current_role(), role.oid)) return {};
-    return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"", role.name);
+    return error(SqlState::kInsufficientPrivilege, "must be able to SET ROLE \"{}\"", role.name);
 }
 
 Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context) {

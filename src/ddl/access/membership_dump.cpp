@@ -1,26 +1,32 @@
 #include "ddl/access/membership_dump.h"
 
+#include "catalog/predefined_roles.h"
+#include "ddl/access/role_grants.h"
 #include "ddl/handlers.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/grant.h"
 
 namespace aerolith {
 
-std::string membership_grants(const RoleDescriptor& member, const Catalog& catalog) {
-    std::vector<std::string> grants;
-    for (const Membership& membership : member.member_of) {
-        const RoleDescriptor* group = catalog.role(membership.role);
-        if (!group || (!membership.inherit && !membership.no_set)) continue;
-        std::string grant =
-            fmt::format("GRANT {} TO {} WITH SET {}", quoted_name(group->name, true),
-                        quoted_name(member.name, true), !membership.no_set);
-        if (membership.inherit) grant += fmt::format(", INHERIT {}", *membership.inherit);
-        if (const RoleDescriptor* grantor = catalog.role(membership.grantor))
-            grant += " GRANTED BY " + quoted_name(grantor->name, true);
-        grants.push_back(std::move(grant));
+std::string membership_grants(const Catalog& catalog) {
+    std::map<std::string_view, Oid> groups;
+    for (const auto& [oid, member] : catalog.roles())
+        for (const Membership& membership : member->member_of)
+            if (membership.inherit != member->inherit || membership.no_set ||
+                membership.grantor != kBootstrapRole)
+                groups[catalog.role(membership.role)->name] = membership.role;
+    const auto name = [&](Oid role) { return quoted_name(catalog.role(role)->name, true); };
+    std::vector<std::string> statements;
+    for (const auto& [group_name, group] : groups) {
+        std::vector<RoleGrant> grants = grants_of_role(group, catalog);
+        extract_abandoned(grants);
+        for (const auto& [member, membership] : grants)
+            statements.push_back(
+                fmt::format("GRANT {} TO {} WITH ADMIN {}, INHERIT {}, SET {} GRANTED BY {}",
+                            name(group), name(member), membership.admin, membership.inherit,
+                            !membership.no_set, name(membership.grantor)));
     }
-    std::ranges::sort(grants);
-    return fmt::to_string(fmt::join(grants, "; "));
+    return fmt::to_string(fmt::join(statements, "; "));
 }
 
 Status restore_memberships(std::string_view grants, StatementContext& context) {

@@ -189,9 +189,8 @@ Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
         TRY(save(changed));
         return change_default(command);
     }
-    return context_.skip_or_fail(
-        command.missing_ok,
-        wrong_column_state(changed, *column, "is not a stored generated column"));
+    return context_.skip_or_fail(command.missing_ok,
+                                 wrong_column_state(changed, *column, "is not a generated column"));
 }
 
 Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {

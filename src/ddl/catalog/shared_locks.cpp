@@ -30,6 +30,13 @@ Status hold_shared_object(Oid object, const Catalog& known, CatalogView& context
                  is_role ? "role" : "tablespace", object);
 }
 
+Status lock_role_for_memberships(Oid role, CatalogView& context) {
+    TRY(lock_shared_object(ObjectClass::kRole, role, RelationLockMode::kShareUpdateExclusive,
+                           context));
+    TRY(context.storage().transactions().catch_up(context.cancel_token()));
+    return {};
+}
+
 Status lock_shared_object_for_drop(ObjectClass object_class, Oid object, CatalogView& context) {
     TRY(lock_shared_object(object_class, object, RelationLockMode::kAccessExclusive, context));
     TRY(context.storage().transactions().catch_up(context.cancel_token()));

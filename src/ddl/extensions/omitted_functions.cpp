@@ -24,7 +24,7 @@ constexpr std::pair<std::string_view, std::string_view> kOmittedFunctions[] = {
     {"intarray", "_int_*sel/?, _intbig_*, bqarr_*, g_int?(big)_*, ginint4_*, querytree/1"},
     {"ltree", "@(ltree|lquery|ltxtq)_@(in|out|recv)/1, ltreeparentsel/4"},
     {"ltree", "?(_)ltree_@(gist_*|?(de)compress|consistent|penalty|picksplit|same|union)/?"},
-    {"pg_stat_statements", "pg_stat_statements_reset/4"},
+    {"pg_stat_statements", "pg_stat_statements_reset/[03]"},
     {"pg_trgm", "gtrgm_*, gin_trgm_*, gin_extract_*_trgm/?"},
     {"pgstattuple", "pgstat?(gin|hash)index/*"},
     {"postgres_fdw", "postgres_fdw_@(get_connections|disconnect*)/?"},

@@ -195,9 +195,8 @@ void skip_table(StatementContext& context, SqlState state, std::string message) 
 }
 
 void skip_unowned(std::string_view name, std::string_view command, StatementContext& context) {
-    skip_table(
-        context, SqlState::kWarning,
-        fmt::format("skipping \"{}\" --- only table or database owner can {} it", name, command));
+    skip_table(context, SqlState::kWarning,
+               fmt::format("permission denied to {} \"{}\", skipping it", command, name));
 }
 
 void skip_non_table(std::string_view name, const ast::VacuumStatement& statement,
@@ -378,7 +377,8 @@ Result<std::string> execute_checkpoint(const ast::CheckpointStatement&, Statemen
     const Oid role = context.current_role();
     if (!authority.is_superuser(role) && !authority.acts_as(role, kCheckpointRole))
         return Error(SqlState::kInsufficientPrivilege,
-                     "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+                     "permission denied to execute CHECKPOINT command")
+            .detail(only_for_role("pg_checkpoint", "execute this command"));
     // A commit can be acknowledged before this node's replica has applied it.
     TransactionManager& transactions = context.storage().transactions();
     if (CommitGroups* groups = transactions.rows().groups()) {

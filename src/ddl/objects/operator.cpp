@@ -117,6 +117,16 @@ Status check_partner(const OperatorDescriptor& op, bool commutes, const Catalog&
     return check(built_in->name, built_in->result, third ? third->name : "");
 }
 
+/// Sets an attribute on which existing plans and indexes can rely.
+template <class T>
+Status set_once(const ast::Option& option, T& attribute, T value) {
+    if (attribute != T() && attribute != value)
+        return wrong_operator(fmt::format(
+            "operator attribute \"{}\" cannot be changed if it has already been set", option.name));
+    attribute = std::move(value);
+    return {};
+}
+
 Result<Oid> operand_type(const ast::Option& option, StatementContext& context) {
     if (option.type_name && option.type_name->set_of)
         return wrong_operator("SETOF type not allowed for operator argument");
@@ -243,17 +253,25 @@ Result<std::string> execute_alter_operator(const ast::AlterOperatorStatement& st
     const SchemaObject object =
         TRY(get_object(ast::ObjectType::kOperator, statement.object, context));
     OperatorDescriptor op = context.catalog().operators().find(object.head.oid)->descriptor;
-    constexpr std::string_view kFixed[] = {"leftarg",    "rightarg", "function", "procedure",
-                                           "commutator", "negator",  "hashes",   "merges"};
+    TRY(require_owner_of(op, object.kind, context));
+    constexpr std::string_view kFixed[] = {"leftarg", "rightarg", "function", "procedure"};
     for (const ast::Option& option : statement.options) {
-        if (option.name != "restrict" && option.name != "join")
+        if (option.name == "restrict" || option.name == "join")
+            TRY(set_estimator(option, op, context));
+        else if (option.name == "commutator")
+            TRY(set_once(option, op.commutator, TRY(partner(&option, op.right, op.left, context))));
+        else if (option.name == "negator")
+            TRY(set_once(option, op.negator, TRY(partner(&option, op.left, op.right, context))));
+        else if (option.name == "hashes" || option.name == "merges")
+            TRY(set_once(option, option.name == "hashes" ? op.hashes : op.merges,
+                         TRY(option_boolean(option))));
+        else
             return error(SqlState::kSyntaxError, "operator attribute \"{}\" {}", option.name,
                          std::ranges::count(kFixed, option.name) > 0 ? "cannot be changed"
                                                                      : "not recognized");
-        TRY(set_estimator(option, op, context));
     }
-    TRY(require_owner_of(op, object.kind, context));
     TRY(check_hints(op));
+    for (const bool commutes : {true, false}) TRY(check_partner(op, commutes, context.catalog()));
     TRY(context.save(op));
     return std::string("ALTER OPERATOR");
 }

@@ -16,16 +16,6 @@
 namespace aerolith {
 namespace {
 
-Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
-    const AccessChecker authority = authority_of(context);
-    const Oid self = context.current_role();
-    TRY(check_not_predefined(role));
-    if (role.superuser) return require_superuser("alter superusers", context);
-    if (authority.has_attribute(self, &RoleDescriptor::create_role) || self == role.oid)
-        return check_same_resource_group(role, "alter", context);
-    return Error(SqlState::kInsufficientPrivilege, "permission denied");
-}
-
 Status store_role_setting(RoleDescriptor role, Oid database, const ast::SetStatement& set,
                           StatementContext& context) {
     auto entry = std::ranges::lower_bound(role.settings, database, {}, &RoleSettings::database);
@@ -55,7 +45,7 @@ Status set_for_all(const ast::AlterRoleSetStatement& statement, StatementContext
 
 Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
     RoleDescriptor role = *TRY(role_of(statement.role, context));
-    TRY(check_may_set(role, context));
+    TRY(check_may_alter(role, {}, context));
     if (const ast::SetStatement& set = *statement.set;
         set.name == kMembershipsSetting && statement.database.empty()) {
         if (set.set_kind == ast::SetKind::kReset) return {};  // nothing is stored

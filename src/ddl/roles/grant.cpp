@@ -5,7 +5,6 @@
 #include "ddl/access/acl_change.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
-#include "ddl/access/role_privileges.h"
 #include "ddl/catalog/schema_lookup.h"
 #include "ddl/extensions/omitted_functions.h"
 #include "ddl/handlers.h"
@@ -116,8 +115,12 @@ class Grant {
                              "default privileges cannot be set for columns");
         change_.privileges = TRY(whole_privileges(kind, word));
         std::vector<Oid> roles, schemas;
-        for (const ast::RoleSpec& spec : statement_.for_roles)
-            roles.push_back(TRY(new_owner(spec, context_)));
+        for (const ast::RoleSpec& spec : statement_.for_roles) {
+            roles.push_back(TRY(role_of(spec, context_))->oid);
+            if (!acts_as_owner(roles.back(), context_))
+                return Error(SqlState::kInsufficientPrivilege,
+                             "permission denied to change default privileges");
+        }
         for (const ast::Identifier& name : statement_.in_schemas) {
             const SchemaDescriptor* schema = TRY(get_schema(name.name, context_));
             if (kind == AclKind::kSchema || kind == AclKind::kLargeObject)
@@ -415,66 +418,6 @@ Result<std::string> execute_grant(const ast::GrantStatement& statement, Statemen
     if (statement.target == ast::GrantTarget::kDefaults)
         return std::string("ALTER DEFAULT PRIVILEGES");
     return std::string(statement.is_grant ? "GRANT" : "REVOKE");
-}
-
-namespace {
-
-/// Applies the options that the statement names. Returns true if that changes the membership.
-bool set_membership_options(Membership& membership, const ast::GrantRoleStatement& statement) {
-    const auto before = std::tuple(membership.admin, membership.inherit, membership.no_set);
-    if (statement.admin) membership.admin = *statement.admin;
-    if (statement.inherit) membership.inherit = statement.inherit;
-    if (statement.set) membership.no_set = !*statement.set;
-    return before != std::tuple(membership.admin, membership.inherit, membership.no_set);
-}
-
-}  // namespace
-
-Result<std::string> execute_grant_role(const ast::GrantRoleStatement& statement,
-                                       StatementContext& context) {
-    const Oid grantor = statement.granted_by && statement.is_grant
-                            ? TRY(role_of(*statement.granted_by, context))->oid
-                            : context.current_role();
-    if (grantor != context.current_role()) TRY(require_superuser("set grantor", context));
-    for (const ast::Privilege& granted : statement.granted_roles) {
-        const RoleDescriptor* group = TRY(get_role(granted.name, context));
-        Oid group_oid = group->oid;
-        std::string group_name = group->name;
-        TRY(check_may_grant(*group, context));
-        for (const ast::RoleSpec& spec : statement.grantees) {
-            RoleDescriptor member = *TRY(role_of(spec, context));
-            // pg_dumpall omits the settings of predefined roles; see membership_dump.h.
-            if (member.name.starts_with("pg_") &&
-                (statement.inherit == false || statement.set == false))
-                return not_supported(
-                    "INHERIT FALSE or SET FALSE for a predefined role as the member");
-            auto found = std::ranges::find(member.member_of, group_oid, &Membership::role);
-            if (statement.is_grant) {
-                TRY(check_membership(*context.catalog().role(group_oid), member, context));
-                if (found == member.member_of.end()) {
-                    member.member_of.push_back({group_oid, grantor});
-                    set_membership_options(member.member_of.back(), statement);
-                } else if (!set_membership_options(*found, statement)) {
-                    context.notice(Severity::kNotice,
-                                   "role \"{}\" is already a member of role \"{}\"", member.name,
-                                   group_name);
-                    continue;
-                }
-            } else {
-                if (found == member.member_of.end()) {
-                    context.notice(Severity::kWarning, "role \"{}\" is not a member of role \"{}\"",
-                                   member.name, group_name);
-                    continue;
-                }
-                if (statement.admin || statement.inherit || statement.set)
-                    set_membership_options(*found, statement);
-                else
-                    member.member_of.erase(found);
-            }
-            TRY(context.save(member));
-        }
-    }
-    return std::string(statement.is_grant ? "GRANT ROLE" : "REVOKE ROLE");
 }
 
 }  // namespace aerolith

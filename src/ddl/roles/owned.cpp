@@ -5,6 +5,7 @@
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
+#include "ddl/roles/memberships.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "parser/ast/role.h"
 
@@ -252,15 +253,19 @@ class Owned {
 }  // namespace
 
 Result<std::string> execute_owned(const ast::OwnedStatement& statement, StatementContext& context) {
-    auto allowed = [&](const ast::RoleSpec& spec) -> Result<const RoleDescriptor*> {
+    auto allowed = [&](const ast::RoleSpec& spec,
+                       std::string_view action) -> Result<const RoleDescriptor*> {
         const RoleDescriptor* role = TRY(role_of(spec, context));
         if (acts_as_owner(role->oid, context)) return role;
         return error(SqlState::kInsufficientPrivilege, "permission denied to {} objects",
-                     statement.reassigns ? "reassign" : "drop");
+                     statement.reassigns ? "reassign" : "drop")
+            .detail(only_for_privileges_of(role->name, action));
     };
     std::set<Oid> roles;
     for (const ast::RoleSpec& spec : statement.roles) {
-        const RoleDescriptor* role = TRY(allowed(spec));
+        const RoleDescriptor* role =
+            TRY(allowed(spec, statement.reassigns ? "reassign objects owned by it"
+                                                  : "drop objects owned by it"));
         if (role->oid < kFirstUserOid)
             return error(SqlState::kDependentObjectsStillExist,
                          "cannot {} objects owned by role {} because they are required by the "
@@ -270,12 +275,13 @@ Result<std::string> execute_owned(const ast::OwnedStatement& statement, Statemen
     }
     Owned owned(roles, context);
     if (statement.reassigns) {
-        const Oid heir = TRY(allowed(statement.new_owner))->oid;
+        const Oid heir = TRY(allowed(statement.new_owner, "reassign objects to it"))->oid;
         TRY(reassign_subscriptions(roles, heir, context));
         TRY(owned.reassign(heir));
         return std::string("REASSIGN OWNED");
     }
     TRY(owned.drop(statement.behavior == ast::DropBehavior::kCascade));
+    TRY(revoke_granted_memberships(roles, context));
     return std::string("DROP OWNED");
 }
 

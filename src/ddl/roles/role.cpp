@@ -1,7 +1,5 @@
 #include "parser/ast/role.h"
 
-#include <boost/algorithm/string/predicate.hpp>
-
 #include "catalog/built_in_access.h"
 #include "catalog/storage_quotas.h"
 #include "catalog/system_columns.h"
@@ -16,6 +14,7 @@
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
 #include "ddl/organizations/node_roles.h"
+#include "ddl/roles/memberships.h"
 #include "ddl/statement_context.h"
 #include "ddl/subscriptions/subscription_store.h"
 #include "functions/text/text_functions.h"
@@ -126,11 +125,16 @@ class RoleDependents {
     std::multimap<Oid, std::string> found_;
 };
 
-/// Fails with 2BP01 if the role is built in, or owns an object or has a privilege in any database.
+/// Fails with 2BP01 if the role owns an object or has a privilege in any database, or has granted a membership.
 Status check_no_dependents(const RoleDescriptor& role, StatementContext& context) {
-    if (role.oid < kFirstUserOid) return required_by_system("role " + role.name);
     std::vector<std::string> lines =
         TRY(RoleDependents(role.oid, context.database(), context).collect(context.catalog()));
+    for (const auto& [oid, member] : context.catalog().roles())
+        for (const Membership& membership : member->member_of)
+            if (membership.grantor == role.oid)
+                lines.push_back(fmt::format("privileges for membership of role {} in role {}",
+                                            member->name,
+                                            context.catalog().role(membership.role)->name));
     for (const auto& [oid, database] : context.catalog().databases()) {
         if (oid == context.database()) continue;
         TRY(context.eval().check_interrupts());
@@ -197,21 +201,23 @@ Status change_members(const std::string& role, ast::List<ast::RoleOption> option
     return {};
 }
 
-/// Makes the current role a member of the role that it has created, as createrole_self_grant specifies.
-Status grant_to_creator(const std::string& role, StatementContext& context) {
-    if (is_superuser(context)) return {};
-    const std::string options = TRY(context.eval().setting("createrole_self_grant", true));
-    ast::Privilege granted;
-    granted.name = role;
-    ast::RoleSpec creator;
-    creator.type = ast::RoleSpec::Type::kCurrentUser;
-    ast::GrantRoleStatement grant;
-    grant.is_grant = true;
-    grant.granted_roles = {&granted, 1};
-    grant.grantees = {&creator, 1};
-    grant.inherit = boost::icontains(options, "inherit");
-    grant.set = boost::icontains(options, "set");
-    if (*grant.inherit || *grant.set) TRY(execute_grant_role(grant, context));
+/// Applies the clause IN ROLE through GRANT, once the role exists.
+Status join_groups(const std::string& role, ast::List<ast::RoleOption> options,
+                   StatementContext& context) {
+    ast::RoleSpec member;
+    member.name = role;
+    for (const ast::RoleOption& entry : options) {
+        if (entry.option.name != "addroleto") continue;
+        for (const ast::RoleSpec& spec : entry.roles) {
+            const std::string group = TRY(role_of(spec, context))->name;
+            ast::Privilege granted;
+            granted.name = group;
+            ast::GrantRoleStatement grant;
+            grant.granted_roles = {&granted, 1};
+            grant.grantees = {&member, 1};
+            TRY(execute_grant_role(grant, context));
+        }
+    }
     return {};
 }
 
@@ -231,6 +237,9 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
     const ast::Option& option = entry.option;
     bool on = option.integer != 0;
     if (option.name == "superuser") {
+        if (!on && role.oid == kBootstrapRole)
+            return Error(SqlState::kFeatureNotSupported, "permission denied to alter role")
+                .detail("The bootstrap superuser must have the SUPERUSER attribute.");
         role.superuser = on;
     } else if (option.name == "inherit") {
         role.inherit = on;
@@ -272,15 +281,8 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
             role.settings.emplace(role.settings.begin());
         TRY(assign_resource_group(option.text, role.settings.front().settings, context));
         if (role.settings.front().settings.empty()) role.settings.erase(role.settings.begin());
-    } else if (option.name == "addroleto") {
-        for (const ast::RoleSpec& spec : entry.roles) {
-            const RoleDescriptor* group = TRY(role_named(spec, context));
-            TRY(check_may_grant(*group, context));
-            TRY(check_membership(*group, role, context));
-            role.member_of.push_back({group->oid, context.current_role(), false});
-        }
-    } else if (names_members(entry)) {
-        // See change_members().
+    } else if (names_members(entry) || option.name == "addroleto") {
+        // See change_members() and join_groups().
     } else if (option.name == "sysid") {
         context.notice(Severity::kNotice, "SYSID can no longer be specified");
     } else {
@@ -298,7 +300,8 @@ Result<const RoleDescriptor*> lock_role_for_drop(std::string_view name, Statemen
             return Error(SqlState::kObjectInUse, "current user cannot be dropped");
         if (role->oid == context.session_role())
             return Error(SqlState::kObjectInUse, "session user cannot be dropped");
-        if (role->superuser) TRY(require_superuser("drop superusers", context));
+        TRY(check_may_manage(*role, "drop", context));
+        if (role->oid < kFirstUserOid) return required_by_system("role " + role->name);
         if (role->oid == locked) return role;
         locked = role->oid;
         TRY(lock_shared_object_for_drop(ObjectClass::kRole, locked, context));
@@ -307,17 +310,7 @@ Result<const RoleDescriptor*> lock_role_for_drop(std::string_view name, Statemen
 }
 
 Status erase_role(const RoleDescriptor& role, StatementContext& context) {
-    TRY(check_same_resource_group(role, "drop", context));
     TRY(check_no_dependents(role, context));
-    const auto is_in_role = [&](const Membership& membership) {
-        return membership.role == role.oid;
-    };
-    for (const auto& [oid, other] : context.catalog().roles()) {
-        if (std::ranges::none_of(other->member_of, is_in_role)) continue;
-        RoleDescriptor changed = *other;
-        std::erase_if(changed.member_of, is_in_role);
-        TRY(context.store().put(changed));
-    }
     TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
     TRY(context.store().erase(ObjectClass::kRole, role.oid));
     return context.catalog_changed();
@@ -349,7 +342,8 @@ Result<std::string> execute_create_role(const ast::CreateRoleStatement& statemen
         return duplicate_object("role", role.name);
     }
     TRY(context.save(role));
-    TRY(grant_to_creator(role.name, context));
+    TRY(join_groups(role.name, statement.options, context));
+    TRY(grant_to_creator(role.oid, context));
     TRY(change_members(role.name, statement.options, true, context));
     return std::string("CREATE ROLE");
 }
@@ -377,9 +371,7 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
     TRY(check_not_reserved(new_name));
     if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, new_name, role.oid)))
         return duplicate_object("role", new_name);
-    if (role.superuser) TRY(require_superuser("rename superusers", context));
-    TRY(require_role_creator(context, "rename"));
-    TRY(check_same_resource_group(role, "rename", context));
+    TRY(check_may_manage(role, "rename", context));
     TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
     role.name = new_name;
     if (is_md5_password(role.password)) {  // salted with the old name
@@ -391,16 +383,22 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
 
 Result<std::string> execute_drop_role(const ast::DropRoleStatement& statement,
                                       StatementContext& context) {
-    TRY(require_role_creator(context, "drop"));
+    TRY(check_may_drop_roles(context));
+    std::vector<Oid> dropped;
     for (const ast::RoleSpec& spec : statement.roles) {
         if (spec.type != ast::RoleSpec::Type::kName)
             return Error(SqlState::kInvalidParameterValue,
                          "cannot use special role specifier in DROP ROLE");
-        if (const RoleDescriptor* role = TRY(lock_role_for_drop(spec.name, context)))
-            TRY(erase_role(*role, context));
-        else
+        const RoleDescriptor* role = TRY(lock_role_for_drop(spec.name, context));
+        if (!role) {
             TRY(context.skip_or_fail(statement.if_exists, undefined_object("role", spec.name)));
+        } else if (std::ranges::count(dropped, role->oid) == 0) {
+            dropped.push_back(role->oid);
+            TRY(remove_memberships(dropped.back(), context));
+        }
     }
+    // One of the roles can have granted a membership that has ended with another.
+    for (const Oid role : dropped) TRY(erase_role(*context.catalog().role(role), context));
     return std::string("DROP ROLE");
 }
 

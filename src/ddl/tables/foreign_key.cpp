@@ -212,9 +212,10 @@ Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
         if (is_comparable) continue;
         return error(SqlState::kDatatypeMismatch,
                      "foreign key constraint \"{}\" cannot be implemented", constraint.name)
-            .detail(fmt::format(
-                "Key columns \"{}\" and \"{}\" are of incompatible types: {} and {}.", from.name,
-                to.name, format_type({from.type.oid}), format_type({to.type.oid})));
+            .detail(fmt::format("Key columns \"{}\" of the referencing table and \"{}\" of the "
+                                "referenced table are of incompatible types: {} and {}.",
+                                from.name, to.name, format_type({from.type.oid}),
+                                format_type({to.type.oid})));
     }
     return {};
 }

@@ -186,12 +186,15 @@ struct Check {
             event.partition
                 ? name_at_partition(constraint, table, event.partition->oid, queries.catalog())
                 : constraint.name;
-        return error(SqlState::kForeignKeyViolation,
-                     "update or delete on table \"{}\" violates foreign key constraint \"{}\" on "
+        const bool restricts = event.action() == 'r';
+        return error(restricts ? SqlState::kRestrictViolation : SqlState::kForeignKeyViolation,
+                     "update or delete on table \"{}\" violates {}foreign key constraint \"{}\" on "
                      "table \"{}\"",
-                     event.partition ? event.partition->name : referenced.name, name, table.name)
-            .detail(fmt::format("Key {}is still referenced from table \"{}\".",
-                                shown_key(referenced, constraint.referenced_columns), table.name))
+                     event.partition ? event.partition->name : referenced.name,
+                     restricts ? "RESTRICT setting of " : "", name, table.name)
+            .detail(fmt::format("Key {}is {}referenced from table \"{}\".",
+                                shown_key(referenced, constraint.referenced_columns),
+                                restricts ? "" : "still ", table.name))
             .table(use.table_schema, table.name)
             .constraint(name);
     }

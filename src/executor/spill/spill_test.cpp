@@ -158,7 +158,7 @@ TEST_CASE("temp_file_limit is kept") {
     Result<std::uint64_t> more = file->append("x");
     REQUIRE(!more.ok());
     CHECK(more.error().state() == SqlState::kConfigurationLimitExceeded);
-    CHECK(more.error().message() == "temporary file size exceeds temp_file_limit (8kB)");
+    CHECK(more.error().message() == "temporary file size exceeds \"temp_file_limit\" (8kB)");
     file.reset();
     CHECK(fixture.files() == 0);
     CHECK(fixture.space.used() == 0);

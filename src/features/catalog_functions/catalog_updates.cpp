@@ -1,7 +1,10 @@
 // Implements UPDATE for the columns of catalog/updatable_catalogs.h.
+#include <cmath>
+
 #include "catalog/updatable_catalogs.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_store.h"
+#include "features/support/size_estimates.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 
@@ -22,6 +25,24 @@ Status update_pg_database(Oid oid, std::string_view column, const Value& value,
                      changed.connection_limit);
     TRY(session.store().put(changed));
     return session.catalog_changed();
+}
+
+Status update_pg_class(Oid oid, std::string_view column, const Value& value,
+                       StatementContext& session) {
+    const RelationPtr table = session.catalog().relation(oid);
+    if (!table || (!table->has_rows() && table->kind != RelationKind::kForeignTable))
+        return not_supported(
+            fmt::format("changing {} of a relation other than a user's table", column));
+    const bool is_rows = column == "reltuples";
+    const double number =
+        is_rows ? static_cast<double>(value.as<float>()) : value.as<std::int32_t>();
+    if (!std::isfinite(number) || number < -1)
+        return error(SqlState::kInvalidParameterValue, "{} is out of range", column);
+    TRY(session.transaction().lock_relation(oid, RelationLockMode::kShareUpdateExclusive));
+    TRY(session.refresh_catalog());
+    if (!session.catalog().relation(oid)) return {};
+    return is_rows ? set_size_estimates(oid, number, {}, session)
+                   : set_size_estimates(oid, {}, number, session);
 }
 
 /// Migrations clear indisready to speed up a bulk change, and then set it again and run REINDEX. An index that is
@@ -50,9 +71,12 @@ Result<Value> update_catalog(StatementContext& session, const std::vector<Value>
         return error(SqlState::kNotNullViolation,
                      "null value in column \"{}\" of relation \"{}\" violates not-null constraint",
                      column.name, column.table);
-    TRY(column.table == "pg_index"
-            ? update_index_readiness(oid_at(arguments, 1), value.as<bool>(), session)
-            : update_pg_database(oid_at(arguments, 1), column.name, value, session));
+    const Oid oid = oid_at(arguments, 1);
+    if (column.table == "pg_index")
+        TRY(update_index_readiness(oid, value.as<bool>(), session));
+    else
+        TRY((column.table == "pg_class" ? update_pg_class : update_pg_database)(oid, column.name,
+                                                                                value, session));
     return Value::boolean(true);
 }
 

@@ -10,15 +10,15 @@
 namespace aerolith {
 namespace {
 
-/// Implements to_regclass() and the other to_reg*() functions: returns NULL if the object does not exist.
+/// Implements to_regclass() and the other to_reg*() functions: returns NULL if the object does not exist or its name is
+/// malformed. As in PostgreSQL, a malformed type or too many qualifiers remain errors.
 template <Oid type>
 Result<Value> look_up(CatalogView& session, const std::vector<Value>& arguments) {
     Result<Oid> found =
         ObjectNames::of(session.format())->find(type, arguments[0].as<std::string_view>());
     if (found.ok()) return oid_value(*found, type);
     const SqlState why = found.error().state();
-    if (why == SqlState::kInvalidName || why == SqlState::kInvalidTextRepresentation ||
-        why == SqlState::kSyntaxError || why == SqlState::kFeatureNotSupported ||
+    if (why == SqlState::kSyntaxError || why == SqlState::kFeatureNotSupported ||
         why == SqlState::kInsufficientPrivilege)
         return found.take_error();
     return Value::null({type});

@@ -5,6 +5,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/schema_lookup.h"
+#include "features/support/size_estimates.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
 #include "types/array/array.h"
@@ -133,21 +134,14 @@ Status store_statistics(Oid table, const TableStatistics& statistics, StatementC
 
 Result<Value> restore_relation_statistics(StatementContext& session,
                                           const std::vector<Value>& given) {
-    constexpr double kPageBytes = 8192;
     StatisticsArguments arguments = TRY(StatisticsArguments::read(given, session));
     const Catalog::IndexLocation place = TRY(lock_for_statistics(arguments, session));
     const std::optional<double> rows =
                                     arguments.number("reltuples", type_oid::kFloat4, -1, FLT_MAX),
                                 pages =
                                     arguments.number("relpages", type_oid::kInt4, -1, INT32_MAX);
-    const TableStatisticsPtr old = session.catalog().statistics(place.table->oid);
-    // The planner derives the size of an index from its table. A row count of -1 means unknown.
-    if (!place.index && (rows ? *rows >= 0 : old != nullptr)) {
-        TableStatistics statistics = old ? *old : TableStatistics();
-        statistics.rows = rows.value_or(statistics.rows);
-        if (pages) statistics.bytes = std::max(*pages * kPageBytes - 1, 0.0);
-        TRY(store_statistics(place.table->oid, statistics, session));
-    }
+    // The planner derives the size of an index from its table.
+    if (!place.index) TRY(set_size_estimates(place.table->oid, rows, pages, session));
     return arguments.finish({"relallvisible", "relallfrozen"});
 }
 

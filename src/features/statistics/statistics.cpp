@@ -1,4 +1,5 @@
 #include "extensions/support/definitions.h"
+#include "runtime/clock.h"
 #include "session/session_function.h"
 #include "types/datetime/epoch.h"
 #include "types/record/record.h"
@@ -156,10 +157,12 @@ Result<Value> reset_function(CatalogView& session, SessionStatistics& statistics
 }
 
 Result<Value> reset_statements(SessionContext& session, const std::vector<Value>& arguments) {
+    const std::int64_t now = system_clock().wall_micros() - kUnixMicrosAt2000;
     session.parts().cluster_sessions.reset_statements(
-        {oid_at(arguments, 0), oid_at(arguments, 1),
-         static_cast<std::uint64_t>(arguments[2].as<std::int64_t>())});
-    return void_value();
+        {{oid_at(arguments, 0), oid_at(arguments, 1),
+          static_cast<std::uint64_t>(arguments[2].as<std::int64_t>())},
+         arguments[3].as<bool>()});
+    return Value::of({type_oid::kTimestamptz}, now);
 }
 
 Result<Value> statements_info(Instance::Parts& node) {
@@ -256,9 +259,6 @@ constexpr FunctionSpec kStatisticsCalls[] = {
     volatile_call<reset_function>(3777, "pg_stat_reset_single_function_counters(oid) -> void"),
     volatile_call<has_statistics>(6230, "pg_stat_have_stats(text, oid, oid) -> boolean"),
     volatile_call<nothing_to_do>(2137, "pg_stat_force_next_flush() -> void"),
-    volatile_call<reset_statements>(
-        15960, "aerolith.reset_statements(oid, oid, bigint) -> void",
-        "Discards the statement statistics for a role, database and query ID; 0 matches any."),
 };
 
 }  // namespace
@@ -267,14 +267,15 @@ std::span<const FunctionSpec> statistics_calls() {
     return kStatisticsCalls;
 }
 
-// The pg_stat_statements view, version 1.10 (PostgreSQL 15 manual, F.32), aggregated from the per-node rows of aerolith.statements. The block, WAL and JIT columns are always 0).
+// The pg_stat_statements view, version 1.12 (PostgreSQL 18 manual, F.32), aggregated from the per-node rows of
+// aerolith.statements. The block, WAL, JIT and parallel worker columns are always 0.
 BuiltInExtension pg_stat_statements_extension() {
     // The arguments are the count column, and the suffixes of the source and the result columns.
     constexpr std::string_view kPhase = R"(
 sum({0})::bigint AS {0}, sum(total_{1}) AS total_{2},
-coalesce(min(min_{1}) FILTER (WHERE {0} > 0), 0) AS min_{2}, max(max_{1}) AS max_{2},
+coalesce(min(min_{1}) FILTER (WHERE max_{1} > 0), 0) AS min_{2}, max(max_{1}) AS max_{2},
 sum(total_{1}) / greatest(sum({0}), 1)::float8 AS mean_{2},
-CASE WHEN min(min_{1}) = max(max_{1}) THEN 0 ELSE
+CASE WHEN sum({0}) <= 1 THEN 0 ELSE
 sqrt(greatest(0, sum(squared_{1}) / sum({0})::float8 - (sum(total_{1}) / sum({0})::float8) ^ 2::float8))
 END AS stddev_{2})";
     const std::string planning = fmt::format(kPhase, "plans", "plan_time", "plan_time");
@@ -285,18 +286,22 @@ SELECT userid, dbid, toplevel, min(queryid) AS queryid, CASE WHEN {} THEN min(qu
 0::bigint AS shared_blks_hit, 0::bigint AS shared_blks_read, 0::bigint AS shared_blks_dirtied,
 0::bigint AS shared_blks_written, 0::bigint AS local_blks_hit, 0::bigint AS local_blks_read,
 0::bigint AS local_blks_dirtied, 0::bigint AS local_blks_written, 0::bigint AS temp_blks_read,
-0::bigint AS temp_blks_written, 0::float8 AS blk_read_time, 0::float8 AS blk_write_time,
+0::bigint AS temp_blks_written, 0::float8 AS shared_blk_read_time, 0::float8 AS shared_blk_write_time,
+0::float8 AS local_blk_read_time, 0::float8 AS local_blk_write_time,
 0::float8 AS temp_blk_read_time, 0::float8 AS temp_blk_write_time, 0::bigint AS wal_records,
-0::bigint AS wal_fpi, 0::numeric AS wal_bytes, 0::bigint AS jit_functions,
+0::bigint AS wal_fpi, 0::numeric AS wal_bytes, 0::bigint AS wal_buffers_full, 0::bigint AS jit_functions,
 0::float8 AS jit_generation_time, 0::bigint AS jit_inlining_count, 0::float8 AS jit_inlining_time,
 0::bigint AS jit_optimization_count, 0::float8 AS jit_optimization_time,
-0::bigint AS jit_emission_count, 0::float8 AS jit_emission_time
+0::bigint AS jit_emission_count, 0::float8 AS jit_emission_time, 0::bigint AS jit_deform_count,
+0::float8 AS jit_deform_time, 0::bigint AS parallel_workers_to_launch, 0::bigint AS parallel_workers_launched,
+min(stats_since) AS stats_since, min(minmax_stats_since) AS minmax_stats_since
 FROM aerolith.statements GROUP BY userid, dbid, statement, toplevel)";
-    BuiltInExtension extension{"pg_stat_statements", "1.10", extension_comment::pg_stat_statements};
+    BuiltInExtension extension{"pg_stat_statements", "1.12", extension_comment::pg_stat_statements};
     extension.trusted = false;
     extension.functions = {
         extension_call<reset_statements>(
-            "pg_stat_statements_reset(userid oid = 0, dbid oid = 0, queryid int8 = 0) -> void"),
+            "pg_stat_statements_reset(userid oid = 0, dbid oid = 0, queryid int8 = 0, "
+            "minmax_only bool = false) -> timestamptz"),
         extension_call<statements_info>(
             "pg_stat_statements_info(OUT dealloc int8, OUT stats_reset timestamptz) -> record")};
     extension.script = fmt::format(R"(
@@ -305,7 +310,7 @@ FROM aerolith.statements GROUP BY userid, dbid, statement, toplevel)";
             BEGIN ATOMIC {}; END;
         CREATE VIEW pg_stat_statements_info AS SELECT * FROM pg_stat_statements_info();
         GRANT SELECT ON pg_stat_statements, pg_stat_statements_info TO PUBLIC;
-        REVOKE ALL ON FUNCTION pg_stat_statements_reset(oid, oid, bigint) FROM PUBLIC;)",
+        REVOKE ALL ON FUNCTION pg_stat_statements_reset(oid, oid, bigint, boolean) FROM PUBLIC;)",
                                    fmt::format(kAllNodes, "true", planning, execution),
                                    fmt::format(kAllNodes, "showtext", planning, execution));
     return extension;

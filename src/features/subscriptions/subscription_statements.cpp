@@ -31,7 +31,8 @@ class SubscriptionCommand {
             TRY(require_own_transaction("CREATE SUBSCRIPTION ... WITH (create_slot = true)"));
         if (!may_subscribe(record_.owner, session_))
             return Error(SqlState::kInsufficientPrivilege,
-                         "must be superuser to create subscriptions");
+                         "permission denied to create subscription")
+                .detail(only_for_role("pg_create_subscription", "create subscriptions"));
         TRY(require_create_in_database(session_));
         TRY(check_password_rule());
         TRY(check_subscription_name(record_.name, session_));
@@ -39,9 +40,12 @@ class SubscriptionCommand {
         record_.publications = TRY(distinct_names(statement.publications));
         TRY(check_two_phase());
         if (actions_.connect) return create_connected();
-        session_.notice(Severity::kWarning,
-                        "tables were not subscribed, you will have to run ALTER SUBSCRIPTION ... "
-                        "REFRESH PUBLICATION to subscribe the tables");
+        session_.notice(
+            {.severity = Severity::kWarning,
+             .state = SqlState::kWarning,
+             .message = "subscription was created, but is not connected",
+             .hint = "To initiate replication, you must manually create the replication slot, "
+                     "enable the subscription, and refresh the subscription."});
         return insert({});
     }
 

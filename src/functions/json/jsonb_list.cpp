@@ -365,38 +365,48 @@ Result<std::int32_t> jsonb_array_length(Bytes bytes) {
     return static_cast<std::int32_t>(value.size());
 }
 
-// Casts to SQL scalars.
+// Casts to SQL scalars. A JSON null becomes NULL.
 Error cannot_cast(JsonbView value, Bytes target) {
     Bytes kind = value.kind() == JsonKind::kNumber ? "numeric" : json_kind_name(value.kind());
     return error(SqlState::kInvalidParameterValue, "cannot cast jsonb {} to type {}", kind, target);
 }
-Result<bool> jsonb_to_bool(Bytes bytes) {
+bool is_json_null(Bytes bytes) {
+    return JsonbView(bytes).kind() == JsonKind::kNull;
+}
+Result<std::optional<bool>> jsonb_to_bool(Bytes bytes) {
+    if (is_json_null(bytes)) return std::optional<bool>();
     JsonbView value(bytes);
     if (value.kind() != JsonKind::kTrue && value.kind() != JsonKind::kFalse)
         return cannot_cast(value, "boolean");
-    return value.kind() == JsonKind::kTrue;
+    return std::optional(value.kind() == JsonKind::kTrue);
 }
 Result<Numeric> number_for(Bytes bytes, Bytes target) {
     JsonbView value(bytes);
     if (value.kind() != JsonKind::kNumber) return cannot_cast(value, target);
     return jsonb_number(value);
 }
-Status jsonb_to_numeric(Bytes bytes, std::string& out) {
+Result<bool> jsonb_to_numeric(Bytes bytes, std::string& out) {
+    if (is_json_null(bytes)) return false;
     encode_numeric(TRY(number_for(bytes, "numeric")), out);
-    return {};
+    return true;
 }
 template <class T>
-Result<T> jsonb_to_integer(Bytes bytes) {
+Result<std::optional<T>> jsonb_to_integer(Bytes bytes) {
+    if (is_json_null(bytes)) return std::optional<T>();
     auto whole = jsonb_integer(JsonbView(bytes));
     if (!whole) whole = numeric_to_int64(TRY(number_for(bytes, integer_type_name<T>())));
     if (!whole || static_cast<T>(*whole) != *whole) return integer_out_of_range<T>();
-    return static_cast<T>(*whole);
+    return std::optional(static_cast<T>(*whole));
 }
-Result<double> jsonb_to_double(Bytes bytes) {
-    return numeric_to_float8(TRY(number_for(bytes, "double precision")));
+Result<std::optional<double>> jsonb_to_double(Bytes bytes) {
+    if (is_json_null(bytes)) return std::optional<double>();
+    const Numeric number = TRY(number_for(bytes, "double precision"));
+    return std::optional(TRY(numeric_to_float8(number)));
 }
-Result<float> jsonb_to_float(Bytes bytes) {
-    return numeric_to_float4(TRY(number_for(bytes, "real")));
+Result<std::optional<float>> jsonb_to_float(Bytes bytes) {
+    if (is_json_null(bytes)) return std::optional<float>();
+    const Numeric number = TRY(number_for(bytes, "real"));
+    return std::optional(TRY(numeric_to_float4(number)));
 }
 
 Status strip_jsonb_members(std::string_view value, std::string& out) {

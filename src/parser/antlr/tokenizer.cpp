@@ -169,7 +169,7 @@ std::size_t Tokenizer::one_token(std::size_t at) {
                     Error(SqlState::kFeatureNotSupported,
                           "unsafe use of string constant with Unicode escapes")
                         .detail("String constants with Unicode escapes cannot be used when "
-                                "standard_conforming_strings is off.")
+                                "\"standard_conforming_strings\" is off.")
                         .at(static_cast<int>(at))};
             }
             needs_look_ahead_ = true;

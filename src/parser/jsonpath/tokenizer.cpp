@@ -120,8 +120,7 @@ std::size_t Tokenizer::quoted(std::uint32_t type, std::size_t begin, std::size_t
             at = end;
         }
     }
-    if (at >= text_.size())
-        throw ParseFailure{path_syntax_error("unexpected end of quoted string", {})};
+    if (at >= text_.size()) throw ParseFailure{path_syntax_error("unterminated quoted string", {})};
     push(type, begin, at + 1, std::move(value));
     return at + 1;
 }
@@ -158,7 +157,7 @@ std::size_t Tokenizer::escape(std::size_t at, std::string& out) {
         std::size_t digits = count_hex(text_, at + 2, 2);
         std::string_view text = text_.substr(at, digits + 2);
         if (digits < 2)
-            throw ParseFailure{path_syntax_error("invalid hex character sequence", text)};
+            throw ParseFailure{path_syntax_error("invalid hexadecimal character sequence", text)};
         append_code(hex_value(text.substr(2)), out);
         return at + 4;
     }
@@ -178,8 +177,8 @@ std::size_t Tokenizer::unicode_escapes(std::size_t at, std::string& out) {
         std::size_t end = first + digits;
         bool complete = braces ? digits > 0 && text_.substr(end, 1) == "}" : digits == 4;
         if (!complete) {
-            throw ParseFailure{
-                path_syntax_error("invalid unicode sequence", text_.substr(begin, end - begin))};
+            throw ParseFailure{path_syntax_error("invalid Unicode escape sequence",
+                                                 text_.substr(begin, end - begin))};
         }
         codes.push_back(hex_value(text_.substr(first, digits)));
         at = end + braces;

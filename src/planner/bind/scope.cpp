@@ -10,11 +10,16 @@ Error ambiguous_column(std::string_view name, int location) {
 }
 
 Error not_reachable(std::string_view alias, int location, SqlState state) {
-    return error(state, "invalid reference to FROM-clause entry for table \"{}\"", alias)
-        .hint(fmt::format("There is an entry for table \"{}\", but it cannot be referenced from "
-                          "this part of the query.",
-                          alias))
-        .at(location);
+    Error invalid =
+        error(state, "invalid reference to FROM-clause entry for table \"{}\"", alias).at(location);
+    std::string reason = fmt::format(
+        "There is an entry for table \"{}\", but it cannot be referenced from this part of the "
+        "query.",
+        alias);
+    // PostgreSQL uses different fields for a forbidden lateral reference and for a table that is out of scope.
+    return state == SqlState::kInvalidColumnReference
+               ? std::move(invalid).hint(std::move(reason))
+               : std::move(invalid).detail(std::move(reason));
 }
 
 namespace {

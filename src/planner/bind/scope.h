@@ -104,6 +104,7 @@ class Scope {
     const Scope* parent;
     /// Tables of the same FROM clause that cannot be referenced from here. Used only for error messages.
     const Scope* beside = nullptr;
+    bool lacks_lateral = false;  // LATERAL would make the tables of `beside` visible
     std::vector<ScopeTable> tables;
     /// Index of the first table to check for a duplicate alias when a table is added. Inside a join that has an alias,
     /// this excludes the tables outside the join.

@@ -187,6 +187,8 @@ class Deparser {
     // WITH query names; a relation with such a name must be schema-qualified
     std::set<std::string_view> cte_names_;
     bool omits_table_names_ = false;
+    // The input columns that ORDER BY must qualify nevertheless
+    std::set<std::string> shadowed_names_;
     std::set<std::string> taken_;  // aliases used by this query and enclosing queries
 };
 

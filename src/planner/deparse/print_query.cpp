@@ -17,6 +17,20 @@ bool has_own_clauses(const QueryRecord& query) {
            syntax.offset;
 }
 
+/// Returns the names of the output columns that are not simply the input column of the same name.
+std::set<std::string> shadowing_outputs(const QueryRecord& query,
+                                        const std::vector<std::string>& names, const auto& labels) {
+    std::set<std::string> shadowing;
+    for (std::size_t i = 0; i < query.visible_targets; ++i) {
+        const ProjectItem& item = query.targets[i];
+        const std::string& name = i < names.size() ? names[i] : item.column.name;
+        const auto label =
+            item.expr->kind == ExprKind::kColumn ? labels.find(item.expr->column()) : labels.end();
+        if (label == labels.end() || label->second.column != name) shadowing.insert(name);
+    }
+    return shadowing;
+}
+
 }  // namespace
 
 void Deparser::space() {
@@ -64,6 +78,9 @@ std::string Deparser::print_in_body(const QueryRecord& query, bool as_value) {
 
 void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_names, int indent) {
     const ScopedValue outer_indent(indent_, indent);
+    // As in PostgreSQL, the outermost query of a view does not qualify the columns of its only table.
+    const ScopedValue unqualified(omits_table_names_,
+                                  columns && !is_in_query_ && query.tables.size() == 1);
     const ScopedValue in_query(is_in_query_, true);
     const ScopedValue outer_names(taken_);
     const ScopedValue outer_ctes(cte_names_);
@@ -71,6 +88,9 @@ void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_n
     name_tables(query);
     for (const auto& [id, column] : query.system_columns)
         labels_[id] = {labels_[column.second].table, column.first};
+    const ScopedValue shadowed(shadowed_names_, omits_table_names_
+                                                    ? shadowing_outputs(query, *columns, labels_)
+                                                    : std::set<std::string>());
     put_with(query);
     bool combined = !query.branches.empty();
     if (query.change)
@@ -188,16 +208,19 @@ void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_
     put_targets(query, columns, visible_names);
     put_from(query);
     put_clause(" WHERE ", query.where, 1);
-    if (!query.syntax->group_by.empty())
+    if (!query.syntax->group_by.empty()) {
+        // GROUP BY prefers an input column to an output column of the same name.
+        const ScopedValue shadowed(shadowed_names_, std::set<std::string>());
         keyword(query.syntax->group_distinct ? " GROUP BY DISTINCT " : " GROUP BY ", -kStep, kStep,
                 1);
-    if (!query.has_grouping_sets && !query.groups.empty()) {
-        for (std::size_t i = 0; i < query.groups.size(); ++i) {
-            if (i > 0) out_ += ", ";
-            put_sort_expression(query, *query.groups[i], false);
+        if (!query.has_grouping_sets && !query.groups.empty()) {
+            for (std::size_t i = 0; i < query.groups.size(); ++i) {
+                if (i > 0) out_ += ", ";
+                put_sort_expression(query, *query.groups[i], false);
+            }
+        } else {
+            put_group_items(query, query.syntax->group_by, ast::GroupItem::Kind::kEmpty);
         }
-    } else {
-        put_group_items(query, query.syntax->group_by, ast::GroupItem::Kind::kEmpty);
     }
     put_clause(" HAVING ", query.having, 0);
     put_named_windows(query);
@@ -239,7 +262,7 @@ void Deparser::put_named_values(const QueryRecord& query, Names columns) {
     for (std::size_t i = 0; i < columns->size(); ++i) {
         out_ += i ? ", " : " ";
         if (i > 0) keyword("", -kStep, kStep, 4);
-        out_ += "\"*VALUES*\"." + own_name(i);
+        out_ += own_name(i);
         if ((*columns)[i] != own_name(i)) out_ += " AS " + names_.quoted((*columns)[i]);
     }
     keyword(" FROM (", -kStep, kStep, 2);
@@ -263,11 +286,6 @@ void Deparser::put_targets(const QueryRecord& query, Names columns, bool visible
     for (std::size_t i = 0; i < query.visible_targets; ++i) {
         const ProjectItem& item = query.targets[i];
         std::string text = text_of([&] { put_list_item(*item.expr, true); });
-        // PostgreSQL versions that have JSON_TABLE do not qualify columns if there is only one table.
-        const auto& from = query.syntax->from;
-        if (item.expr->kind == ExprKind::kColumn && columns && from.size() == 1 &&
-            from[0]->is<ast::JsonTable>())
-            text = names_.quoted(labels_[item.expr->column()].column);
         std::string shown = visible_names ? "" : "?column?";
         if (item.expr->kind == ExprKind::kColumn) {
             if (auto label = labels_.find(item.expr->column()); label != labels_.end())
@@ -302,10 +320,18 @@ void Deparser::put_sort_expression(const QueryRecord& query, const Expr& expr, b
             shown = item.expr.get();
     }
     if (shown->is_constant()) return put_constant(shown->value(), TypeLabel::kAlways);
+    if (shown->kind == ExprKind::kColumn) {
+        // Without its table, the name would refer to the output column.
+        const auto label = labels_.find(shown->column());
+        const bool is_shadowed =
+            label != labels_.end() && shadowed_names_.contains(label->second.column);
+        const ScopedValue unqualified(omits_table_names_, omits_table_names_ && !is_shadowed);
+        return put(*shown, true);
+    }
     bool call = shown->kind == ExprKind::kAggregate || shown->kind == ExprKind::kWindow ||
                 shown->kind == ExprKind::kSetFunction || shown->kind == ExprKind::kTypmod ||
                 (shown->kind == ExprKind::kFunction && !shown->call().op);
-    bool brackets = shown->kind != ExprKind::kColumn && (pretty_ || call);
+    bool brackets = pretty_ || call;
     if (brackets) out_ += '(';
     put(*shown, true);
     if (brackets) out_ += ')';

@@ -40,7 +40,10 @@ void Deparser::put_window(const ast::WindowDefinition& syntax, const WindowSpeci
     } else if (!window.partition.empty()) {
         space();
         out_ += "PARTITION BY ";
-        put_list(window.partition);
+        for (const ExprPtr& key : window.partition) {
+            if (&key != window.partition.data()) out_ += ", ";
+            put_sort_expression({}, *key, false);
+        }
     }
     if (!syntax.order_by.empty()) {
         space();

@@ -221,9 +221,9 @@ void ClusterSessions::end_prepared_counts(const PreparedCounts::Key& key, bool c
     }
 }
 
-void ClusterSessions::reset_statements(const StatementRecord::Key& pattern) {
-    parts_.statements.reset(pattern);
-    send_to_other_nodes(SessionRequest::kResetStatements, pattern);
+void ClusterSessions::reset_statements(const StatementReset& reset) {
+    parts_.statements.reset(reset);
+    send_to_other_nodes(SessionRequest::kResetStatements, reset);
 }
 
 Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
@@ -310,10 +310,10 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
             break;
         }
         case SessionRequest::kResetStatements: {
-            StatementRecord::Key pattern;
-            request(pattern);
+            StatementReset reset;
+            request(reset);
             TRY(request.finish());
-            parts_.statements.reset(pattern);
+            parts_.statements.reset(reset);
             break;
         }
         default:

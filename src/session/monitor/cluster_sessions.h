@@ -111,8 +111,8 @@ class ClusterSessions final : public SessionRequests {
     void reset_counts_on_other_nodes(const std::vector<CountReset>& resets, RaftNode except = 0);
     /// Reports the outcome of a prepared transaction to the node that holds its counters, if that node responds.
     void end_prepared_counts(const PreparedCounts::Key& key, bool committed);
-    /// Resets the pg_stat_statements entries that match `pattern` on all nodes.
-    void reset_statements(const StatementRecord::Key& pattern);
+    /// Resets the pg_stat_statements entries that match on all nodes.
+    void reset_statements(const StatementReset& reset);
 
   private:
     /// Limit on a request that is not for a NodeService. The thread of the network serves it.

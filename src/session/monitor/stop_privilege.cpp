@@ -14,14 +14,21 @@ Status check_may_stop(CatalogView& session, Oid owner, CancelReason reason) {
     const AccessChecker authority(session.catalog(), session.database());
     const Oid role = session.current_role();
     if (authority.is_superuser(role)) return {};
-    if (authority.is_superuser(owner)) {
-        return error(SqlState::kInsufficientPrivilege, "must be a superuser to {}",
-                     cancels ? "cancel superuser query" : "terminate superuser process");
-    }
-    if (authority.acts_as(role, owner) || authority.acts_as(role, kSignalBackendRole)) return {};
-    return error(SqlState::kInsufficientPrivilege,
-                 "must be a member of the role whose {} or member of pg_signal_backend",
-                 cancels ? "query is being canceled" : "process is being terminated");
+    const bool is_superusers = authority.is_superuser(owner);
+    if (!is_superusers &&
+        (authority.acts_as(role, owner) || authority.acts_as(role, kSignalBackendRole)))
+        return {};
+    const std::string_view verb = cancels ? "cancel" : "terminate",
+                           object = cancels ? "query" : "process";
+    return error(SqlState::kInsufficientPrivilege, "permission denied to {} {}", verb, object)
+        .detail(
+            is_superusers
+                ? fmt::format("Only roles with the SUPERUSER attribute may {} {} of roles with the "
+                              "SUPERUSER attribute.",
+                              verb, cancels ? "queries" : "processes")
+                : fmt::format("Only roles with privileges of the role whose {} is being {} or with "
+                              "privileges of the \"pg_signal_backend\" role may {} this {}.",
+                              object, cancels ? "canceled" : "terminated", verb, object));
 }
 
 Status check_may_stop_across_nodes(NodeStorage& storage) {

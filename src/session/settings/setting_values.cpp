@@ -72,14 +72,14 @@ Result<double> parse_number(const SettingSpec& spec, std::string_view text) {
 }
 
 Error out_of_range(const SettingSpec& spec, const std::string& number) {
+    const std::string unit = spec.unit.empty() ? "" : fmt::format(" {}", spec.unit);
     auto limit = [&](double value) {
-        return spec.type == SettingType::kReal ? fmt::format("{:g}", value)
-                                               : fmt::format("{:.0f}", value);
+        return spec.type == SettingType::kReal ? fmt::format("{:g}{}", value, unit)
+                                               : fmt::format("{:.0f}{}", value, unit);
     };
     return error(SqlState::kInvalidParameterValue,
-                 "{}{}{} is outside the valid range for parameter \"{}\" ({} .. {})", number,
-                 spec.unit.empty() ? "" : " ", spec.unit, spec.name, limit(spec.minimum),
-                 limit(spec.maximum));
+                 "{}{} is outside the valid range for parameter \"{}\" ({} .. {})", number, unit,
+                 spec.name, limit(spec.minimum), limit(spec.maximum));
 }
 bool is_in_range(const SettingSpec& spec, double number) {
     return spec.minimum >= spec.maximum || (number >= spec.minimum && number <= spec.maximum);

@@ -83,9 +83,8 @@ bool SessionRoles::may_see(const SettingSpec& spec) const {
 
 Result<std::string> SessionRoles::shown_setting(const SettingSpec& spec) const {
     if (may_see(spec)) return settings_.show(spec);
-    return error(SqlState::kInsufficientPrivilege,
-                 "must be superuser or have privileges of pg_read_all_settings to examine \"{}\"",
-                 spec.name);
+    return error(SqlState::kInsufficientPrivilege, "permission denied to examine \"{}\"", spec.name)
+        .detail(only_for_role("pg_read_all_settings", "examine this parameter"));
 }
 
 bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns) {

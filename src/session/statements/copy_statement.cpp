@@ -366,8 +366,9 @@ Result<std::string> execute_copy(const ast::Statement& syntax, SessionContext& s
     if (statement.is_program) {
         if (!authority_of(session).acts_as(session.current_role(), kExecuteServerProgramRole))
             return Error(SqlState::kInsufficientPrivilege,
-                         "must be superuser or have privileges of the pg_execute_server_program "
-                         "role to COPY to or from an external program")
+                         "permission denied to COPY to or from an external program")
+                .detail(only_for_role("pg_execute_server_program",
+                                      "COPY to or from an external program"))
                 .hint(
                     "Anyone can COPY to stdout or from stdin. psql's \\copy command also works for "
                     "anyone.");

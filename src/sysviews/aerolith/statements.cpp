@@ -15,7 +15,7 @@ void set_durations(RowBuilder& row, const DurationColumns& columns,
                    const StatementRecord::Durations& durations) {
     const auto millis = [](std::int64_t nanos) { return static_cast<double>(nanos) / 1e6; };
     row.set(columns.total, millis(durations.total_nanos));
-    row.set(columns.min, millis(durations.count > 0 ? durations.min_nanos : 0));
+    row.set(columns.min, millis(durations.min_nanos));
     row.set(columns.max, millis(durations.max_nanos));
     row.set(columns.squared, durations.squared_nanos / 1e12);
 }
@@ -36,7 +36,8 @@ Status produce_statements(SystemViewContext& context, RowBuilder& row) {
                 row.set("queryid", fingerprint).set("query", record.text);
             else
                 row.set("query", StatisticsPrivileges::kHidden);
-            row.set("toplevel", !is_nested);
+            row.set("toplevel", !is_nested).set("stats_since", record.since - kUnixMicrosAt2000);
+            row.set("minmax_stats_since", record.extremes_since - kUnixMicrosAt2000);
             row.set("calls", record.executions.count).set("plans", record.plans.count);
             set_durations(row, {"total_time", "min_time", "max_time", "squared_time"},
                           record.executions);

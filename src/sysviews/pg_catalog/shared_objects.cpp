@@ -21,21 +21,6 @@ std::vector<RoleSettings> visible_role_settings(RoleDescriptor role, StatementCo
     return std::move(role.settings);
 }
 
-/// pg_dumpall requires a chain of grants with the ADMIN option from the bootstrap superuser to each grantor. A role that
-/// has granted as a superuser or with CREATEROLE has none.
-Oid listed_grantor(const Membership& membership, const Catalog& catalog) {
-    std::set<Oid> seen;
-    for (Oid grantor = membership.grantor; grantor != kBootstrapRole;) {
-        const RoleDescriptor* role = catalog.role(grantor);
-        if (!role || !seen.insert(grantor).second) return kBootstrapRole;
-        const auto own = std::ranges::find(role->member_of, membership.role, &Membership::role);
-        if (own == role->member_of.end() || !own->admin)
-            return seen.size() > 1 ? membership.grantor : kBootstrapRole;
-        grantor = own->grantor;
-    }
-    return membership.grantor;
-}
-
 }  // namespace
 
 Status produce_pg_database(SystemViewContext& context, RowBuilder& row) {
@@ -72,8 +57,8 @@ Status produce_pg_db_role_setting(SystemViewContext& context, RowBuilder& row) {
             if (all.empty() || all.front().database != kInvalidOid) all.emplace(all.begin());
             all.front().settings.push_back(fmt::format("{}={}", name, value));
         };
-        if (announced_version(context.session) < 16)
-            add_computed(kMembershipsSetting, membership_grants(*role, context.session.catalog()));
+        if (oid == kBootstrapRole && announced_version(context.session) < 16)
+            add_computed(kMembershipsSetting, membership_grants(context.session.catalog()));
         if (oid == kBootstrapRole)
             add_computed(kResourceGroupsSetting, dump_resource_groups(context.session.catalog()));
         for (const auto& [database, settings] : all) {
@@ -109,9 +94,8 @@ Status produce_pg_auth_members(SystemViewContext& context, RowBuilder& row) {
         for (const Membership& membership : role->member_of) {
             row.set("roleid", membership.role)
                 .set("member", oid)
-                .set("grantor", listed_grantor(membership, context.session.catalog()));
-            row.set("inherit_option", membership.inherit.value_or(role->inherit))
-                .set("set_option", !membership.no_set);
+                .set("grantor", membership.grantor);
+            row.set("inherit_option", membership.inherit).set("set_option", !membership.no_set);
             TRY(row.set("admin_option", membership.admin).emit());
         }
     }

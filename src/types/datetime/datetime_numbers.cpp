@@ -7,7 +7,7 @@
 namespace aerolith {
 
 Error DateTimeReader::month_day_overflow() const {
-    return datetime_out_of_range(text_).hint("Perhaps you need a different \"datestyle\" setting.");
+    return datetime_out_of_range(text_).hint("Perhaps you need a different \"DateStyle\" setting.");
 }
 
 Result<int> DateTimeReader::whole(std::string_view& digits) const {

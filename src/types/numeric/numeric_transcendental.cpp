@@ -222,15 +222,14 @@ Numeric power_by_squaring(const Numeric& base, std::uint64_t count, int digits) 
     return Numeric::of(result.mantissa, static_cast<int>(-result.exponent));
 }
 
-Result<Numeric> integer_power(const Numeric& base, std::int64_t exponent) {
-    Numeric positive = base;
-    positive.negative = false;
-    double log10_result =
-        base.is_zero() ? 0 : static_cast<double>(exponent) * estimate_ln(positive) / kLn10;
+/// `exponent` is the value of `written`, whose scale is the least that the result has.
+Result<Numeric> integer_power(const Numeric& base, std::int64_t exponent, const Numeric& written) {
+    const double log10_result =
+        base.is_zero() ? 0 : static_cast<double>(exponent) * estimate_log10(base);
     if (log10_result > kNumericMaxWeightDigits) return power_overflow();
-    if (log10_result < -kNumericMaxScale)
-        return Numeric::of(0, std::max(kSignificantDigits, base.scale));
-    int scale = std::min(std::max(kSignificantDigits, base.scale), kDisplayScaleLimit);
+    if (log10_result + 1 < -kDisplayScaleLimit) return Numeric::of(0, kDisplayScaleLimit);
+    const int scale = power_scale(log10_result, base, written);
+    if (base.is_zero()) return round_numeric(Numeric::of(exponent == 0 ? 1 : 0), scale);
     std::uint64_t count = exponent < 0 ? 0 - static_cast<std::uint64_t>(exponent)
                                        : static_cast<std::uint64_t>(exponent);
     bool negative = base.negative && count % 2;
@@ -336,9 +335,8 @@ Result<Numeric> power_numeric(const Numeric& base, const Numeric& exponent) {
     }
     if (!base.finite() || !exponent.finite()) return power_of_infinities(base, exponent);
     if (integral) {
-        if (auto count = numeric_to_int64(whole);
-            count && std::abs(*count) <= 0x80000000LL && (!base.is_zero() || *count == 0))
-            return integer_power(base, *count);
+        if (auto count = numeric_to_int64(whole); count && std::abs(*count) <= 0x80000000LL)
+            return integer_power(base, *count, exponent);
     }
     if (base.is_zero()) return Numeric::of(0, kSignificantDigits);
     Numeric positive = base;

@@ -72,10 +72,12 @@ void ScenarioDatabase::reset() {
     spare_name_ = "restored";
     administer("DROP DATABASE IF EXISTS " + spare_name_ + " WITH (FORCE)");
     administer("DROP DATABASE IF EXISTS " + name_ + " WITH (FORCE)");
+    // One statement drops them all, because one role can be the grantor of another's membership.
     const Answer roles = admin_->execute(
-        "SELECT rolname FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|aerolith)'");
+        "SELECT string_agg(rolname, ', ') FROM pg_roles WHERE rolname !~ "
+        "'^(pg_|postgres$|aerolith)'");
     expect(roles.ok(), roles.summary());
-    for (const auto& row : roles.rows) administer("DROP ROLE " + *row[0]);
+    if (roles.rows[0][0]) administer("DROP ROLE " + *roles.rows[0][0]);
     administer("CREATE DATABASE " + name_);
     open_session();
 }

@@ -45,21 +45,44 @@ void consider(const ScopeTable& table, std::string_view alias, std::string_view 
     }
 }
 
-std::string column_hint(std::string_view alias, std::string_view name, const Scope& scope) {
-    Guess guess;
+/// Adds to `missing` that the column exists in a table that is out of scope. Returns false if it does not.
+bool explain_out_of_scope(std::string_view alias, std::string_view name, const Scope& scope,
+                          Error& missing) {
+    const ScopeTable* found = nullptr;
+    bool needs_lateral = false;
     for (const Scope* level = &scope; level; level = level->parent) {
-        for (const ScopeTable& table : level->tables) consider(table, alias, name, guess);
-        for (std::size_t i = 0; level->beside && i < level->beside->tables.size(); ++i) {
-            const ScopeTable& table = level->beside->tables[i];
-            for (const ScopeColumn& column : table.columns) {
-                if (column.name != name || (!alias.empty() && table.alias != alias)) continue;
-                return fmt::format(
-                    "There is a column named \"{}\" in table \"{}\", but it cannot be referenced "
-                    "from this part of the query.",
-                    name, table.alias);
+        if (!level->beside) continue;
+        for (const ScopeTable& table : level->beside->tables) {
+            if ((!alias.empty() && table.alias != alias) ||
+                std::ranges::count(table.columns, name, &ScopeColumn::name) == 0)
+                continue;
+            if (std::exchange(found, &table)) {
+                missing = std::move(missing).detail(
+                    fmt::format("There are columns named \"{}\", but they are in tables that "
+                                "cannot be referenced from this part of the query.",
+                                name));
+                if (alias.empty())
+                    missing = std::move(missing).hint("Try using a table-qualified name.");
+                return true;
             }
+            needs_lateral = level->lacks_lateral && !table.unreachable;
         }
     }
+    if (!found) return false;
+    missing = std::move(missing).detail(
+        fmt::format("There is a column named \"{}\" in table \"{}\", but it cannot be referenced "
+                    "from this part of the query.",
+                    name, found->alias));
+    if (needs_lateral)
+        missing = std::move(missing).hint(
+            "To reference that column, you must mark this subquery with LATERAL.");
+    return true;
+}
+
+std::string column_hint(std::string_view alias, std::string_view name, const Scope& scope) {
+    Guess guess;
+    for (const Scope* level = &scope; level; level = level->parent)
+        for (const ScopeTable& table : level->tables) consider(table, alias, name, guess);
     auto full = [&](std::size_t i) {
         return fmt::format("\"{}.{}\"", guess.found[i].first->alias, guess.found[i].second->name);
     };
@@ -89,8 +112,10 @@ Error no_such_column(std::string_view alias, std::string_view name, const Scope&
         alias.empty()
             ? error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name)
             : error(SqlState::kUndefinedColumn, "column {}.{} does not exist", alias, name);
-    std::string hint = column_hint(alias, name, scope);
-    if (!hint.empty()) missing = std::move(missing).hint(std::move(hint));
+    if (!explain_out_of_scope(alias, name, scope, missing)) {
+        std::string hint = column_hint(alias, name, scope);
+        if (!hint.empty()) missing = std::move(missing).hint(std::move(hint));
+    }
     return std::move(missing).because(ErrorReason::kNoSuchColumn).at(location);
 }
 

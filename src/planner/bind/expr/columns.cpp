@@ -37,7 +37,11 @@ Error missing_table(const BindContext& context, std::string_view alias, const Sc
     for (const Scope* level = &scope; level; level = level->parent) {
         for (const Scope* beside = level->beside; beside; beside = beside->beside) {
             for (const ScopeTable& table : beside->tables) {
-                if (table.alias == alias) return not_reachable(alias, location);
+                if (table.alias != alias) continue;
+                if (!level->lacks_lateral || beside != level->beside || table.unreachable)
+                    return not_reachable(alias, location);
+                return not_reachable(alias, location)
+                    .hint("To reference that table, you must mark this subquery with LATERAL.");
             }
         }
         for (const ScopeTable& table : level->tables) {

@@ -46,6 +46,7 @@ Result<LogicalPtr> bind_subquery_ref(BindContext& context, const ast::SubqueryRe
     if (!ref.lateral) {
         Scope& apart = context.new_scope(scope.parent);
         apart.beside = &scope;
+        apart.lacks_lateral = true;
         outer = &apart;
     }
     SelectOutput output =

@@ -86,14 +86,14 @@ permutation a_refer b_detach a_commit c_read c_pending
 a_refer: INSERT 0 1
 b_detach: waits
 a_commit: COMMIT
-b_detach: ERROR 23503 removing partition "p2" violates foreign key constraint "r_n_fkey2"
+b_detach: ERROR 23503 removing partition "p2" violates foreign key constraint "r_n_fkey_2"
 c_read: (1) (2)
 c_pending: (f)
 ---- repeatable read
 a_refer: INSERT 0 1
 b_detach: waits
 a_commit: COMMIT
-b_detach: ERROR 23503 removing partition "p2" violates foreign key constraint "r_n_fkey2"
+b_detach: ERROR 23503 removing partition "p2" violates foreign key constraint "r_n_fkey_2"
 c_read: (1) (2)
 c_pending: (f)
 
