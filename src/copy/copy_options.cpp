@@ -90,7 +90,7 @@ Status check_default_marker(const CopyOptions& options, bool is_from) {
 
 Status check_csv_only(const CopyOptions& options, bool given, std::string_view what) {
     if (given && !options.format->is_quoted)
-        return error(SqlState::kFeatureNotSupported, "COPY {} available only in CSV mode", what);
+        return error(SqlState::kFeatureNotSupported, "COPY {} requires CSV mode", what);
     return {};
 }
 
@@ -190,11 +190,18 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
         return Error(SqlState::kFeatureNotSupported,
                      "COPY FORCE_ARRAY can only be used with JSON mode in COPY TO");
     }
-    TRY(check_csv_only(options, given.contains("quote"), "quote"));
-    TRY(check_csv_only(options, given.contains("escape"), "escape"));
-    TRY(check_csv_only(options, given.contains("force_quote"), "force quote"));
-    TRY(check_csv_only(options, given.contains("force_not_null"), "force not null"));
-    TRY(check_csv_only(options, given.contains("force_null"), "force null"));
+    TRY(check_csv_only(options, given.contains("quote"), "QUOTE"));
+    TRY(check_csv_only(options, given.contains("escape"), "ESCAPE"));
+    for (const auto& [name, keyword, is_for_reading] :
+         {std::tuple("force_quote", "FORCE_QUOTE", false),
+          std::tuple("force_not_null", "FORCE_NOT_NULL", true),
+          std::tuple("force_null", "FORCE_NULL", true)}) {
+        TRY(check_csv_only(options, given.contains(name), keyword));
+        if (given.contains(name) && is_for_reading != statement.is_from)
+            return error(
+                is_for_reading ? SqlState::kInvalidParameterValue : SqlState::kFeatureNotSupported,
+                "COPY {} cannot be used with COPY {}", keyword, statement.is_from ? "FROM" : "TO");
+    }
     if (options.delimiter == '\n' || options.delimiter == '\r')
         return Error(SqlState::kInvalidParameterValue,
                      "COPY delimiter cannot be newline or carriage return");

@@ -34,8 +34,7 @@ void check_shadowing(const std::string& name, int position, Compiler& compiler) 
 
 struct Initial {
     std::uint32_t variable = 0;
-    SqlPtr value;        // nullptr: the initial value is NULL
-    std::string cursor;  // the name of a bound cursor
+    SqlPtr value;  // nullptr: the initial value is NULL
 };
 
 struct HandlerSteps {
@@ -77,11 +76,6 @@ class BlockStep final : public Step {
             function.shapes[initial.variable] = nullptr;
             if (variable.type.oid != type_oid::kRecord)
                 return function.assign(initial.variable, Value::null(variable.type));
-            return {};
-        }
-        if (!initial.cursor.empty()) {
-            function.values[variable.slot] =
-                Value::of<std::string_view>(variable.type, initial.cursor);
             return {};
         }
         if (initial.value)
@@ -193,7 +187,6 @@ StepPtr make_step(const Statement& statement, const Block& block, Compiler& comp
             constexpr Oid kRefCursor = 1790;
             initial.variable = compiler.declare(declared.name, {kRefCursor});
             compiler.program().variables[initial.variable].cursor = &declared;
-            initial.cursor = declared.name;
         } else {
             Result<Type> type = compiler.type(declared.type);
             if (!type.ok()) {

@@ -1,6 +1,7 @@
 # A database owner copies a database with pgcopydb, and then restores a dump over the copy with pg_restore --clean.
 . "$(dirname "$0")/support.sh"
 PATH=/usr/lib/postgresql/15/bin:$PATH
+sql -c "ALTER ROLE ALL SET aerolith.announced_version = 15"  # for pg_dump 15
 become_database_owner
 sql <<'SQL'
 CREATE TYPE stone AS ENUM ('iron', 'chondrite');

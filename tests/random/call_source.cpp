@@ -43,8 +43,6 @@ constexpr const char* kCallables = R"(
       AND proname !~ '^(pg_|has_|lo_|to_reg|reg|current_|format_type|row_security|oidvector|acl)|(description|validator|makeaclitem)$|_to_xml'
       -- PostgreSQL makes texts of this that are none: with a zero, or half a character.
       AND NOT (proname = 'bpchar' AND proargtypes[0] = '"char"'::regtype)
-      -- The scale of a power and the cast of a JSON null have changed since PostgreSQL 15.
-      AND (current_setting('server_version_num')::int >= 180000 OR prosrc !~ '^(numeric_power|jsonb_(bool|numeric|int.|float.))$')
       -- These have a syntax of their own.
       AND proname !~ '^(percentile_|mode$)'
     ORDER BY oid, n)";
@@ -52,8 +50,7 @@ constexpr const char* kOperators = R"(
     SELECT oprname, 'o', format_type(oprresult, NULL), false, format_type(type, NULL),
            n - (oprleft = 0)::int
     FROM pg_operator, LATERAL (VALUES (oprleft, 1), (oprright, 2)) operand(type, n)
-    WHERE type <> 0 AND (current_setting('server_version_num')::int >= 180000 OR oprcode::text <> 'numeric_power')
-    ORDER BY oid, n)";
+    WHERE type <> 0 ORDER BY oid, n)";
 
 std::string element_of(const std::string& type) {
     return type.ends_with("[]") ? type.substr(0, type.size() - 2) : type;
@@ -234,11 +231,8 @@ std::string CallSource::formatting() {
     const std::string text = fmt::format("to_char({}, {})", literal(type), form);
     if (choices_.happens(50) || !catalog_.oracle_.execute("SELECT " + text).ok())
         return "SELECT " + text;
-    const std::string parsed_form = choices_.happens(20) ? some_template() : form;
-    // V multiplies by a power, whose scale has changed since PostgreSQL 15.
-    if (is_number && parsed_form.find_first_of("Vv") != std::string::npos) return "SELECT " + text;
     return fmt::format("SELECT {}({}, {})", is_number ? "to_number" : "to_timestamp", text,
-                       parsed_form);
+                       choices_.happens(20) ? some_template() : form);
 }
 
 std::string CallSource::statement() {
@@ -253,11 +247,7 @@ std::string CallSource::statement() {
             return a.starts_with("bytea") && (b.starts_with("smallint") ||
                                               b.starts_with("integer") || b.starts_with("bigint"));
         };
-        // It also rejects the cast of a JSON null.
-        const std::string operand = from == "jsonb"
-                                        ? fmt::format("nullif({}, 'null'::jsonb)", value(from, 1))
-                                        : value(from, 1);
-        return fmt::format("SELECT ({})::{}", operand,
+        return fmt::format("SELECT ({})::{}", value(from, 1),
                            is_odd || is_newer(from, to) || is_newer(to, from) ? "text" : to);
     }
     const Catalog::Callable& callable = choices_.one_of(catalog_.callables_);

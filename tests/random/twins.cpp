@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <regex>
 
 #include "harness/cluster_queries.h"
 #include "harness/seed.h"
@@ -52,6 +53,19 @@ Answer without_trailing_zeros(Answer answer) {
 bool is_no_answer(const Answer& answer) {
     return answer.sqlstate == "0A000" || answer.sqlstate == "XX000" ||
            answer.message == "cannot subtract infinite timestamps";
+}
+
+/// Returns whether the statement uses something whose result has changed between PostgreSQL 15 and 18.
+bool has_changed_since_15(const std::string& sql, const Answer& ours, const Answer& theirs) {
+    const auto has = [&](const char* pattern) {
+        return std::regex_search(sql, std::regex(pattern, std::regex::icase));
+    };
+    return has("\"(pow|power|numeric_power)\"|to_number.*V9") || (has(" \\^ ") && has("numeric")) ||
+           (has("infinity") && has("\"(age|date_trunc|in_range|interval_mul|mul_d_interval)\"|"
+                                   "interval.* [*] | [*] .*interval")) ||
+           (has("quarter") && has("interval")) || (has("width_bucket") && has("e[+]?308")) ||
+           theirs.message.starts_with("cannot cast jsonb null") ||
+           ours.message == "null value not allowed for object key";
 }
 
 /// PostgreSQL words this error differently if its planner meets the modifier first.
@@ -128,6 +142,9 @@ Twins::Comparison Twins::compare(const std::string& sql, bool retries) {
         if (!ours.ok() && ours.sqlstate == theirs.sqlstate) return {Verdict::kSameError};
         if (is_no_answer(theirs)) return {Verdict::kSkipped};
         if (ours.ok() && printed(ours) == printed(theirs)) return {Verdict::kSameResult};
+        if (theirs_->major_version() < 18 && !is_timeout(ours) &&
+            has_changed_since_15(sql, ours, theirs))
+            return {Verdict::kSkipped};
     }
     return {is_timeout(ours) ? Verdict::kTimedOut : Verdict::kDifferent,
             fmt::format("{}\nours: {}\nPostgreSQL: {}\n", sql, printed(ours), printed(theirs))};

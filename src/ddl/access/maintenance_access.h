@@ -11,9 +11,9 @@ inline bool may_maintain(const RelationDescriptor& table, CatalogView& context) 
            (authority.on(context.current_role(), table) & privilege::kMaintain);
 }
 
-/// Fails with 42501 unless may_maintain() is true. The message is that of PostgreSQL 15.
+/// Fails with 42501 unless may_maintain() is true.
 inline Status require_maintain(const RelationDescriptor& table, StatementContext& context) {
-    return may_maintain(table, context) ? Status() : require_owner(table, context);
+    return may_maintain(table, context) ? Status() : permission_denied(table);
 }
 
 }  // namespace aerolith

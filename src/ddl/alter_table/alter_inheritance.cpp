@@ -6,6 +6,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
+#include "planner/bind/change/partition_identity.h"
 
 namespace aerolith {
 namespace {
@@ -96,7 +97,7 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
                                                       : nullptr;
     switch (command.kind) {
         case Change::kAddColumn:
-            if (has_children &&
+            if (has_children && !table_->partition_key &&
                 std::ranges::count(command.definition->constraints, ast::ConstraintKind::kIdentity,
                                    &ast::Constraint::kind))
                 return not_with_inheritance(
@@ -222,7 +223,13 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command) {
                 TRY(TableBuilder(changed, context_)
                         .place_column(TRY(inherited_column(column, context_))));
             added->default_value = renumbered(added->default_value, *parent, changed);
+            // A partition stores no identity of its own, but its rows draw from that of an ancestor.
+            const RelationPtr filled = with_ancestor_identities(
+                std::make_shared<const RelationDescriptor>(changed), context_.catalog());
+            const auto own_default =
+                std::exchange(added->default_value, filled->columns.back().default_value);
             TRY(fill_new_column(changed));
+            changed.columns.back().default_value = own_default;
             TRY(save(changed));
             TRY(reshape_row_type(*had));
         }

@@ -65,7 +65,9 @@ class Reindexing {
             const RelationPtr other = TRY(find_relation(statement_.relation, context_));
             return error(SqlState::kWrongObjectType, "\"{}\" is not an index", other->name);
         }
-        if (!may_maintain(*place.table, context_)) TRY(require_owner(place, context_));
+        if (!may_maintain(*place.table, context_))
+            return error(SqlState::kInsufficientPrivilege, "permission denied for index {}",
+                         place.index->name);
         if (place.table->partition_key) TRY(outside_block("REINDEX INDEX", context_));
         return reindex_with_partitions(*place.table, place.index->oid);
     }

@@ -34,6 +34,7 @@ Status rename_subscription(std::string_view name, std::string_view new_name,
                            StatementContext& context) {
     const SubscriptionStore store(context.transaction());
     SubscriptionRecord subscription = TRY(lock_subscription(name, context));
+    TRY(require_create_in_database(context));
     TRY(store.lock_names());
     TRY(check_subscription_name(new_name, context));
     subscription.name = new_name;

@@ -149,8 +149,8 @@ Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& t
             if (column.dropped || !parse_boolean_word(value).value_or(false)) continue;
             const bool is_null = name == "force_null";
             if (!options.format->is_quoted)
-                return error(SqlState::kFeatureNotSupported,
-                             "COPY force {}null available only in CSV mode", is_null ? "" : "not ");
+                return error(SqlState::kFeatureNotSupported, "COPY FORCE_{}NULL requires CSV mode",
+                             is_null ? "" : "NOT_");
             (is_null ? options.force_null : options.force_not_null).insert(column.name);
         }
     }

@@ -6,6 +6,8 @@
 #include "functions/registry.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/datetime/calendar.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/numeric/numeric.h"
 #include "types/type_info.h"
 
@@ -101,6 +103,13 @@ Result<T> call_on_values(EvalContext& context, Oid oid, auto... values) {
     return result.at(0).as<T>();
 }
 
+int infinity_sign_of(const Interval& value) {
+    return infinity_sign(value);
+}
+int infinity_sign_of(std::int64_t timestamp) {
+    return !is_infinite_timestamp(timestamp) ? 0 : timestamp > 0 ? 1 : -1;
+}
+
 /// Computes the limit with the operators + and - of `type`, which is interval or a timestamp type.
 template <class T, Oid type>
 Result<bool> datetime_within(EvalContext& context, T value, T base, Interval offset, bool subtracts,
@@ -109,6 +118,8 @@ Result<bool> datetime_within(EvalContext& context, T value, T base, Interval off
         return invalid_range_offset();
     const OperatorSpec* shift =
         Registry::instance().find_operator(subtracts ? "-" : "+", type, type_oid::kInterval);
+    // An infinity that is moved infinitely far towards the other one has no position, and every value is within it.
+    if (infinity_sign(offset) && infinity_sign_of(base) == (subtracts ? 1 : -1)) return true;
     const T limit = TRY(call_on_values<T>(context, shift->function, base, offset));
     return is_on_side(type_info(type).compare(Datum::of(value), Datum::of(limit)), 0, less);
 }

@@ -272,10 +272,9 @@ Interval age_between(std::int64_t later, std::int64_t earlier) {
     Interval result{micros, days, static_cast<std::int32_t>(months)};
     return negative ? negated(result).value() : result;
 }
-/// PostgreSQL 15 treats infinity as the timestamp that its bits encode. For -infinity that timestamp is out of range.
 Result<Interval> age_timestamps(std::int64_t later, std::int64_t earlier) {
-    if (later == kTimestampMinusInfinity || earlier == kTimestampMinusInfinity)
-        return timestamp_out_of_range();
+    if (is_infinite_timestamp(later) || is_infinite_timestamp(earlier))
+        return timestamp_difference(later, earlier);
     return age_between(later, earlier);
 }
 Result<Interval> age_timestamptz(EvalContext& context, std::int64_t later, std::int64_t earlier) {
@@ -471,6 +470,12 @@ Result<Interval> subtract_intervals(Interval left, Interval right) {
 }
 
 Result<Interval> multiply_interval(Interval value, double factor) {
+    if (std::isinf(factor) && !infinity_sign(value)) {
+        const int sign =
+            type_info(type_oid::kInterval).compare(Datum::of(value), Datum::of(Interval{}));
+        if (sign == 0) return interval_out_of_range();
+        return infinite_interval((sign > 0) == (factor > 0) ? 1 : -1);
+    }
     return scale_interval(value, [factor](double field) { return field * factor; });
 }
 

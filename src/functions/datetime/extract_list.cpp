@@ -121,7 +121,7 @@ MaybeField interval_field_of(DateField field, const Interval& interval) {
         case kMonth:
             return whole(interval.months % 12);
         case kQuarter:
-            return whole(interval.months % 12 / 3 + 1);
+            return whole(interval.months % 12 / 3 + (interval.months < 0 ? -1 : 1));
         case kYear:
             return whole(years);
         case kDecade:
@@ -324,12 +324,12 @@ std::optional<std::int64_t> truncate_local(DateField field, std::int64_t timesta
 }
 
 Result<std::int64_t> truncate_in(std::string_view unit, std::int64_t local, std::string_view type) {
-    if (is_infinite_timestamp(local)) return local;
+    const bool is_infinite = is_infinite_timestamp(local);
     auto field = find_date_field(unit);
     if (!field) return bad_date_field(unit, false, type);
-    std::optional<std::int64_t> start = truncate_local(*field, local);
+    std::optional<std::int64_t> start = truncate_local(*field, is_infinite ? 0 : local);
     if (!start) return bad_date_field(unit, *field >= kTimezone, type);
-    return *start;
+    return is_infinite ? local : *start;
 }
 Result<std::int64_t> truncate_timestamp(std::string_view unit, std::int64_t value) {
     return truncate_in(unit, value, "timestamp without time zone");
@@ -381,7 +381,6 @@ Result<std::int64_t> truncate_timestamptz(EvalContext& context, std::string_view
 }
 Result<std::int64_t> truncate_at_zone(EvalContext& context, std::string_view unit,
                                       std::int64_t value, std::string_view zone_name) {
-    if (is_infinite_timestamp(value)) return value;
     return truncate_in_zone(unit, value, TRY(named_zone(zone_name, context.format())));
 }
 Result<Interval> truncate_interval(std::string_view unit, Interval value) {

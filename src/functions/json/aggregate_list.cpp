@@ -56,7 +56,7 @@ Status close(unsigned form, EvalContext& context, const State& state, Vector& ou
         return {};
     }
     if (state.has_null_key) {
-        if (form == kObject || out.type().oid == type_oid::kJsonb)
+        if (out.type().oid == type_oid::kJsonb)
             return Error(SqlState::kInvalidParameterValue, "field name must not be null");
         return Error(SqlState::kNullValueNotAllowed, "null value not allowed for object key");
     }

@@ -58,10 +58,8 @@ Status build_json_object(const ArgumentRow& call, std::string& out) {
     if (call.size() % 2) return odd_arguments("json_build_object");
     out = "{";
     for (std::size_t at = 0; at < call.size(); at += 2) {
-        if (call.is_null(at)) {
-            return error(SqlState::kInvalidParameterValue, "argument {} cannot be null", at + 1)
-                .hint("Object keys should be text.");
-        }
+        if (call.is_null(at))
+            return Error(SqlState::kNullValueNotAllowed, "null value not allowed for object key");
         if (at) out += ", ";
         append_json_string(TRY(object_key_of(call.context.format(), call.vectors[at], call.row)),
                            out);

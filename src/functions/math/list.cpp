@@ -108,8 +108,9 @@ Result<double> power(double base, double exponent) {
 Result<std::int32_t> width_bucket(double operand, double low, double high, std::int32_t count) {
     TRY(check_buckets(count, std::isnan(operand) || std::isnan(low) || std::isnan(high),
                       std::isfinite(low) && std::isfinite(high), low == high));
-    bool descending = low > high;
-    double place = descending ? (low - operand) / (low - high) : (operand - low) / (high - low);
+    const bool descending = low > high;
+    const double unit = std::isinf(high - low) ? 2 : 1;  // halves cannot overflow
+    const double place = (operand / unit - low / unit) / (high / unit - low / unit);
     if (descending ? operand > low : operand < low) return 0;
     if (descending ? operand <= high : operand >= high) return overflow_bucket(count);
     return std::min(static_cast<std::int32_t>(place * count) + 1, count);

@@ -133,12 +133,12 @@ bool is_lockable(const RelationDescriptor& relation) {
     return relation.kind == RelationKind::kTable || relation.kind == RelationKind::kView;
 }
 
-/// SELECT privilege allows ACCESS SHARE. Stronger locks require a privilege to modify the table.
+/// A privilege allows the lock that its statement takes, and the weaker ones. UPDATE, DELETE and TRUNCATE allow all.
 bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode,
               CatalogView& session) {
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
-    if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
-    if (mode == RelationLockMode::kRowExclusive) any |= privilege::kInsert;
+    if (mode <= RelationLockMode::kRowExclusive) any |= privilege::kInsert;
+    if (mode == RelationLockMode::kAccessShare) any |= privilege::kSelect;
     // An owner who has revoked its own privileges cannot lock the table.
     const Acl acl = effective_acl(table.acl, AclKind::kTable, table.owner);
     return authority_of(session).granted(role, acl, AclKind::kTable) & (any | privilege::kMaintain);

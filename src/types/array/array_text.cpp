@@ -33,12 +33,8 @@ class ArrayReader {
         std::vector<ArrayDimension> dimensions;
         if (builder_.size())
             for (std::int32_t size : sizes_) dimensions.push_back({size, 1});
-        if (!bounds_.empty() && builder_.size()) {
-            if (bounds_.size() != dimensions.size())
-                return malformed("Specified array dimensions do not match array contents.");
-            for (std::size_t at = 0; at < bounds_.size(); ++at)
-                if (bounds_[at].size != dimensions[at].size)
-                    return malformed("Specified array dimensions do not match array contents.");
+        if (!bounds_.empty()) {
+            if (!std::ranges::equal(bounds_, sizes_, {}, &ArrayDimension::size)) return uneven();
             dimensions = bounds_;
         }
         builder_.finish(dimensions, bytes);
@@ -61,19 +57,22 @@ class ArrayReader {
                 return too_many_dimensions(bounds_.size() + 1);
             ++at_;
             std::int32_t lower = 1, upper = 0;
-            if (!read_integer(upper))
+            if (!TRY(read_bound(upper)))
                 return malformed("\"[\" must introduce explicitly-specified array dimensions.");
             if (peek() == ':') {
                 ++at_;
                 lower = upper;
-                if (!read_integer(upper)) return malformed("Missing array dimension value.");
+                if (!TRY(read_bound(upper))) return malformed("Missing array dimension value.");
             }
             if (peek() != ']') return malformed("Missing \"]\" after array dimensions.");
             ++at_;
             if (upper < lower)
                 return Error(SqlState::kArraySubscriptError,
                              "upper bound cannot be less than lower bound");
-            if (upper == INT32_MAX || std::int64_t{upper} - lower >= INT32_MAX)
+            if (upper == INT32_MAX)
+                return error(SqlState::kProgramLimitExceeded, "array upper bound is too large: {}",
+                             upper);
+            if (std::int64_t{upper} - lower >= INT32_MAX)
                 return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
                              lower);
             bounds_.push_back({upper - lower + 1, lower});
@@ -85,9 +84,11 @@ class ArrayReader {
         skip_spaces();
         return {};
     }
-    bool read_integer(std::int32_t& value) {
+    Result<bool> read_bound(std::int32_t& value) {
         auto [end, failure] =
             std::from_chars(text_.data() + at_, text_.data() + text_.size(), value);
+        if (failure == std::errc::result_out_of_range)
+            return Error(SqlState::kProgramLimitExceeded, "array bound is out of integer range");
         if (failure != std::errc()) return false;
         at_ = static_cast<std::size_t>(end - text_.data());
         return true;
@@ -95,42 +96,38 @@ class ArrayReader {
 
     Status read_level(std::size_t depth) {
         if (depth == kMaxArrayDimensions) return too_many_dimensions(depth + 1);
+        if (depth == sizes_.size()) {
+            if (builder_.size()) return uneven();
+            sizes_.push_back(-1);
+        }
         ++at_;
         std::int32_t count = 0;
-        skip_spaces();
-        if (peek() == '}' && depth == 0) {
-            ++at_;
-            return {};
-        }
-        while (true) {
+        for (skip_spaces(); count > 0 || peek() != '}'; ++at_) {
             skip_spaces();
             if (at_ >= text_.size()) return malformed("Unexpected end of input.");
             if (peek() == '{') {
-                if (leaf_depth_ && *leaf_depth_ == depth)
-                    return malformed("Unexpected \"{\" character.");
                 TRY(read_level(depth + 1));
             } else {
-                if (count > 0 && *leaf_depth_ != depth)
-                    return malformed(peek() == '\\' ? "Unexpected \"\\\" character."
-                                                    : "Unexpected array element.");
-                if (leaf_depth_ && *leaf_depth_ != depth) return uneven();
-                leaf_depth_ = depth;
                 TRY(read_element());
+                if (depth + 1 != sizes_.size()) return uneven();
             }
             ++count;
             skip_spaces();
             if (at_ >= text_.size()) return malformed("Unexpected end of input.");
-            char c = text_[at_++];
-            if (c == '}') break;
-            if (c != delimiter_) return malformed("Unexpected array element.");
+            if (peek() == '}') break;
+            if (peek() == '{') return malformed("Unexpected \"{\" character.");
+            if (peek() != delimiter_) return malformed("Unexpected array element.");
         }
-        if (sizes_.size() <= depth) sizes_.resize(depth + 1, -1);
+        ++at_;
         if (sizes_[depth] >= 0 && sizes_[depth] != count) return uneven();
         sizes_[depth] = count;
         return {};
     }
     Error uneven() const {
-        return malformed("Multidimensional arrays must have sub-arrays with matching dimensions.");
+        return malformed(
+            bounds_.empty()
+                ? "Multidimensional arrays must have sub-arrays with matching dimensions."
+                : "Specified array dimensions do not match array contents.");
     }
 
     Status read_element() {
@@ -140,13 +137,13 @@ class ArrayReader {
         while (at_ < text_.size()) {
             char c = text_[at_];
             if (c == '"') {
-                if (quoted || kept) return malformed("Unexpected array element.");
+                if (kept) return malformed("Incorrectly quoted array element.");
                 quoted = true;
                 TRY(read_quoted(value));
                 kept = value.size();
                 skip_spaces();
-                if (peek() != delimiter_ && peek() != '}')
-                    return malformed("Unexpected array element.");
+                if (at_ < text_.size() && peek() != delimiter_ && peek() != '}' && peek() != '{')
+                    return malformed("Incorrectly quoted array element.");
                 break;
             }
             if (c == delimiter_ || c == '}') break;
@@ -200,8 +197,7 @@ class ArrayReader {
     ArrayBuilder builder_;
     std::size_t at_ = 0;
     std::vector<ArrayDimension> bounds_;
-    std::vector<std::int32_t> sizes_;
-    std::optional<std::size_t> leaf_depth_;
+    std::vector<std::int32_t> sizes_;  // by depth; -1 until a list of that depth has ended
     bool quoted_escape_ = false;
 };
 

@@ -233,7 +233,7 @@ struct IntervalType {
         TRY(check_binary_size(wire, 16));
         Interval value{load_big<std::int64_t>(wire.data()), load_big<std::int32_t>(wire.data() + 8),
                        load_big<std::int32_t>(wire.data() + 12)};
-        return Datum::of(fit_interval(value, typmod));
+        return Datum::of(TRY(fit_interval(value, typmod)));
     }
     static void send(Datum value, std::string& out) {
         Interval interval = value.as<Interval>();
@@ -254,7 +254,7 @@ struct IntervalType {
         append_big(out, static_cast<std::uint64_t>(span));
     }
     static Result<Datum> apply(Datum value, std::int32_t typmod, bool, std::string&) {
-        return Datum::of(fit_interval(value.as<Interval>(), typmod));
+        return Datum::of(TRY(fit_interval(value.as<Interval>(), typmod)));
     }
     static Result<std::int32_t> parse_modifier(std::span<const std::int32_t> numbers) {
         if (numbers.empty() || numbers.size() > 2)

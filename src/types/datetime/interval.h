@@ -28,7 +28,7 @@ Result<Interval> parse_interval(std::string_view text, std::int32_t typmod,
                                 const FormatSettings& settings);
 void print_interval(const Interval& interval, IntervalStyle style, std::string& out);
 /// Applies `typmod`: discards the fields smaller than its smallest field and rounds the seconds to its precision.
-Interval fit_interval(Interval interval, std::int32_t typmod);
+Result<Interval> fit_interval(Interval interval, std::int32_t typmod);
 std::string interval_modifier_text(std::int32_t typmod);
 
 /// Returns the length in microseconds by which intervals are compared, counting a month as 30 days and a day as 24

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-Interval fit_interval(Interval interval, std::int32_t typmod) {
+Result<Interval> fit_interval(Interval interval, std::int32_t typmod) {
     using namespace interval_field;
     if (infinity_sign(interval)) return interval;
     int range = interval_range(typmod);
@@ -23,8 +23,13 @@ Interval fit_interval(Interval interval, std::int32_t typmod) {
             if (!(range & (kDay | kMonth))) interval.months = interval.months / 12 * 12;
         }
     }
-    if (int precision = interval_precision(typmod); precision != 0xFFFF)
-        interval.microseconds = round_to_precision(interval.microseconds, precision);
+    if (int precision = interval_precision(typmod); precision < 6) {
+        // Rounds the last second apart, because the whole can overflow.
+        const std::int64_t fraction = interval.microseconds % kMicrosPerSecond;
+        if (__builtin_add_overflow(interval.microseconds - fraction,
+                                   round_to_precision(fraction, precision), &interval.microseconds))
+            return interval_out_of_range();
+    }
     return interval;
 }
 

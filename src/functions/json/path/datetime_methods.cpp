@@ -121,7 +121,7 @@ std::optional<PathDateTime> read_iso(std::string_view text) {
     return std::nullopt;
 }
 
-/// The methods added after PostgreSQL 15 also accept a time zone abbreviation, as in 12:00:00Z.
+/// Like read_iso(), but also accepts a time zone abbreviation, as in 12:00:00Z.
 std::optional<PathDateTime> read_with_abbreviation(std::string_view text, AbbreviationSet set) {
     const std::size_t end = text.find_last_of("0123456789 ") + 1;
     std::string name(text.substr(end));
@@ -155,7 +155,7 @@ PathOutcome datetime(Path& path, const PathStep& step, const PathItem& item, Pat
     if (!item.is(JsonKind::kString)) return wants_string(path, step);
     std::string_view text = item.json().text();
     if (!step.left) {
-        auto moment = read_iso(text);
+        auto moment = read_with_abbreviation(text, path.context().format().abbreviations);
         return moment ? path.continue_after(step, *moment, found)
                       : not_recognized(path, step, text);
     }

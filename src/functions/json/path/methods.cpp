@@ -53,14 +53,15 @@ PathOutcome to_double(Path& path, const PathStep& step, const PathItem& item, Pa
     bool is_number = item.is(JsonKind::kNumber);
     if (!is_number && !item.is(JsonKind::kString)) return wants(path, step, "string or numeric");
     Result<Value> value = read_as(type_oid::kFloat8, item.json().text());
-    if (!value.ok() || !std::isfinite(value->as<double>())) {
-        return path.report_error(error(
-            SqlState::kNonNumericSqlJsonItem, "{}",
-            is_number ? "numeric argument of jsonpath item method .double() is out of range for "
-                        "type double precision"
-                      : "string argument of jsonpath item method .double() is not a valid "
-                        "representation of a double precision number"));
-    }
+    if (!value.ok())
+        return path.report_error(error(SqlState::kNonNumericSqlJsonItem,
+                                       "argument \"{}\" of jsonpath item method .double() is "
+                                       "invalid for type double precision",
+                                       item.json().text()));
+    if (!std::isfinite(value->as<double>()))
+        return path.report_error(
+            Error(SqlState::kNonNumericSqlJsonItem,
+                  "NaN or Infinity is not allowed for jsonpath item method .double()"));
     if (is_number) return path.continue_after(step, item, found);
     constexpr int kDigits = 15;
     return path.continue_with_scalar(step, JsonKind::kNumber,
