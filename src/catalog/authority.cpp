@@ -1,5 +1,8 @@
 #include "catalog/authority.h"
 
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include <cctype>
 
 #include "catalog/built_in_access.h"
@@ -24,48 +27,53 @@ bool AccessChecker::has_attribute(Oid role, bool RoleDescriptor::*attribute) con
     return found && (found->superuser || found->*attribute);
 }
 
-bool AccessChecker::reaches(Oid role, Oid group, Through through, int depth) const {
+// Visits each role once: the number of paths can be exponential in the number of roles.
+Oid AccessChecker::find_nearest(Oid role, Through through, const auto& matches) const {
+    boost::container::small_vector<Oid, 8> queue{role};
+    boost::unordered_flat_set<Oid> seen;
+    for (std::size_t next = 0; next < queue.size(); ++next) {
+        const RoleDescriptor* holder = catalog_.role(queue[next]);
+        if (!holder) continue;
+        if (matches(*holder)) return holder->oid;
+        for (const Membership& membership : holder->member_of) {
+            if (through == Through::kInherit && !membership.inherit) continue;
+            if (through == Through::kSet && membership.no_set) continue;
+            if (seen.insert(membership.role).second) queue.push_back(membership.role);
+        }
+    }
+    return kInvalidOid;
+}
+
+bool AccessChecker::reaches(Oid role, Oid group, Through through) const {
     if (role == group) return true;
-    const RoleDescriptor* found = catalog_.role(role);
-    if (!found || depth > 100) return false;
     if (group == kDatabaseOwnerRole) {
-        auto database = catalog_.databases().find(database_);
-        if (database != catalog_.databases().end() && database->second->owner == role) return true;
+        const auto database = catalog_.databases().find(database_);
+        if (database == catalog_.databases().end()) return false;
+        group = database->second->owner;
     }
-    for (const Membership& membership : found->member_of) {
-        if (through == Through::kInherit && !membership.inherit) continue;
-        if (through == Through::kSet && membership.no_set) continue;
-        if (reaches(membership.role, group, through, depth + 1)) return true;
-    }
-    return false;
+    return find_nearest(role, through, [&](const RoleDescriptor& each) {
+               return each.oid == group;
+           }) != kInvalidOid;
 }
 
 bool AccessChecker::acts_as(Oid role, Oid group) const {
-    return is_superuser(role) || reaches(role, group, Through::kInherit, 0);
+    return is_superuser(role) || reaches(role, group, Through::kInherit);
 }
 bool AccessChecker::is_member(Oid role, Oid group) const {
-    return is_superuser(role) || reaches(role, group, Through::kAny, 0);
+    return is_superuser(role) || reaches(role, group, Through::kAny);
 }
 
 bool AccessChecker::may_become(Oid role, Oid group) const {
-    return is_superuser(role) || reaches(role, group, Through::kSet, 0);
+    return is_superuser(role) || reaches(role, group, Through::kSet);
 }
 
 Oid AccessChecker::nearest_admin(Oid role, Oid group, Through through) const {
     if (role == group) return kInvalidOid;
-    std::vector<Oid> queue{role};
-    std::set<Oid> seen{role};
-    for (std::size_t next = 0; next < queue.size(); ++next) {
-        const RoleDescriptor* holder = catalog_.role(queue[next]);
-        if (!holder) continue;
-        for (const Membership& membership : holder->member_of) {
-            if (membership.role == group && membership.admin) return holder->oid;
-            if ((through == Through::kAny || membership.inherit) &&
-                seen.insert(membership.role).second)
-                queue.push_back(membership.role);
-        }
-    }
-    return kInvalidOid;
+    return find_nearest(role, through, [&](const RoleDescriptor& holder) {
+        return std::ranges::any_of(holder.member_of, [&](const Membership& membership) {
+            return membership.role == group && membership.admin;
+        });
+    });
 }
 
 bool AccessChecker::is_admin_of(Oid role, Oid group) const {

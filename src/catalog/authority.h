@@ -29,7 +29,11 @@ class AccessChecker {
     bool is_member(Oid role, Oid group) const;
     /// Returns whether `role` is `group` or a direct or indirect member of it. Unlike in is_member(), being a superuser
     /// does not count.
-    bool belongs_to(Oid role, Oid group) const { return reaches(role, group, Through::kAny, 0); }
+    bool belongs_to(Oid role, Oid group) const { return reaches(role, group, Through::kAny); }
+    /// Like belongs_to(), but only through memberships with INHERIT or with SET. That of a role's creator has neither.
+    bool uses(Oid role, Oid group) const {
+        return reaches(role, group, Through::kInherit) || reaches(role, group, Through::kSet);
+    }
     /// Returns whether `role` may SET ROLE to `group`, or make it the owner of an object. True for superusers.
     bool may_become(Oid role, Oid group) const;
     /// Returns whether `role` holds ADMIN OPTION on `group`, directly or through another role.
@@ -66,7 +70,9 @@ class AccessChecker {
     bool has_any(Oid role, const std::optional<Acl>& acl, AclKind kind, Oid owner) const;
     /// The option that every membership in a chain must have.
     enum class Through : std::uint8_t { kAny, kInherit, kSet };
-    bool reaches(Oid role, Oid group, Through through, int depth) const;
+    bool reaches(Oid role, Oid group, Through through) const;
+    /// Returns the nearest of `role` and the roles that it is a member of for which `matches` holds, or kInvalidOid.
+    Oid find_nearest(Oid role, Through through, const auto& matches) const;
     Oid nearest_admin(Oid role, Oid group, Through through) const;
 
     const Catalog& catalog_;

@@ -143,7 +143,7 @@ QuotaSet creator_quotas(const Catalog& catalog, Oid current_role, Oid session_ro
         if (authority.is_superuser(role)) continue;
         add_quotas(catalog, role, settings_of_holder(catalog, role), quotas);
         for (const auto& [oid, database] : catalog.databases())
-            if (!database->settings.empty() && authority.belongs_to(role, database->owner))
+            if (!database->settings.empty() && authority.uses(role, database->owner))
                 add_quotas(catalog, oid, database->settings, quotas);
     }
     return quotas;

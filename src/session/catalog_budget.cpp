@@ -145,7 +145,7 @@ struct CatalogBudget::State {
             const std::lock_guard inner(activity.mutex);
             // A session that has connected since the excess last grew cannot be its cause.
             if (activity.backend_start <= grown_at && !entry.cancel->is_cancelled() &&
-                authority.belongs_to(activity.role, owner))
+                authority.uses(activity.role, owner))
                 by_age.emplace(activity.state_change, &entry);
         }
         for (const auto& [since, entry] : by_age) {

@@ -250,6 +250,13 @@ def test_no_escape():
     admin.fails("42501", "DROP ROLE stranger")
 
 
+def test_a_creator_does_not_pass_on_the_quota_of_its_roles():
+    node.sql("CREATE ROLE provider CREATEROLE", "SET ROLE provider", "CREATE ROLE first_customer", "RESET ROLE",
+             "CREATE DATABASE first_shop OWNER first_customer", "ALTER DATABASE first_shop STORAGE QUOTA '1GB'")
+    node.sql("SET ROLE provider", "CREATE ROLE second_customer")
+    equal(node.value("SELECT rolconfig FROM pg_roles WHERE rolname = 'second_customer'"), None)
+
+
 def test_definitions():
     tenant = Tenant(node, "20kB", "CREATEROLE")
     app, name = tenant.app, tenant.name

@@ -11,10 +11,13 @@ namespace aerolith {
 std::string membership_grants(const Catalog& catalog) {
     std::map<std::string_view, Oid> groups;
     for (const auto& [oid, member] : catalog.roles())
-        for (const Membership& membership : member->member_of)
-            if (membership.inherit != member->inherit || membership.no_set ||
-                membership.grantor != kBootstrapRole)
-                groups[catalog.role(membership.role)->name] = membership.role;
+        for (const Membership& membership : member->member_of) {
+            // A faulty node can drop a role of its organization without the memberships.
+            const RoleDescriptor* group = catalog.role(membership.role);
+            if (group && (membership.inherit != member->inherit || membership.no_set ||
+                          membership.grantor != kBootstrapRole))
+                groups[group->name] = group->oid;
+        }
     const auto name = [&](Oid role) { return quoted_name(catalog.role(role)->name, true); };
     std::vector<std::string> statements;
     for (const auto& [group_name, group] : groups) {

@@ -303,6 +303,21 @@ TEST_CASE_FIXTURE(Consortium, "node authority: a node controls only its own memb
     CHECK(!allows_change(bob, [](RoleDescriptor& changed) { changed.password = "new"; }));
 }
 
+TEST_CASE_FIXTURE(Consortium,
+                  "node authority: a created role that becomes a superuser is out of reach") {
+    RoleDescriptor alice = role(kAlice, "acme"), created = role(kNew, "acme");
+    alice.create_role = true;
+    apply({row(alice)});
+    alice.member_of = {{kNew, kBootstrapRole, true, false, true}};
+    created.can_login = false;
+    REQUIRE(allows(1, {row(alice), row(created)}));
+    created.superuser = true;
+    apply({row(alice), row(created)});
+    CHECK(!allows(1, {write_to(kPrices)}));
+    alice.member_of[0].no_set = false;
+    CHECK(!allows(1, {row(alice)}));
+}
+
 TEST_CASE_FIXTURE(Consortium, "node authority: the sealed history of a ledger only grows") {
     const auto key = [](LedgerRow kind) {
         return ledger_key(kPostgresDatabase, kind, std::uint64_t{0});

@@ -51,6 +51,9 @@ bool RoleClosure::add(Oid role) {
         has_superuser_ |= found->superuser;
         creates_roles_ |= found->create_role;
         for (const Membership& membership : found->member_of) {
+            // The creator of a role keeps only the ADMIN option, which is void once the role is a superuser.
+            const RoleDescriptor* group = catalog_.role(membership.role);
+            if (group && group->superuser && !membership.inherit && membership.no_set) continue;
             open.push_back(membership.role);
             if (membership.admin) administered_.insert(membership.role);
         }

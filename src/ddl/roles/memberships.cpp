@@ -187,11 +187,19 @@ Result<std::string> execute_grant_role(const ast::GrantRoleStatement& statement,
     std::vector<Oid> grantees;
     for (const ast::RoleSpec& spec : statement.grantees)
         grantees.push_back(TRY(role_of(spec, context))->oid);
+    std::vector<Oid> groups;
     for (const ast::Privilege& granted : statement.granted_roles) {
         const RoleDescriptor* group = TRY(get_role(granted.name, context));
-        // The first check keeps an unprivileged role from taking the lock.
+        // This first check keeps an unprivileged role from taking the locks.
         TRY(check_may_grant(*group, statement.is_grant, context));
-        RoleMembers members = TRY(RoleMembers::lock(group->oid, context));
+        groups.push_back(group->oid);
+    }
+    // A fixed order keeps two such statements from deadlocking.
+    std::set<Oid> locked(groups.begin(), groups.end());
+    locked.insert(grantees.begin(), grantees.end());
+    for (const Oid role : locked) TRY(lock_role_for_memberships(role, context));
+    for (const Oid group : groups) {
+        RoleMembers members = TRY(RoleMembers::lock(group, context));
         TRY(check_may_grant(members.group(), statement.is_grant, context));
         const Oid grantor =
             TRY(choose_grantor(members.group(), named, statement.is_grant, context));
@@ -228,7 +236,8 @@ Status revoke_granted_memberships(const std::set<Oid>& grantors, StatementContex
     std::set<Oid> groups;
     for (const auto& [oid, role] : context.catalog().roles())
         for (const Membership& membership : role->member_of)
-            if (grantors.contains(membership.grantor)) groups.insert(membership.role);
+            if (grantors.contains(membership.grantor) && context.catalog().role(membership.role))
+                groups.insert(membership.role);
     for (const Oid group : groups) {
         RoleMembers members = TRY(RoleMembers::lock(group, context));
         TRY(members.revoke_if(

@@ -131,10 +131,10 @@ Status check_no_dependents(const RoleDescriptor& role, StatementContext& context
         TRY(RoleDependents(role.oid, context.database(), context).collect(context.catalog()));
     for (const auto& [oid, member] : context.catalog().roles())
         for (const Membership& membership : member->member_of)
-            if (membership.grantor == role.oid)
+            if (const RoleDescriptor* group = context.catalog().role(membership.role);
+                group && membership.grantor == role.oid)
                 lines.push_back(fmt::format("privileges for membership of role {} in role {}",
-                                            member->name,
-                                            context.catalog().role(membership.role)->name));
+                                            member->name, group->name));
     for (const auto& [oid, database] : context.catalog().databases()) {
         if (oid == context.database()) continue;
         TRY(context.eval().check_interrupts());
