@@ -1,6 +1,7 @@
 parser grammar Publication;
 
-createPublication : K_PUBLICATION colId (K_FOR (K_ALL K_TABLES | publicationObjects))? (K_WITH definition)? ;
+createPublication : K_PUBLICATION colId (K_FOR (allObjects (COMMA allObjects)? | publicationObjects))? (K_WITH definition)? ;
+allObjects : K_ALL (K_TABLES | K_SEQUENCES) ;
 alterPublication
     : K_PUBLICATION colId
       (K_RENAME K_TO word | K_OWNER K_TO roleSpec | K_SET definition | (K_ADD | K_SET | K_DROP) publicationObjects)

@@ -123,7 +123,7 @@ MEMBERS(UserMappingDescriptor, static_cast<ObjectHead&>(d), d.server, d.options)
 MEMBERS(ResourceGroupDescriptor, static_cast<ObjectHead&>(d), d.options)
 MEMBERS(TablespaceDescriptor, static_cast<ObjectHead&>(d), d.location, d.options)
 MEMBERS(PublicationDescriptor, static_cast<ObjectHead&>(d), d.all_tables, d.events, d.via_root,
-        d.generated_columns)
+        d.generated_columns, d.all_sequences)
 MEMBERS(PublicationTableDescriptor, static_cast<ObjectHead&>(d), d.publication, d.table, d.columns,
         d.filter)
 MEMBERS(PublicationSchemaDescriptor, static_cast<ObjectHead&>(d), d.publication, d.published)

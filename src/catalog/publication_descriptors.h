@@ -25,12 +25,13 @@ struct PublicationDescriptor : ObjectHead {
                           TriggerDescriptor::kUpdate | TriggerDescriptor::kTruncate;
     bool via_root = false;           // publish_via_partition_root
     bool generated_columns = false;  // publish_generated_columns = stored (PostgreSQL 18)
+    bool all_sequences = false;      // FOR ALL SEQUENCES (PostgreSQL 19)
 
     std::vector<Oid> needs() const { return {}; }
     void visit_oids(auto&&) {}
     void map_fields(auto& mapper) {
         STORED_FIELD(all_tables), STORED_FIELD(events), STORED_FIELD(via_root);
-        STORED_FIELD(generated_columns);
+        STORED_FIELD(generated_columns), STORED_FIELD(all_sequences);
     }
 };
 

@@ -296,6 +296,49 @@ def test_crashes(postgres, node):
     pair.drop()
 
 
+def test_sequences(_, node):
+    cluster = Cluster(6)
+    pair = Pair(node, cluster, "sequences", """CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY);
+                CREATE SCHEMA "a b"; CREATE SEQUENCE "a b".down INCREMENT -3; CREATE SEQUENCE unused""")
+    source, target = pair.source, pair.target
+    states = """SELECT c.oid::regclass::text, last_value, is_called FROM pg_class c, pg_get_sequence_data(c.oid)
+                WHERE relkind = 'S' ORDER BY 1"""
+    source.sql("INSERT INTO t SELECT FROM generate_series(1, 50)", """SELECT nextval('"a b".down') FROM t""")
+    pair.subscribe("ALL SEQUENCES, ALL TABLES")
+    equal(target.sql(states), source.sql(states))
+    source.sql("INSERT INTO t SELECT FROM generate_series(1, 50)", """SELECT setval('"a b".down', -4)""")
+    pair.converge("t")
+    before = target.sql(states)
+
+    # A failure changes no sequence.
+    refresh = "ALTER SUBSCRIPTION sequences REFRESH SEQUENCES"
+    source.sql("CREATE SEQUENCE later START 5")
+    target.fails("42P01", refresh)
+    target.sql("CREATE SEQUENCE later")
+    target.fails("55000", refresh)
+    target.sql("DROP SEQUENCE later")
+    equal(target.sql(states), before)
+    target.sql("CREATE SEQUENCE later START 5", refresh)
+    equal(target.sql(states), source.sql(states))
+    next_ids = [each.database("sequences").value("SELECT nextval('t_id_seq')") for each in cluster.nodes]
+    assert min(next_ids) > 100 and len(set(next_ids)) == 6, next_ids
+
+    # The subscription's owner changes only the sequences of the roles that it can become.
+    target.sql("CREATE ROLE copier IN ROLE pg_create_subscription", "ALTER SUBSCRIPTION sequences SET (password_required = false)",
+               "ALTER SUBSCRIPTION sequences OWNER TO copier")
+    assert "cannot SET ROLE" in target.fails("42501", refresh)
+    pair.drop()
+    cluster.kill()
+
+    source.sql("COMMENT ON PUBLICATION p IS 'everything'", "CREATE ROLE publisher", "GRANT CREATE ON DATABASE sequences TO publisher")
+    restored = node.create_database("sequences_restored")
+    run(PG_BIN / "psql", "-X", "-v", "ON_ERROR_STOP=1", restored.conninfo, input=run(PG_BIN / "pg_dump", source.conninfo))
+    published = "SELECT s.*, obj_description(p.oid, 'pg_publication') FROM pg_publication_sequences s NATURAL JOIN pg_publication p ORDER BY 3"
+    equal((len(source.sql(published)), restored.sql(published)), (4, source.sql(published)))
+    source.fails("42501", "SET ROLE publisher", "CREATE PUBLICATION q FOR ALL SEQUENCES")
+    source.fails("42501", "SET ROLE publisher", "CREATE PUBLICATION q", "COMMENT ON PUBLICATION q IS '/*aerolith:all_sequences*/'")
+
+
 def test_failover(postgres, _):
     cluster = Cluster()
 

@@ -8,6 +8,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
+#include "ddl/objects/publication_comment.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/table_builder.h"
 
@@ -80,6 +81,20 @@ Status on_large_object(const ast::CommentStatement& statement, std::string text,
     TRY(require_owner(object, context));
     object.comment = std::move(text);
     return LargeObjectStore(context).put(object);
+}
+
+Status on_publication(const ast::ObjectReference& name, std::string text,
+                      StatementContext& context) {
+    auto publication =
+        TRY(get_owned<PublicationDescriptor>(ast::ObjectType::kPublication, name, context));
+    if (text.starts_with(kAllSequencesMark)) {
+        if (!std::exchange(publication.all_sequences, true))
+            TRY(require_superuser("create FOR ALL SEQUENCES publication", context));
+        text.erase(0, kAllSequencesMark.size());
+    }
+    if (publication.all_sequences) text.insert(0, kAllSequencesMark);
+    publication.comment = std::move(text);
+    return context.save(publication);
 }
 
 Status on_constraint(const ast::CommentStatement& statement, const std::string& text,
@@ -155,6 +170,8 @@ Status set_comment(const ast::CommentStatement& statement, StatementContext& con
             return on_constraint(statement, text, context);
         case ast::ObjectType::kDomainConstraint:
             return on_domain_constraint(statement, std::move(text), context);
+        case ast::ObjectType::kPublication:
+            return on_publication(statement.object, std::move(text), context);
         case ast::ObjectType::kSubscription:
             return comment_on_subscription(name, std::move(text), context);
         case ast::ObjectType::kExtension:

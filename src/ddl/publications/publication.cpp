@@ -3,6 +3,7 @@
 #include "ddl/handlers.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/objects/publication_comment.h"
 #include "ddl/publications/publication_members.h"
 
 namespace aerolith {
@@ -82,9 +83,10 @@ Status check_publication_owner(const SchemaObject& object, Oid owner, StatementC
     const DatabaseDescriptor& database = *catalog.databases().at(context.database());
     if (!(authority.on(owner, database) & privilege::kCreate))
         return permission_denied("database", database.name);
-    std::string_view clause =
-        catalog.objects<PublicationDescriptor>().find(object.head.oid)->all_tables ? "ALL TABLES"
-                                                                                   : "";
+    const auto publication = catalog.objects<PublicationDescriptor>().find(object.head.oid);
+    std::string_view clause = publication->all_tables      ? "ALL TABLES"
+                              : publication->all_sequences ? "ALL SEQUENCES"
+                                                           : "";
     for (const auto& [oid, entry] : catalog.objects<PublicationSchemaDescriptor>())
         if (entry->publication == object.head.oid) clause = "TABLES IN SCHEMA";
     if (clause.empty()) return {};
@@ -108,12 +110,16 @@ Result<std::string> execute_create_publication(const ast::CreatePublicationState
                                                StatementContext& context) {
     TRY(require_create_in_database(context));
     if (statement.all_tables) TRY(require_superuser("create FOR ALL TABLES publication", context));
+    if (statement.all_sequences)
+        TRY(require_superuser("create FOR ALL SEQUENCES publication", context));
     if (!statement.objects.schemas.empty())
         TRY(require_superuser("create FOR TABLES IN SCHEMA publication", context));
     PublicationDescriptor publication;
     publication.name = statement.name;
     publication.owner = context.current_role();
     publication.all_tables = statement.all_tables;
+    publication.all_sequences = statement.all_sequences;
+    if (publication.all_sequences) publication.comment = kAllSequencesMark;
     TRY(set_publication_options(publication, statement.options));
     if (!TRY(put_new_object(publication, context)))
         return duplicate_object(publication.kWords, publication.name);

@@ -128,6 +128,28 @@ Result<std::vector<Publisher::TableName>> Publisher::tables() {
     return names;
 }
 
+Result<std::vector<Publisher::Sequence>> Publisher::sequences() {
+    std::vector<Sequence> all;
+    if (major_ < 19 && !is_aerolith_) return all;
+    const std::string sql = fmt::format(
+        "SELECT schemaname, sequencename, concat_ws(' ', seqtypid, seqstart, seqincrement, seqmin, "
+        "seqmax, seqcycle::text), last_value, is_called "
+        "FROM (SELECT DISTINCT schemaname, sequencename FROM pg_publication_sequences WHERE {}) p "
+        "JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON relnamespace = n.oid AND "
+        "relname = sequencename "
+        "JOIN pg_sequence ON seqrelid = c.oid, pg_get_sequence_data(c.oid)",
+        in_publications());
+    for (const auto& row : TRY(rows(sql, 5))) {
+        if (row[3].empty())
+            return error(SqlState::kInsufficientPrivilege,
+                         "permission denied for sequence \"{}.{}\" on publisher", row[0], row[1])
+                .hint("Grant SELECT on it to the role of the subscription's connection.");
+        const Value last = TRY(value_of_text(row[3], {type_oid::kInt8}, FormatSettings()));
+        all.push_back({{row[0], row[1]}, row[2], last.as<std::int64_t>(), row[4] == "t"});
+    }
+    return all;
+}
+
 Result<bool> Publisher::takes_failover_option() const {
     const bool takes_option = major_ >= 17 || is_aerolith_;
     if (!takes_option && subscription_->failover)

@@ -17,6 +17,13 @@ class Publisher {
     struct TableName {
         std::string schema, name;
     };
+    struct Sequence {
+        TableName name;
+        std::string
+            definition;  ///< its type, start, increment, minimum, maximum and cycle, separated by spaces
+        std::int64_t last_value = 0;
+        bool is_called = false;
+    };
     /// A table whose rows are being sent in the text format of COPY.
     struct Copy {
         std::uint64_t lsn = 0;  ///< the rows include exactly the commits before this position
@@ -33,6 +40,9 @@ class Publisher {
     Result<std::vector<std::string>> missing_publications();
     /// Returns the published tables, without partitions that are also published through an ancestor.
     Result<std::vector<TableName>> tables();
+    /// Returns the published sequences, of which PostgreSQL has none before version 19. Fails with 42501 if the
+    /// publisher's role may not read one.
+    Result<std::vector<Sequence>> sequences();
     Status create_slot();
     /// Sets the failover property of the slot to that of the subscription. Like create_slot(), fails with 0A000 if
     /// the subscription requests failover from a PostgreSQL publisher before version 17.

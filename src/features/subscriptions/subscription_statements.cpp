@@ -4,6 +4,7 @@
 #include "ddl/subscriptions/dumped_options.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "features/subscriptions/publisher.h"
+#include "features/subscriptions/sequence_copy.h"
 #include "features/subscriptions/subscription_options.h"
 #include "features/subscriptions/worker_session.h"
 #include "jobs/job_scheduler.h"
@@ -138,9 +139,15 @@ class SubscriptionCommand {
     Status create_connected() {
         Publisher publisher = TRY(Publisher::connect(record_, session_));
         const std::set<Oid> tables = TRY(local_tables(publisher));
-        if (!actions_.create_slot) return insert(tables);
+        SequenceCopy sequences;
+        if (actions_.copy_data) sequences = TRY(SequenceCopy::fetch(publisher, record_, session_));
+        const auto write = [&]() -> Status {
+            TRY(insert(tables));
+            return sequences.apply(session_);
+        };
+        if (!actions_.create_slot) return write();
         TRY(publisher.create_slot());
-        Status inserted = insert(tables);
+        Status inserted = write();
         if (inserted.ok())
             session_.notice(
                 Severity::kNotice,
@@ -184,13 +191,22 @@ class SubscriptionCommand {
         return {};
     }
 
-    Status refresh(std::string_view command) {
+    Result<Publisher> connect_for_refresh(std::string_view command) {
         if (!record_.enabled)
             return error(SqlState::kObjectNotInPrerequisiteState,
                          "{} is not allowed for disabled subscriptions", command);
         TRY(require_own_transaction(command));
-        Publisher publisher = TRY(Publisher::connect(record_, session_));
+        return Publisher::connect(record_, session_);
+    }
+
+    Status refresh(std::string_view command) {
+        Publisher publisher = TRY(connect_for_refresh(command));
         return set_tables(TRY(local_tables(publisher)));
+    }
+
+    Status refresh_sequences() {
+        Publisher publisher = TRY(connect_for_refresh("ALTER SUBSCRIPTION ... REFRESH SEQUENCES"));
+        return TRY(SequenceCopy::fetch(publisher, record_, session_)).apply(session_);
     }
 
     Status change(const ast::AlterSubscriptionStatement& statement) {
@@ -208,6 +224,9 @@ class SubscriptionCommand {
             case Action::kRefresh:
                 TRY(read(statement.options, SubscriptionClause::kRefresh));
                 return refresh("ALTER SUBSCRIPTION ... REFRESH");
+            case Action::kRefreshSequences:
+                --record_.version;  // the workers need not restart
+                return refresh_sequences();
             case Action::kSkip:
                 TRY(read(statement.options, SubscriptionClause::kSkip));
                 return check_skip();

@@ -21,7 +21,7 @@ struct PublicationObjects {
 
 struct CreatePublicationStatement : StatementOf<StatementKind::kCreatePublication> {
     std::string_view name;
-    bool all_tables = false;
+    bool all_tables = false, all_sequences = false;
     PublicationObjects objects;
     List<Option> options;
 };

@@ -23,6 +23,7 @@ struct AlterSubscriptionStatement : StatementOf<StatementKind::kAlterSubscriptio
         kAddPublication,
         kDropPublication,
         kRefresh,
+        kRefreshSequences,
         kEnable,
         kDisable,
         kSkip,

@@ -70,7 +70,13 @@ const ast::Statement* create_publication(BuildContext& b, Cursor c) {
     c.accept(sql::K_PUBLICATION);
     create->name = ident(b, c);
     c.accept(sql::K_FOR);
-    create->all_tables = c.accept(sql::K_ALL) && c.accept(sql::K_TABLES);
+    for (; c.is_rule(sql::RuleAllObjects); c.accept(sql::COMMA)) {
+        Cursor all = c.enter();
+        const int location = b.place(all.token());
+        all.accept(sql::K_ALL);
+        if (std::exchange(all.is(sql::K_TABLES) ? create->all_tables : create->all_sequences, true))
+            refuse(Error(SqlState::kSyntaxError, "invalid publication object list").at(location));
+    }
     if (c.is_rule(sql::RulePublicationObjects)) create->objects = publication_objects(b, c.enter());
     if (c.accept(sql::K_WITH)) create->options = definition(b, c.enter());
     return create;

@@ -25,7 +25,7 @@ ast::AlterSubscriptionStatement::Action subscription_action(Cursor c) {
     if (c.is(sql::K_CONNECTION)) return kConnection;
     if (c.is(sql::K_ADD)) return kAddPublication;
     if (c.is(sql::K_DROP)) return kDropPublication;
-    if (c.is(sql::K_REFRESH)) return kRefresh;
+    if (c.accept(sql::K_REFRESH)) return c.is(sql::K_SEQUENCES) ? kRefreshSequences : kRefresh;
     if (c.is(sql::K_SKIP)) return kSkip;
     return c.is(sql::K_ENABLE) ? kEnable : kDisable;
 }

@@ -46,6 +46,20 @@ Status produce_pg_publication_namespace(SystemViewContext& context, RowBuilder& 
     return {};
 }
 
+Status produce_pg_publication_sequences(SystemViewContext& context, RowBuilder& row) {
+    const Catalog& catalog = context.session.catalog();
+    for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>()) {
+        if (!publication->all_sequences) continue;
+        for (const auto& [relation_oid, relation] : catalog.relations()) {
+            if (!relation->sequence || relation->temporary) continue;
+            row.set("pubname", publication->name)
+                .set("schemaname", catalog.schema(relation->schema)->name);
+            TRY(row.set("sequencename", relation->name).emit());
+        }
+    }
+    return {};
+}
+
 Status produce_pg_publication_tables(SystemViewContext& context, RowBuilder& row) {
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>()) {

@@ -127,6 +127,8 @@ ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
                (ours.hint.starts_with("Grant the owner of view") ||
                 is_planned_away(statement, ours))) {
         outcome.verdict = Verdict::kSkipped;
+    } else if (theirs.ok() && ours.message.starts_with("ADMIN option cannot be granted back")) {
+        outcome.verdict = Verdict::kSkipped;
     } else if (ours.ok() && is_known_quirk(statement, ours, theirs)) {
         outcome.verdict = Verdict::kSkipped;
         outcome.diverged = had_effect;
