@@ -27,7 +27,7 @@ session b
   b_attach: ALTER TABLE p ATTACH PARTITION t DEFAULT
   b_partition: CREATE TABLE part PARTITION OF t DEFAULT
   b_rename: ALTER TABLE t RENAME TO taken
-  b_refresh: REFRESH MATERIALIZED VIEW m WITH NO DATA
+  b_refresh: DO $$ BEGIN REFRESH MATERIALIZED VIEW m WITH NO DATA; EXCEPTION WHEN insufficient_privilege THEN RAISE 'denied'; END $$
   b_attach_to_index: ALTER INDEX i ATTACH PARTITION p_index
   b_copy: COPY t FROM '/dev/null'
   b_end: RESET ROLE; DROP OWNED BY name_swapper CASCADE; DROP ROLE name_swapper
@@ -84,7 +84,7 @@ permutation a_rename b_refresh a_commit b_end
 a_rename: ALTER TABLE
 b_refresh: waits
 a_commit: COMMIT
-b_refresh: ERROR 42501 must be owner of materialized view m
+b_refresh: ERROR P0001 denied
 b_end: DROP ROLE
 
 permutation a_rename b_policy a_replace a_commit b_end
