@@ -2,6 +2,7 @@
 import concurrent.futures
 import contextlib
 import io
+import re
 
 import psycopg2
 
@@ -132,10 +133,14 @@ def test_concurrent_transfers(cluster):
     script.write_text("""\\set low random(6, 8)\n\\set high random(9, 11)\nBEGIN;
         UPDATE account SET balance = balance - 1 WHERE id = :low;
         UPDATE account SET balance = balance + 1 WHERE id = :high RETURNING balance;\nCOMMIT;\n""")
+    pgbench = PG_BIN / "pgbench", "-n", "-Mprepared", "-c2", "-t8", "--max-tries=10", "-f", script
+    retried = 0
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        for printed in pool.map(lambda node: run(PG_BIN / "pgbench", "-n", "-Mprepared", "-c2", "-t8", "-f", script, node.conninfo),
-                                cluster.nodes[1:]):
+        for printed in pool.map(lambda node: run(*pgbench, node.conninfo), cluster.nodes[1:]):
             assert "actually processed: 16/16" in printed, printed
+            retried += int(re.search(r"transactions retried: (\d+)", printed)[1])
+    # The trigger writes random keys, whose stamps collide in about one transaction of several thousand.
+    assert retried <= 3, f"{retried} of 48 updates by primary key have conflicted"
     equal(cluster.sql("SELECT sum(balance), sum(balance) FILTER (WHERE id > 8) FROM account WHERE id BETWEEN 6 AND 11"),
           [(600, 348)])
 
