@@ -94,6 +94,10 @@ groups:
         expr: increase(aerolith_login_alerts_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has had repeated failed logins: its log has the address"}
+      - alert: AerolithUnusualAccess
+        expr: increase(aerolith_audit_alerts_total[10m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "a role has had an unusual login or read volume: the log of {{ $labels.instance }} names it"}
       - alert: AerolithAuditRecordsUnwritten
         expr: increase(aerolith_unwritten_audit_records_total[10m]) > 0
         labels: {severity: critical}

@@ -313,7 +313,40 @@ def test_cluster(_):
     equal(other.sql("SELECT command, accesses, committed FROM aerolith.who_accessed ORDER BY 1"), [("INSERT", 1, 1), ("SELECT", 1, 0)])
     equal(other.value("SELECT aerolith.receipt(0)", "SELECT count(*) FROM aerolith.audit_log WHERE command = 'RECEIPT'"), 1)
     check_writes_across_kill(follower, leader)
+    check_alerts(cluster)
     cluster.kill()
+
+
+def check_alerts(cluster):
+    def configure(setting):
+        for node in cluster.nodes:
+            node.sql(f"ALTER SYSTEM SET aerolith.{setting}", "SELECT pg_reload_conf()")
+
+    def alerts(login):
+        return cluster.sql(f"SELECT command, detail FROM aerolith.audit_log WHERE command LIKE '% ALERT' AND login = '{login}' ORDER BY position")
+
+    cluster.sql("CREATE TABLE wide AS SELECT generate_series(1, 20000) n; GRANT SELECT ON wide TO clerk, guest",
+                "ALTER ROLE guest SET pgaudit.log = login", "ALTER ROLE clerk SET pgaudit.log = login")
+    for node in cluster.nodes:
+        (node.data / "pg_hba.conf").write_text("local all all trust\nhost all all all trust\n")
+    configure("audit_learning_period = 0")
+    configure("audit_alert_interval = 1")
+    leader = cluster.leader()
+    guests = itertools.cycle([node.database("postgres", "guest") for node in cluster.nodes])
+    wait_until(lambda: next(guests).sql("SELECT sum(n) FROM wide") and len(alerts("guest")) > 1)
+    login, volume = alerts("guest")[:2]
+    equal(login, ("LOGIN ALERT", 'role "guest" has logged in from the Unix socket with method trust for the first time in 30 days'))
+    assert volume[0] == "READ ALERT" and volume[1].startswith('role "guest" has read '), volume
+    assert 'audit alert in database "postgres": role "guest"' in "".join(node.log.read_text() for node in cluster.nodes)
+
+    # The next leader learns from the log, so it repeats no alert.
+    leader.kill()
+    leader.start()
+    next(guests).sql("SELECT")
+    leader.database("postgres", "clerk").sql("SELECT")
+    wait_until(lambda: alerts("clerk"))
+    equal([each for each in alerts("guest") if each[0] == "LOGIN ALERT"], [login])
+    assert cluster.value("SELECT sum(value) FROM aerolith.node_metrics WHERE name = 'audit_alerts'") > 0
 
 
 standalone = Node()

@@ -201,6 +201,8 @@ void NodeAudit::add_metrics(MetricList& list) {
         "Number of denials in audited sessions, including those above the limit on records.");
     list.count("login_alerts", login_alerts, "",
                "Number of times that a user or an address reached its limit of failed logins.");
+    list.count("audit_alerts", monitor_.alerts(), "",
+               "Number of alerts for unusual logins and read volumes that this node has raised.");
     list.count("unwritten_audit_records", unwritten_records, "",
                "Number of audit records that could only be written to the server log.");
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "features/audit/alert_monitor.h"
 #include "features/audit/audit_record.h"
 #include "features/audit/failure_counter.h"
 #include "session/instance_parts.h"
@@ -10,13 +11,14 @@ namespace aerolith {
 /// Audits the events that belong to no session, and throttles failed logins. Thread-safe.
 class NodeAudit final : public NodeHooks {
   public:
-    explicit NodeAudit(Instance::Parts& node) : node_(node) {}
+    explicit NodeAudit(Instance::Parts& node) : node_(node), monitor_(node) {}
 
     /// Throttles the user at this address after too many failures, and records a failure.
     Status admit_login(const SessionOptions& asked, Status authenticated) override;
     /// Counts and records a rejected login. Ignores errors that do not concern authorization, such as a disconnect.
     void on_rejected_login(const SessionOptions& asked, const Error& failure) override;
     void add_metrics(MetricList& list) override;
+    void stop() override { monitor_.stop(); }
     /// Records the audit settings of the configuration files and the command line, if they differ from those that this
     /// node recorded last, also before a restart.
     Status record_settings();
@@ -41,6 +43,7 @@ class NodeAudit final : public NodeHooks {
     std::atomic<std::uint64_t> recorded_generation_{0};
     std::mutex mutex_;
     FailureCounter by_user_, by_address_, denials_by_role_;
+    AlertMonitor monitor_;
 };
 
 }  // namespace aerolith
