@@ -52,12 +52,13 @@ std::size_t encoded_value_bytes(const Value& value) {
 std::uint32_t EventCodec::shape_of(const DeferredEvent& event) {
     const TriggerEvent* trigger = as_trigger(event);
     const auto* check = std::get_if<ConstraintEvent>(&event);
-    ShapeKey key =
-        trigger ? ShapeKey(std::nullopt, trigger->table.get(), trigger->change.get(), nullptr,
-                           std::uint64_t{trigger->trigger} << 8 | trigger->operation,
-                           trigger->ending, trigger->row)
-                : ShapeKey(check->kind, check->use.table.get(), check->use.referenced.get(),
-                           check->partition.get(), check->use.position, 0, {});
+    ShapeKey key = trigger
+                       ? ShapeKey(std::nullopt, trigger->table.get(), trigger->change.get(),
+                                  trigger->caller.get(),
+                                  std::uint64_t{trigger->trigger} << 8 | trigger->operation,
+                                  trigger->ending, trigger->row)
+                       : ShapeKey(check->kind, check->use.table.get(), check->use.referenced.get(),
+                                  check->partition.get(), check->use.position, 0, {});
     if (const auto found = numbers_.find(key); found != numbers_.end()) return found->second;
     DeferredEvent shape;
     if (trigger) {

@@ -36,6 +36,13 @@ struct TriggerEvent {
     std::size_t at = 0;
     std::shared_ptr<TableChange> change;  // null for a row trigger without transition tables
     std::uint64_t ending = 0;             // TableChange::ending when it was queued
+
+    /// The role and the search path of the statement that has deferred the event.
+    struct Caller {
+        Oid role = kInvalidOid;
+        std::string search_path;
+    };
+    std::shared_ptr<const Caller> caller = nullptr;  // null unless the event is deferred
 };
 
 /// Fires or queues the triggers of a table that a statement modifies. Chunks hold the live columns.

@@ -113,6 +113,23 @@ std::optional<DeferredEvent> with_present_definitions(DeferredEvent event, const
     return event;
 }
 
+/// Runs a deferred trigger as the role that has queued it. That role's search path applies too, or else the role that
+/// commits could choose the functions that the trigger calls.
+Status as_its_caller(const DeferredEvent& event, SessionContext& session, const auto& fire) {
+    const TriggerEvent* trigger = as_trigger(event);
+    if (!trigger || !trigger->caller || trigger->caller->role == session.current_role())
+        return fire();
+    if (!session.catalog().role(trigger->caller->role))
+        return Error(SqlState::kUndefinedObject,
+                     "the role that queued a deferred trigger has been dropped");
+    const std::string_view outer = session.role_restriction();
+    const ScopedRoleSwitch caller(trigger->caller->role, session,
+                                  outer.empty() ? kDefinerFunction : outer,
+                                  ScopedRoleSwitch::SearchPath::kKept);
+    TRY(session.eval().set_setting("search_path", trigger->caller->search_path, true));
+    return fire();
+}
+
 }  // namespace
 
 ConstraintQueries::ConstraintQueries(SessionContext& session, const SessionTransaction& transaction,
@@ -316,6 +333,16 @@ Status ConstraintQueries::defer(DeferredEvent event) {
     if (!check || check->kind != ConstraintEvent::Kind::kUnique || !replay_.is_apply_worker)
         TRY(check_unrestricted("fire deferred trigger", session_));
     concealment_.note_deferred();
+    if (const TriggerEvent* trigger = as_trigger(event)) {
+        const std::string& path = session_.settings().value("search_path");
+        std::shared_ptr<const TriggerEvent::Caller>& caller = callers_[session_.current_role()];
+        if (!caller || caller->search_path != path)
+            caller = std::make_shared<const TriggerEvent::Caller>(
+                TriggerEvent::Caller{session_.current_role(), path});
+        const auto stamped = std::make_shared<TriggerEvent>(*trigger);
+        stamped->caller = caller;
+        event = std::shared_ptr<const TriggerEvent>(stamped);
+    }
     return deferred_.add(std::move(event));
 }
 
@@ -349,8 +376,10 @@ Status ConstraintQueries::settle_deferred(bool all) {
             if (!event || (!as_trigger(*event) &&
                            checks.has_passed(position, std::get<ConstraintEvent>(*event))))
                 return {};
-            TRY(concealment_.run_deferred(
-                [&] { return process_deferred_event(*event, *this, session_.format(), true); }));
+            TRY(as_its_caller(*event, session_, [&] {
+                return concealment_.run_deferred(
+                    [&] { return process_deferred_event(*event, *this, session_.format(), true); });
+            }));
             return deferred_.add(take_events());
         }));
     if (transaction_.savepoint_depth() == 0) TRY(deferred_.discard_settled());

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "executor/triggers/row_triggers.h"
 #include "portal/portal.h"
 #include "session/state/session_constraints.h"
 
@@ -74,6 +75,8 @@ class ConstraintQueries final : public SessionConstraints {
     StatementRunner& runner_;
     RoutineCalls& routines_;
     EventQueue internal_events_;
+    /// The last caller of each role. Events share it, so that they also share a shape when they spill.
+    std::map<Oid, std::shared_ptr<const TriggerEvent::Caller>> callers_;
     DeferredChecks deferred_;
 };
 
