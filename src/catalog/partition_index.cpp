@@ -120,13 +120,15 @@ void PartitionIndex::find_equal(const Value& value, std::vector<Oid>& out) const
         out.push_back(default_);
 }
 
-void PartitionIndex::find_between(const Value* low, const Value* high,
-                                  std::vector<Oid>& out) const {
+void PartitionIndex::find_between(const Value* low, const Value* high, std::vector<Oid>& out,
+                                  bool includes_high) const {
     if (strategy_ == 'h' || (!low && !high)) {
         out.insert(out.end(), all_.begin(), all_.end());
         return;
     }
-    for (const Interval& each : overlapping(low, high)) out.push_back(each.partition);
+    for (const Interval& each : overlapping(low, high))
+        if (includes_high || !high || !each.low || compare(*each.low, *high) < 0)
+            out.push_back(each.partition);
     if (default_ != kInvalidOid) out.push_back(default_);
 }
 

@@ -22,9 +22,10 @@ class PartitionIndex {
     /// Appends to `out` the partitions that may hold keys equal to `value`, which may be NULL.
     /// REQUIRES: takes() is true for the value's type.
     void find_equal(const Value& value, std::vector<Oid>& out) const;
-    /// Appends the partitions for keys from `low` to `high` inclusive. A null pointer means unbounded.
+    /// Appends the partitions for keys from `low`, inclusive, to `high`. A null pointer means unbounded.
     /// REQUIRES: takes() for both types, and neither value is SQL NULL.
-    void find_between(const Value* low, const Value* high, std::vector<Oid>& out) const;
+    void find_between(const Value* low, const Value* high, std::vector<Oid>& out,
+                      bool includes_high = true) const;
 
   private:
     /// A range partition, or one value of a list partition. A missing end is unbounded.

@@ -43,17 +43,20 @@ class LevelPruner {
         };
         const std::vector<KeyBound> bounds = key_bounds(columns_, conditions, *key_);
         const Value *low = nullptr, *high = nullptr;
+        bool includes_high = true;
         for (const KeyBound& bound : bounds) {
             if (const std::optional<std::vector<Oid>> found = equal_to(bound)) intersect(*found);
             if (!bound.value || !bound.value->is_non_null_constant() ||
                 !index_->takes(bound.value->type.oid))
                 continue;
             if (bound.kind == KeyBound::Kind::kLow) low = &bound.value->value();
-            if (bound.kind == KeyBound::Kind::kHigh) high = &bound.value->value();
+            if (bound.kind != KeyBound::Kind::kHigh) continue;
+            high = &bound.value->value();
+            includes_high = bound.inclusive;
         }
         if (low || high) {
             std::vector<Oid> found;
-            index_->find_between(low, high, found);
+            index_->find_between(low, high, found, includes_high);
             intersect(found);
         }
         for (const Expr* condition : conditions)

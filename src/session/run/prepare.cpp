@@ -281,8 +281,12 @@ PreparedPtr StatementPlanner::plan_for_values(Prepared& prepared,
     if (!session_.catalog_state().load().ok() || !plan(*narrow).ok() ||
         narrow->plan->constant_error)
         return nullptr;
+    // As in PostgreSQL, the first runs lock only the partitions that they use. Later, a plan for
+    // few tables is cheaper to reuse than to make again.
     constexpr std::int64_t kTrialRuns = 5;
-    prepared.has_pruned_by_values |= narrow->tables.size() < prepared.tables.size();
+    constexpr std::size_t kFewTables = 16;
+    prepared.has_pruned_by_values |=
+        prepared.tables.size() > std::max(narrow->tables.size(), kFewTables);
     prepared.prunes_by_values =
         ++prepared.custom_runs < kTrialRuns || prepared.has_pruned_by_values;
     return narrow;
@@ -343,9 +347,7 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     const bool has_parameters =
         !prepared.parameters.empty() || prepared.variables || prepared.stored;
     const bool is_generic = has_parameters && prepared.known_values.empty();
-    constexpr std::size_t kFewTables = 16;
-    prepared.prunes_by_values =
-        is_generic && partitions.has_deferred() && bound.tables.size() > kFewTables;
+    prepared.prunes_by_values = is_generic && partitions.has_deferred();
     prepared.custom_plans =
         allowed.ok() && is_generic ? CustomPlans::make(bound, prepared.parameter_origin) : nullptr;
     if (!prepared.known_values.empty()) substitute_parameters(*bound.plan, prepared.known_values);
