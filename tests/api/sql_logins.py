@@ -22,13 +22,13 @@ def configure(node, *rules, maps=()):
     assert reload(node)
 
 
-def log_in(node, user, password=PASSWORD, **options):
-    """Returns system_user, or the text of the error."""
+def log_in(node, user, password=PASSWORD, query="SELECT system_user", **options):
+    """Returns the value of the query, or the text of the error."""
     options = {"host": "127.0.0.1", "dbname": "postgres", "sslmode": "disable"} | options
     try:
         connection = psycopg2.connect(port=node.port, user=user, password=password, **options)
     except psycopg2.OperationalError as error:
         return str(error).split("FATAL:  ")[1].strip()
     with contextlib.closing(connection), connection.cursor() as cursor:
-        cursor.execute("SELECT system_user")
+        cursor.execute(query)
         return cursor.fetchone()[0]

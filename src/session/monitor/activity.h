@@ -55,15 +55,17 @@ struct ActivityRecord {
     }
 };
 
-/// The TLS details of a session with an encrypted connection, in the form that nodes exchange.
-struct EncryptedSession {
+/// How the connection of a session is encrypted and authenticated, in the form that nodes exchange.
+struct ConnectionSecurity {
     std::int32_t process_id = 0;
-    std::string version, cipher;
+    bool has_tls = false;
+    std::string version = {}, cipher = {};
     std::int32_t bits = 0;
+    std::string principal = {};  ///< empty unless the client has logged in with Kerberos
 
     template <class Archive>
     void fields(Archive& archive) {
-        archive(process_id, version, cipher, bits);
+        archive(process_id, has_tls, version, cipher, bits, principal);
     }
 };
 

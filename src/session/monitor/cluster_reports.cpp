@@ -129,21 +129,26 @@ ClusterSessions::FromNodes<ProgressRecord> ClusterSessions::all_progress(CancelT
     return collect_from_all_nodes(SessionRequest::kProgress, CommandProgress::list(), cancel);
 }
 
-std::vector<EncryptedSession> ClusterSessions::own_encrypted() {
-    std::vector<EncryptedSession> sessions;
+std::vector<ConnectionSecurity> ClusterSessions::own_connections() {
+    std::vector<ConnectionSecurity> sessions;
     const Unmetered unmetered;  // the memory watch needs this mutex in order to make room
     std::lock_guard lock(parts_.sessions_mutex);
     for (const auto& [process_id, entry] : parts_.sessions) {
         std::lock_guard session_lock(entry.activity->mutex);
-        if (const auto& encryption = entry.activity->options.encryption)
-            sessions.push_back(
-                {process_id, encryption->version, encryption->cipher, encryption->bits});
+        const SessionOptions& options = entry.activity->options;
+        ConnectionSecurity connection{process_id};
+        if (const auto& tls = options.encryption)
+            connection = {process_id, true, tls->version, tls->cipher, tls->bits};
+        if (constexpr std::string_view kMethod = "gss:"; options.system_user.starts_with(kMethod))
+            connection.principal = options.system_user.substr(kMethod.size());
+        sessions.push_back(std::move(connection));
     }
     return sessions;
 }
 
-ClusterSessions::FromNodes<EncryptedSession> ClusterSessions::all_encrypted(CancelToken& cancel) {
-    return collect_from_all_nodes(SessionRequest::kEncrypted, own_encrypted(), cancel);
+ClusterSessions::FromNodes<ConnectionSecurity> ClusterSessions::all_connections(
+    CancelToken& cancel) {
+    return collect_from_all_nodes(SessionRequest::kConnections, own_connections(), cancel);
 }
 
 ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_samples(CancelToken& cancel) {
@@ -275,8 +280,8 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
         case SessionRequest::kSenders:
             answer(SenderStatus::list());
             break;
-        case SessionRequest::kEncrypted:
-            answer(own_encrypted());
+        case SessionRequest::kConnections:
+            answer(own_connections());
             break;
         case SessionRequest::kSamples:
             answer(parts_.sample_sessions());

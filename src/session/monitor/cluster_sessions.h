@@ -34,7 +34,7 @@ enum class SessionRequest : std::uint8_t {
     kTerminate = 3,
     kJobs = 4,
     kMetrics = 5,
-    kEncrypted = 6,
+    kConnections = 6,
     kSamples = 7,
     kHistory = 8,
     kStatements = 9,
@@ -97,7 +97,7 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<TransactionRecord> all_transactions(CancelToken& cancel);
     FromNodes<ProgressRecord> all_progress(CancelToken& cancel);
-    FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
+    FromNodes<ConnectionSecurity> all_connections(CancelToken& cancel);
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);
     FromNodes<StatementRecord> all_statements(CancelToken& cancel);
@@ -130,7 +130,7 @@ class ClusterSessions final : public SessionRequests {
     /// Fails if the node is not open, or must not let other nodes control its sessions and jobs.
     Status check_remote_control();
     std::vector<ActivityRecord> own();
-    std::vector<EncryptedSession> own_encrypted();
+    std::vector<ConnectionSecurity> own_connections();
     bool own_has_exported(Oid database, const std::string& snapshot);
     bool stop_own(std::int32_t process_id, CancelReason reason);
     std::vector<ActivityRecord> ask_for_list(RaftNode node, CancelToken& cancel);

@@ -71,6 +71,8 @@ def test_kerberos(node):
     node.sql(f"ALTER SYSTEM SET krb_server_keyfile = '{WORK}/keytab'")
     reload(node)
     equal([log_in(node, "ann", **options), log_in(node, "bob", **options)], ["gss:ann@SHOP", failure("bob")])
+    own = "SELECT gss_authenticated, principal FROM pg_stat_gssapi WHERE pid = pg_backend_pid()"
+    equal(log_in(node, "ann", query=f"SELECT s::text FROM ({own}) s", **options), "(t,ann@SHOP)")
     equal(log_in(node, "ann", krbsrvname="other", **options), failure("ann"))
     ticket = capture_ticket()
     equal([SqlClient(node.port).start_up("ann").send(b"p", ticket).until(b"Z") for _ in range(2)], [None, "28000"])
