@@ -173,12 +173,14 @@ class RunningServer final : public Server {
     mutable std::atomic<std::size_t> connections_ = 0;
 };
 
-/// Three nodes of ours, or four in byzantine mode; every connection goes to another one than that before, but never to one
-/// that is killed.
+/// Three or six nodes of ours, or four in byzantine mode; every connection goes to another one than that before, but never
+/// to one that is killed.
 class ClusterServer final : public Server {
   public:
     explicit ClusterServer(const ServerChoice& choice)
-        : nodes_(choice.server == "byzantine" ? 4 : 3),
+        : nodes_(choice.server == "byzantine" ? 4
+                 : choice.server == "six"     ? 6
+                                              : 3),
           cluster_(choice.binary, nodes_, choice.options, nullptr,
                    choice.server == "byzantine" ? "replication byzantine\n" : ""),
           entrances_(choice.kill_leader > 0 ? nodes_ - 1 : nodes_) {
@@ -256,7 +258,7 @@ TemporaryDirectory::~TemporaryDirectory() {
 
 std::unique_ptr<Server> start_server(const ServerChoice& choice) {
     if (choice.server == "aerolith") return std::make_unique<AerolithServer>(choice);
-    if (choice.server == "cluster" || choice.server == "byzantine")
+    if (choice.server == "cluster" || choice.server == "six" || choice.server == "byzantine")
         return std::make_unique<ClusterServer>(choice);
     if (choice.server == "postgres") return std::make_unique<PostgresServer>();
     return std::make_unique<RunningServer>(choice.server);

@@ -128,7 +128,7 @@ def parse_options():
     parser.add_argument("build", type=lambda path: Path(path).resolve(), help="the build folder")
     parser.add_argument("suite", type=Path, help="a folder of PostgreSQL's source, such as src/test/regress")
     parser.add_argument("names", nargs="*", help="the files to run; the default is all that are not excluded")
-    parser.add_argument("--server", default="aerolith", help="aerolith, cluster or postgres")
+    parser.add_argument("--server", default="aerolith", help="aerolith, cluster (three nodes), six or postgres")
     parser.add_argument("--strict", action="store_true", help="also compare the positions and contexts of errors")
     return parser.parse_intermixed_args()
 
