@@ -25,6 +25,16 @@ std::string_view identity_conflict(const PublicationTableDescriptor& entry,
     return "Column list used by the publication does not cover the replica identity.";
 }
 
+/// Returns whether the replica identity has a generated column that a publication without a column list omits.
+bool omits_generated_identity(const PublicationDescriptor& publication,
+                              const RelationDescriptor& table) {
+    const std::set<std::string> identity = identity_columns(table);
+    return std::ranges::any_of(table.columns, [&](const ColumnDescriptor& column) {
+        return column.generated && (column.generated == 'v' || !publication.generated_columns) &&
+               (table.replica_identity == 'f' || identity.contains(column.name));
+    });
+}
+
 const IndexDescriptor* identity_index_of(const RelationDescriptor& table) {
     if (table.replica_identity == 'i') return table.find_index(table.identity_index);
     return table.replica_identity ? nullptr : table.primary_key();
@@ -112,7 +122,10 @@ Status check_replica_identity(const RelationDescriptor& table, std::uint8_t even
         is_published = true;
         const auto entry =
             find_publication_table(oid, publication->via_root ? top->oid : table.oid, catalog);
-        const std::string_view conflict = entry ? identity_conflict(*entry, table, catalog) : "";
+        std::string_view conflict = entry ? identity_conflict(*entry, table, catalog) : "";
+        if (conflict.empty() && (!entry || entry->columns.empty()) &&
+            omits_generated_identity(*publication, table))
+            conflict = "Replica identity must not contain unpublished generated columns.";
         if (!conflict.empty())
             return error(SqlState::kInvalidColumnReference, "cannot {} table \"{}\"", verb,
                          table.name)

@@ -16,6 +16,7 @@ struct UpdatableCatalogColumn {
 inline constexpr UpdatableCatalogColumn kUpdatableCatalogColumns[] = {
     {"pg_class", "oid", "relpages", "int4"},
     {"pg_class", "oid", "reltuples", "float4"},
+    {"pg_constraint", "oid", "convalidated", "bool"},
     {"pg_database", "oid", "datallowconn", "bool"},
     {"pg_database", "oid", "datconnlimit", "int4"},
     {"pg_database", "oid", "datistemplate", "bool"},

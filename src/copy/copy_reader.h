@@ -38,6 +38,7 @@ class CopyReader : public RowSource {
     void skip_invalid_rows(EvalContext& eval) { skipping_ = &eval; }
     /// Sends the notice with the number of skipped rows, if there are any.
     void report_skipped_rows() const;
+    std::int64_t skipped_rows() const { return skipped_; }
 
   protected:
     /// Parses one row into position `row` of `out`. Returns false at the end of the data.
@@ -53,6 +54,8 @@ class CopyReader : public RowSource {
     Status set_field(Chunk& out, std::size_t row, std::size_t column, std::string_view text);
     /// Records that a field is the default marker. Fails with 22P04 if the column has no default.
     Status set_default(Chunk& out, std::size_t row, std::size_t column) const;
+    /// Returns whether ON_ERROR ignore will skip the current row, so that its remaining fields do not matter.
+    bool is_row_skipped() const { return !invalid_field_.empty(); }
     Error in_row(Error error, std::string_view column = {}) const;
 
     CopyInput input_;

@@ -26,6 +26,7 @@ constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
 #define AEROLITH_HANDLER(kind, function, tag) {ast::StatementKind::k##kind, tag},
 #include "ddl/handlers.def"
 #undef AEROLITH_HANDLER
+    {ast::StatementKind::kReindex, "REINDEX"},
     {ast::StatementKind::kCreateSubscription, "CREATE SUBSCRIPTION"},
     {ast::StatementKind::kAlterSubscription, "ALTER SUBSCRIPTION"},
     {ast::StatementKind::kDropSubscription, "DROP SUBSCRIPTION"},
@@ -33,7 +34,7 @@ constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
 
 constexpr std::string_view kOtherTags[] = {
     "ALTER DEFAULT PRIVILEGES",  "COMMENT", "CREATE TABLE AS", "DROP OWNED", "GRANT",
-    "REFRESH MATERIALIZED VIEW", "REVOKE",  "SELECT INTO"};
+    "REFRESH MATERIALIZED VIEW", "REINDEX", "REVOKE",          "SELECT INTO"};
 
 /// Commands on shared objects and on event triggers themselves do not fire event triggers.
 bool has_events(ObjectType type) {

@@ -10,7 +10,6 @@
 #include "catalog/built_in_access.h"
 #include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
-#include "common/qualified_name.h"
 #include "common/result.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_view.h"
@@ -22,6 +21,7 @@
 #include "planner/bind/resolve.h"
 #include "session/state/stored_text.h"
 #include "types/text/collation.h"
+#include "types/text/qualified_name.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -164,8 +164,8 @@ class SessionNames final : public ObjectNames {
             }
             case fts::kRegconfig:
             case fts::kRegdictionary:
-                return get_text_search_object(type, TRY(split(name)), session_.catalog(),
-                                              session_.search_path());
+                return get_text_search_object(type, TRY(split(name, NameKind::kInSchema, false)),
+                                              session_.catalog(), session_.search_path());
             case type_oid::kRegoper:
             case kRegoperator:
                 return find_operator(name, type == kRegoperator);
@@ -177,9 +177,10 @@ class SessionNames final : public ObjectNames {
     }
 
   private:
+    /// As in PostgreSQL, only a missing schema of a text search object is an error of its own.
     Result<std::vector<std::string>> split(std::string_view text,
                                            NameKind what = NameKind::kInSchema,
-                                           bool may_lack_schema = false) {
+                                           bool may_lack_schema = true) {
         std::vector<std::string> parts = TRY(split_name(text, what, session_.database_name()));
         if (parts.size() < 2) return parts;
         std::string& schema = parts[parts.size() - 2];
@@ -218,9 +219,7 @@ class SessionNames final : public ObjectNames {
         if (signature.types.size() == 1)
             return Error(SqlState::kUndefinedParameter, "missing argument")
                 .hint("Use NONE to denote the missing argument of a unary operator.");
-        // PostgreSQL does not report a missing schema for regoperator.
-        const std::vector<std::string> parts =
-            TRY(split(signature.name, NameKind::kInSchema, has_types));
+        const std::vector<std::string> parts = TRY(split(signature.name));
         const RoutineScope scope{session_.catalog(), session_.search_path()};
         std::vector<const OperatorSpec*> found =
             scope.operators(parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());

@@ -9,7 +9,6 @@
 #include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "catalog/toast_tables.h"
-#include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/schema_lookup.h"
 #include "ddl/names.h"
@@ -28,6 +27,7 @@
 #include "txn/node/cluster_node.h"
 #include "txn/rows/row_locator.h"
 #include "types/datetime/epoch.h"
+#include "types/text/qualified_name.h"
 
 namespace aerolith {
 namespace {
@@ -270,10 +270,8 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
         const std::string& written = parts[parts.size() - 2];
         TRY(require_schema_usage(written, session_));
         const SchemaDescriptor* schema = find_qualifier(written, session_);
-        if (!schema)
-            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", written);
-        if (Oid found = in_schema(schema->oid, parts.back())) return found;
-        return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", schema->name,
+        if (Oid found = schema ? in_schema(schema->oid, parts.back()) : kInvalidOid) return found;
+        return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", written,
                      parts.back());
     }
     for (Oid schema : session_.search_path()) {

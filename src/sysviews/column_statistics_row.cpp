@@ -33,7 +33,8 @@ void set_column_statistics(RowBuilder& row, const ColumnStatistics& column, doub
     }
     if (!column.histogram.empty())
         row.set("histogram_bounds", values_text(column.histogram, format));
-    row.set("correlation", static_cast<float>(column.correlation));
+    // Only a restore sets the correlation.
+    if (column.correlation != 0) row.set("correlation", static_cast<float>(column.correlation));
 }
 
 }  // namespace aerolith

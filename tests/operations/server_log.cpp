@@ -81,7 +81,7 @@ void statements(Client& client, LogReader& log) {
     expect_part(
         plan,
         "postgres LOG:  duration: N ms  plan:\n\tQuery Text: TABLE t\n\tSeq Scan on t  (cost=");
-    expect_part(plan, " rows=0 loops=1)\n");
+    expect_part(plan, " rows=0.00 loops=1)\n");
     client.ask("RESET ALL");
 }
 

@@ -4,7 +4,7 @@
 
 #include "api/rest/codes.h"
 #include "api/rest/text.h"
-#include "common/qualified_name.h"
+#include "types/text/qualified_name.h"
 
 namespace aerolith::api::rest {
 namespace {

@@ -3,6 +3,8 @@
 namespace aerolith {
 namespace {
 
+constexpr std::string_view kEndMarker = "\\.";
+
 /// Parses the CSV format of COPY FROM.
 class CsvCopyReader final : public CopyReader {
   public:
@@ -46,6 +48,9 @@ std::size_t CsvCopyReader::whole_rows(std::string_view text) const {
         }
         ++at;
     }
+    // The reader of a block cannot tell whether its last line is that of the whole input.
+    for (const std::string_view marker : {"\\.\n", "\\.\r\n"})
+        if (text.substr(0, whole).ends_with(marker)) return 0;
     return whole;
 }
 
@@ -55,19 +60,16 @@ Result<bool> CsvCopyReader::read_row(Chunk& out, std::size_t row) {
         if (++line_ > 1 || !options_.header) break;
         TRY(check_header());
     }
-    if (count_ == 1 && !fields_[0].quoted && fields_[0].text == "\\.") {
-        TRY(skip_rest());
-        return false;
+    // CSV has no end-of-data marker, but psql before version 18 sends one as its last line.
+    if (count_ == 1 && !fields_[0].quoted && fields_[0].text == kEndMarker) {
+        if (!TRY(fill(1))) return false;
+        fields_[0].text = kEndMarker;  // fill() moves the buffer
     }
     if (columns_.empty() && count_ == 1 && !fields_[0].quoted && fields_[0].text.empty())
         count_ = 0;
     if (count_ > columns_.size())
         return in_row(Error(SqlState::kBadCopyFileFormat, "extra data after last expected column"));
-    if (count_ < columns_.size()) {
-        return in_row(error(SqlState::kBadCopyFileFormat, "missing data for column \"{}\"",
-                            columns_[count_].name));
-    }
-    for (std::size_t column = 0; column < columns_.size(); ++column) {
+    for (std::size_t column = 0; column < count_; ++column) {
         const Field& field = fields_[column];
         const std::string& name = columns_[column].name;
         bool matches = field.text == options_.null_text;
@@ -82,7 +84,9 @@ Result<bool> CsvCopyReader::read_row(Chunk& out, std::size_t row) {
         else
             TRY(set_field(out, row, column, field.text));
     }
-    return true;
+    if (count_ == columns_.size() || is_row_skipped()) return true;
+    return in_row(error(SqlState::kBadCopyFileFormat, "missing data for column \"{}\"",
+                        columns_[count_].name));
 }
 
 Result<bool> CsvCopyReader::read_record() {

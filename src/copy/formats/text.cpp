@@ -112,7 +112,7 @@ class TextCopyReader final : public CopyReader {
             if (end >= line_text_.size()) break;
             at = end + 1;
         }
-        if (column + 1 < columns_.size()) {
+        if (column + 1 < columns_.size() && !is_row_skipped()) {
             return with_line(error(SqlState::kBadCopyFileFormat, "missing data for column \"{}\"",
                                    columns_[column + 1].name));
         }
@@ -138,6 +138,9 @@ class TextCopyReader final : public CopyReader {
             }
             constexpr std::string_view kLetters = "bfnrtv", kControls = "\b\f\n\r\t\v";
             const char c = raw[++i];
+            if (c == '.')
+                return with_line(Error(SqlState::kBadCopyFileFormat,
+                                       "end-of-copy marker is not alone on its line"));
             if (c == 'x' || (c >= '0' && c <= '7')) {
                 has_numbers = true;
                 i = c == 'x' ? hexadecimal(raw, i) : octal(raw, i);

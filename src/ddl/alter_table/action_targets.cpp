@@ -82,6 +82,12 @@ Status check_named_kind(const ast::AlterTableStatement& statement, RelationKind 
                  named == RelationKind::kIndex ? "an" : "a", relation_kind_name(named));
 }
 
+bool fits_partitioning(ast::AlterTableKind kind, bool is_partitioned) {
+    using enum ast::AlterTableKind;
+    return is_partitioned ? kind != kSetLogged && kind != kSetUnlogged
+                          : kind != kAttachPartition && kind != kDetachPartition;
+}
+
 Status check_foreign_table_constraints(const ast::AlterTableCommand& command) {
     using enum ast::ConstraintKind;
     constexpr std::pair<ast::ConstraintKind, std::string_view> kEnforced[] = {
@@ -133,7 +139,8 @@ Status check_alter_target(const ast::AlterTableStatement& statement, RelationKin
         const AlterAction& action = action_of(command.kind);
         const bool is_column_options =
             command.kind == ast::AlterTableKind::kForeignOptions && !command.name.empty();
-        if (std::ranges::count(action.targets, static_cast<char>(kind)) == 0)
+        if (std::ranges::count(action.targets, static_cast<char>(kind)) == 0 ||
+            !fits_partitioning(command.kind, is_partitioned))
             return error(SqlState::kWrongObjectType,
                          "ALTER action {}{} cannot be performed on relation \"{}\"",
                          is_column_options ? "ALTER COLUMN ... " : "", action.words,

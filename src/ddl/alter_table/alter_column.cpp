@@ -152,7 +152,10 @@ Status TableAlteration::change_default(const ast::AlterTableCommand& command) {
             .hint(drops ? "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead." : "");
     if (column->generated)
         return special_column(*column, changed, "a generated")
-            .hint(drops ? "Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead." : "");
+            .hint(drops && is_virtual_column(*column)
+                      ? ""
+                      : fmt::format("Use ALTER TABLE ... ALTER COLUMN ... {} EXPRESSION instead.",
+                                    drops ? "DROP" : "SET"));
     if (drops) {
         column->default_value.reset();
         column->default_oid = kInvalidOid;

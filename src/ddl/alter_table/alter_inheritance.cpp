@@ -2,6 +2,7 @@
 #include "catalog/inheritance.h"
 #include "ddl/access/mask_invariants.h"
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/tables/not_null.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
@@ -58,13 +59,18 @@ Status check_children_not_null(const ast::Constraint& key, const RelationDescrip
         for (const IndexColumn& part : index.columns)
             if (index.name == key.index_name && part.number > 0)
                 names.push_back(table.column(part.number).name);
-    for (const Oid oid : catalog.children(table.oid))
-        for (const std::string_view name : names)
-            if (const ColumnDescriptor* column = catalog.relation(oid)->find_column(name);
-                column && !column->not_null)
-                return not_with_inheritance(
-                    fmt::format("column \"{}\" of table \"{}\" is not marked NOT NULL", name,
-                                catalog.relation(oid)->name));
+    for (const Oid oid : catalog.children(table.oid)) {
+        const RelationPtr child = catalog.relation(oid);
+        for (const std::string_view name : names) {
+            const ColumnDescriptor* column = child->find_column(name);
+            if (!column) continue;
+            const ConstraintDescriptor* own = child->not_null_constraint(column->number);
+            if (!own)
+                return not_with_inheritance(fmt::format(
+                    "column \"{}\" of table \"{}\" is not marked NOT NULL", name, child->name));
+            TRY(check_fits_primary_key(*own, *child));
+        }
+    }
     return {};
 }
 
@@ -108,9 +114,6 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
             if (!is_inherited) break;
             return not_with_inheritance(
                 fmt::format("cannot drop inherited column \"{}\"", command.name));
-        case Change::kSetExpression:
-            if (!leaves_children && !is_inherited) break;
-            return not_supported("SET EXPRESSION on only a part of an inheritance hierarchy");
         case Change::kDropExpression:
             if (leaves_children)
                 return Error(SqlState::kFeatureNotSupported,
@@ -207,14 +210,7 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command) {
                                  "child table \"{}\" has different collation for column \"{}\"",
                                  table_->name, own->name)
                         .detail(collation_conflict(*own, column, context_.catalog()));
-                TRY(check_virtual_inheritance(*own, column));
-                if (is_virtual_column(column) && command.kind == Change::kAddColumn &&
-                    !TRY(same_expression(own->default_value, *table_, column.default_value, *parent,
-                                         context_)))
-                    return error(
-                        SqlState::kDatatypeMismatch,
-                        "column \"{}\" in child table has a conflicting generation expression",
-                        own->name);
+                if (command.kind == Change::kAddColumn) TRY(check_same_generation(*own, column));
                 continue;
             }
             const RelationPtr had = table_;

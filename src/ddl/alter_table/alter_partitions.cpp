@@ -34,13 +34,35 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
                          "foreign key \"{}\"",
                          table.name, key.name);
     TRY(check_same_persistence(table, parent, "attach"));
-    for (const ColumnDescriptor& column : table.columns)
+    for (const ColumnDescriptor& column : table.columns) {
+        if (column.identity)
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "table \"{}\" being attached contains an identity column \"{}\"",
+                         table.name, column.name)
+                .detail("The new partition may not contain an identity column.");
         if (!column.dropped && !parent.find_column(column.name))
             return error(SqlState::kDatatypeMismatch,
                          "table \"{}\" contains column \"{}\" not found in parent \"{}\"",
                          table.name, column.name, parent.name)
                 .detail("The new partition may contain only the columns present in parent.");
+    }
     return check_inheritance_compatible(table, parent, context);
+}
+
+/// All partitions share the identity of the root, so only a change of the whole table can add, alter or drop it.
+Status check_identity_target(ast::AlterTableKind kind, const RelationDescriptor& table, bool only) {
+    using enum ast::AlterTableKind;
+    const std::string_view action = kind == kAddIdentity    ? "add identity to a column of"
+                                    : kind == kSetIdentity  ? "change identity column of"
+                                    : kind == kDropIdentity ? "drop identity from a column of"
+                                                            : "";
+    if (action.empty()) return {};
+    if (only && table.partition_key)
+        return error(SqlState::kInvalidTableDefinition, "cannot {} only the partitioned table",
+                     action)
+            .hint("Do not specify the ONLY keyword.");
+    if (!table.partition_bound) return {};
+    return error(SqlState::kInvalidTableDefinition, "cannot {} a partition", action);
 }
 
 /// A partitioned index is invalid while the index of one of its partitions is.
@@ -107,10 +129,7 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot alter partition \"{}\" with an incomplete detach", table_->name)
             .hint(kFinalizeHint);
-    if ((command.kind == kAttachPartition || command.kind == kDetachPartition) &&
-        !table_->partition_key)
-        return error(SqlState::kInvalidObjectDefinition, "table \"{}\" is not partitioned",
-                     table_->name);
+    TRY(check_identity_target(command.kind, *table_, only));
     if (command.kind == kAddColumn && table_->partition_bound)
         return Error(SqlState::kWrongObjectType, "cannot add column to a partition");
     if ((command.kind == kInherit || command.kind == kNoInherit) &&

@@ -204,9 +204,10 @@ class Reindexing {
     void warn_of(const RelationDescriptor& table, const IndexDescriptor& index) {
         context_.notice(
             {.severity = Severity::kWarning,
-             .state = SqlState::kFeatureNotSupported,
-             .message = fmt::format("cannot reindex invalid index \"{}.{}\" concurrently, skipping",
-                                    context_.catalog().schema(table.schema)->name, index.name)});
+             .state = SqlState::kObjectNotInPrerequisiteState,
+             .message = fmt::format("skipping reindex of invalid index \"{}.{}\"",
+                                    context_.catalog().schema(table.schema)->name, index.name),
+             .hint = "Use DROP INDEX or REINDEX INDEX."});
     }
 
     /// Builds a duplicate of each index without blocking writers, swaps their storage and drops the duplicate. After a

@@ -113,6 +113,9 @@ Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
     constexpr SqlState kConflict = SqlState::kFeatureNotSupported;
     if (options.full && options.parallel)
         return Error(kConflict, "VACUUM FULL cannot be performed in parallel");
+    if (options.full && !options.analyze &&
+        std::ranges::count(statement.options, "buffer_usage_limit", &ast::Option::name) > 0)
+        return Error(kConflict, "BUFFER_USAGE_LIMIT cannot be specified for VACUUM FULL");
     if (options.full && !options.process_toast)
         return Error(kConflict, "PROCESS_TOAST required with VACUUM FULL");
     if (options.only_database_stats && !statement.relations.empty())
@@ -212,12 +215,15 @@ bool is_system_table(const ast::RelationName& name, StatementContext& context) {
     return table.ok() && *table;
 }
 
-bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
+bool owns_database(StatementContext& context) {
     AccessChecker authority = authority_of(context);
-    if (may_maintain(table, context)) return true;
     auto database = context.catalog().databases().find(context.database());
     return database != context.catalog().databases().end() &&
            authority.owns(context.current_role(), database->second->owner);
+}
+
+bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
+    return may_maintain(table, context) || owns_database(context);
 }
 
 /// Compacts each index in a separate transaction. Skips locked tables unless `waits` is true.
@@ -300,7 +306,8 @@ Result<std::vector<RelationPtr>> update_table_statistics(const std::vector<Relat
         if (statement.is_vacuum) report_vacuuming(*table, options, context);
         const bool counts_rows = !statement.relations.empty() && !table->partition_key &&
                                  (options.full || needs_recount(*table, context));
-        if (statement.is_vacuum) context.counts().vacuumed(table->oid, counts_rows);
+        if (statement.is_vacuum && options.process_main)
+            context.counts().vacuumed(table->oid, counts_rows);
         if (options.analyze) {
             if (options.verbose)
                 context.notice(Severity::kInfo, "analyzing \"{}\"",
@@ -328,6 +335,10 @@ Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
         if (is_system_table(named.relation, context)) {
             if (!named.columns.empty())
                 return not_supported("ANALYZE of columns of a system table");
+            if (!owns_database(context) &&
+                !authority_of(context).acts_as(context.current_role(), kMaintainRole))
+                skip_unowned(named.relation.name, statement.is_vacuum ? "vacuum" : "analyze",
+                             context);
             continue;
         }
         RelationPtr table = TRY(find_relation(named.relation, context));
@@ -348,9 +359,10 @@ Result<std::string> execute_vacuum(const ast::VacuumStatement& statement,
         if (table->partition_key && named.only && statement.is_vacuum)
             context.notice(Severity::kWarning,
                            "VACUUM ONLY of partitioned table \"{}\" has no effect", table->name);
-        if (table->partition_key && !named.only)
-            std::ranges::copy_if(descendants_of(table->oid, context.catalog()),
-                                 std::back_inserter(tables), &RelationDescriptor::has_rows);
+        if (!named.only)
+            for (const RelationPtr& child : descendants_of(table->oid, context.catalog()))
+                if (child->has_rows() && !is_of_another_session(*child, context))
+                    tables.push_back(child);
     }
     if (statement.relations.empty()) {
         for (const auto& [oid, relation] : context.catalog().relations()) {

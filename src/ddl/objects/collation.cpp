@@ -102,6 +102,12 @@ Result<LocaleOptions> read_collation_options(ast::List<ast::Option> options, std
     if (!collation.is_deterministic && collation.provider != 'i')
         return Error(SqlState::kFeatureNotSupported,
                      "nondeterministic collations not supported with this provider");
+    if (collation.provider == 'i') {
+        const std::size_t end =
+            std::min(collation.locale.find(kTailoringPrefix), collation.locale.size());
+        collation.locale.replace(
+            0, end, TRY(standard_icu_locale(collation.locale.substr(0, end), context)));
+    }
     if (!given.contains("rules")) return collation;
     if (collation.provider != 'i')
         return Error(SqlState::kInvalidObjectDefinition,

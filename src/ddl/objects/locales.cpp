@@ -1,13 +1,37 @@
 #include "ddl/objects/locales.h"
 
+#include <unicode/uloc.h>
+
 #include "ddl/objects/definitions.h"
 #include "functions/text/text_functions.h"
 #include "types/text/libc_locale.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
 
 using GivenLocales = std::map<std::string_view, std::string>;
+
+std::string icu_language_of(const char* locale) {
+    char language[ULOC_LANG_CAPACITY] = {};
+    UErrorCode status = U_ZERO_ERROR;
+    uloc_getLanguage(locale, language, sizeof language - 1, &status);
+    return language;
+}
+
+bool is_known_icu_language(const std::string& language) {
+    for (std::int32_t i = 0; i < uloc_countAvailable(); ++i)
+        if (icu_language_of(uloc_getAvailable(i)) == language) return true;
+    return language.empty() || language == "root" || language == "und";
+}
+
+Status report_invalid_icu_locale(Error problem, StatementContext& context) {
+    const std::string level = TRY(context.eval().setting("icu_validation_level", false));
+    if (level == "error") return problem;
+    problem.diagnostic().severity = level == "warning" ? Severity::kWarning : Severity::kNotice;
+    if (level == "warning" || level == "notice") context.notice(problem.diagnostic());
+    return {};
+}
 
 std::string_view provider_name(char provider) {
     return provider == 'c' ? "libc" : provider == 'i' ? "icu" : "builtin";
@@ -100,6 +124,33 @@ void refresh_version(std::string& version, const Collation* collation, Statement
     context.notice(Severity::kNotice,
                    old == version ? "version has not changed"
                                   : fmt::format("changing version from {} to {}", old, version));
+}
+
+Result<std::string> standard_icu_locale(const std::string& locale, StatementContext& context) {
+    // collation_rules() rejects these without passing them to ICU.
+    if (locale.size() >= ULOC_FULLNAME_CAPACITY || !is_ascii(locale)) return locale;
+    char tag[4 * ULOC_FULLNAME_CAPACITY] = {};
+    UErrorCode status = U_ZERO_ERROR;
+    uloc_toLanguageTag(locale.c_str(), tag, sizeof tag - 1, true, &status);
+    if (U_FAILURE(status)) {
+        TRY(report_invalid_icu_locale(
+            error(SqlState::kInvalidParameterValue,
+                  "could not convert locale name \"{}\" to language tag: {}", locale,
+                  u_errorName(status)),
+            context));
+        return locale;
+    }
+    if (tag != locale)
+        context.notice(Severity::kNotice, "using standard form \"{}\" for ICU locale \"{}\"",
+                       std::string_view(tag), locale);
+    if (const std::string language = icu_language_of(tag); !is_known_icu_language(language))
+        TRY(report_invalid_icu_locale(
+            error(SqlState::kInvalidParameterValue, "ICU locale \"{}\" has unknown language \"{}\"",
+                  std::string_view(tag), language)
+                .hint("To disable ICU locale validation, set the parameter "
+                      "\"icu_validation_level\" to \"disabled\"."),
+            context));
+    return std::string(tag);
 }
 
 bool is_locale_option(const ast::Option& option) {

@@ -15,6 +15,10 @@ std::optional<char> locale_provider_named(std::string_view name);
 /// and sends PostgreSQL's notice.
 void refresh_version(std::string& version, const Collation* collation, StatementContext& context);
 
+/// Returns an ICU locale as a BCP 47 language tag, with a notice if that differs. Reports a malformed locale or an
+/// unknown language at the level of icu_validation_level, which can be an error (22023).
+Result<std::string> standard_icu_locale(const std::string& locale, StatementContext& context);
+
 /// Returns whether choose_database_locale() handles this option of CREATE DATABASE.
 bool is_locale_option(const ast::Option& option);
 

@@ -73,6 +73,25 @@ Result<ColumnDescriptor> attribute_of(const ast::ColumnDefinition& definition, s
     return attribute;
 }
 
+Status check_domain_clauses(ast::List<ast::Constraint> clauses) {
+    using enum ast::ConstraintKind;
+    const auto count = [&](ast::ConstraintKind kind) {
+        return std::ranges::count(clauses, kind, &ast::Constraint::kind);
+    };
+    if (count(kDefault) > 1) return Error(SqlState::kSyntaxError, "multiple default expressions");
+    if (count(kNull) > 0 && count(kNotNull) > 0)
+        return Error(SqlState::kSyntaxError, "conflicting NULL/NOT NULL constraints");
+    if (count(kNotNull) > 1)
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "redundant NOT NULL constraint definition");
+    for (const ast::Constraint& clause : clauses)
+        if (clause.no_inherit)
+            return error(SqlState::kInvalidObjectDefinition,
+                         "{} constraints for domains cannot be marked NO INHERIT",
+                         clause.kind == kCheck ? "check" : "not-null");
+    return {};
+}
+
 /// Adds constraints and defaults to a domain.
 class DomainChange {
   public:
@@ -91,14 +110,17 @@ class DomainChange {
             case Kind::kCheck:
                 return add_check(constraint);
             default:
-                return Error(SqlState::kSyntaxError,
-                             constraint.kind == Kind::kForeignKey
-                                 ? "foreign key constraints not possible for domains"
-                             : constraint.kind == Kind::kPrimaryKey
-                                 ? "primary key constraints not possible for domains"
-                             : constraint.kind == Kind::kUnique
-                                 ? "unique constraints not possible for domains"
-                                 : "specifying constraint deferrability not supported for domains");
+                return Error(
+                    SqlState::kSyntaxError,
+                    constraint.kind == Kind::kForeignKey
+                        ? "foreign key constraints not possible for domains"
+                    : constraint.kind == Kind::kPrimaryKey
+                        ? "primary key constraints not possible for domains"
+                    : constraint.kind == Kind::kUnique
+                        ? "unique constraints not possible for domains"
+                    : constraint.kind == Kind::kIdentity || constraint.kind == Kind::kGenerated
+                        ? "specifying GENERATED not supported for domains"
+                        : "specifying constraint deferrability not supported for domains");
         }
     }
 
@@ -460,6 +482,7 @@ Result<std::string> execute_create_domain(const ast::CreateDomainStatement& stat
     domain.collation = TRY(stored_collation(statement.definition.collation, domain.base, context));
     if (const TypePtr inner = context.catalog().types().find(domain.base.oid))
         domain.default_value = inner->default_value;
+    TRY(check_domain_clauses(statement.definition.constraints));
     DomainChange change(domain, context);
     for (const ast::Constraint& constraint : statement.definition.constraints)
         TRY(change.add(constraint));

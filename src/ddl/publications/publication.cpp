@@ -38,12 +38,14 @@ Status set_publication_options(PublicationDescriptor& publication, ast::List<ast
             publication.via_root = TRY(option_boolean(option));
         } else if (option.name == "publish_generated_columns") {
             // The keyword NONE is parsed as no value.
-            const std::string value =
-                option.type == ast::Option::Type::kNone ? "none" : TRY(option_value(option));
+            const std::string value = option.type == ast::Option::Type::kNone
+                                          ? std::string(option.text)
+                                          : TRY(option_value(option));
             if (value != "none" && value != "stored")
                 return error(SqlState::kSyntaxError,
                              "invalid value for publication parameter \"{}\": \"{}\"", option.name,
-                             value);
+                             value)
+                    .detail(R"(Valid values are "none" and "stored".)");
             publication.generated_columns = value == "stored";
         } else {
             return error(SqlState::kSyntaxError, "unrecognized publication parameter: \"{}\"",

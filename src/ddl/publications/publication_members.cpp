@@ -1,5 +1,6 @@
 #include "ddl/publications/publication_members.h"
 
+#include "catalog/generated_columns.h"
 #include "catalog/publications.h"
 #include "catalog/system_columns.h"
 #include "catalog/toast_tables.h"
@@ -32,8 +33,9 @@ Result<std::vector<std::int16_t>> published_columns(ast::List<ast::Identifier> n
             return error(kInvalid, "cannot use system column \"{}\" in publication column list",
                          name);
         const ColumnDescriptor* column = TRY(get_column(table, name));
-        if (column->generated)
-            return error(kInvalid, "cannot use generated column \"{}\" in publication column list",
+        if (is_virtual_column(*column))
+            return error(kInvalid,
+                         "cannot use virtual generated column \"{}\" in publication column list",
                          name);
         if (!numbers.insert(column->number).second)
             return error(SqlState::kDuplicateObject,
@@ -63,11 +65,11 @@ class PublicationChange {
         return {};
     }
 
-    Status add() {
+    Status add(bool replaces = false) {
         for (const auto& [oid, syntax] : tables_)
             TRY(add_table(*context_.catalog().relation(oid), *syntax));
         for (const Oid oid : schemas_) TRY(add_schema(oid));
-        return check_lists_without_schemas();
+        return check_lists_without_schemas(replaces);
     }
 
     Status drop() {
@@ -104,7 +106,7 @@ class PublicationChange {
             if (entry->publication == publication_.oid)
                 TRY(erase<PublicationSchemaDescriptor>(entry->published));
         TRY(context_.catalog_changed());
-        return add();
+        return add(true);
     }
 
   private:
@@ -219,17 +221,25 @@ class PublicationChange {
                      publication_.name);
     }
 
-    Status check_lists_without_schemas() const {
+    Status check_lists_without_schemas(bool replaces) const {
         const Catalog& catalog = context_.catalog();
         const SchemaDescriptor* schema = nullptr;
         for (const auto& [oid, entry] : catalog.objects<PublicationSchemaDescriptor>())
             if (entry->publication == publication_.oid) schema = catalog.schema(entry->published);
-        for (const auto& [oid, entry] : catalog.objects<PublicationTableDescriptor>())
-            if (schema && entry->publication == publication_.oid && !entry->columns.empty())
-                return column_list_error(*catalog.relation(entry->table))
+        for (const auto& [oid, entry] : catalog.objects<PublicationTableDescriptor>()) {
+            if (!schema || entry->publication != publication_.oid || entry->columns.empty())
+                continue;
+            if (!replaces && std::ranges::count(tables_, entry->table, &NamedTable::first) == 0)
+                return error(SqlState::kInvalidParameterValue,
+                             "cannot add schema to publication \"{}\"", publication_.name)
                     .detail(
-                        "Column lists cannot be specified in publications containing FOR TABLES IN "
-                        "SCHEMA elements.");
+                        "Schemas cannot be added if any tables that specify a column list are "
+                        "already part of the publication.");
+            return column_list_error(*catalog.relation(entry->table))
+                .detail(
+                    "Column lists cannot be specified in publications containing FOR TABLES IN "
+                    "SCHEMA elements.");
+        }
         return {};
     }
 

@@ -233,6 +233,23 @@ Result<std::string> hashed_password(std::string_view password, std::string_view 
         .print();
 }
 
+Status check_stored_password(std::string_view stored, StatementContext& context) {
+    constexpr std::size_t kMaxBytes = 512;
+    if (stored.size() > kMaxBytes)
+        return Error(SqlState::kProgramLimitExceeded, "encrypted password is too long")
+            .detail(fmt::format("Encrypted passwords must be no longer than {} bytes.", kMaxBytes));
+    if (stored.starts_with("md5") &&
+        TRY(context.eval().setting("md5_password_warnings", false)) == "on")
+        context.notice({.severity = Severity::kWarning,
+                        .state = SqlState::kDeprecatedFeature,
+                        .message = "setting an MD5-encrypted password",
+                        .detail = "MD5 password support is deprecated and will be removed in a "
+                                  "future release of PostgreSQL.",
+                        .hint = "Refer to the PostgreSQL documentation for details about migrating "
+                                "to another password type."});
+    return {};
+}
+
 Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, StatementContext& context) {
     const ast::Option& option = entry.option;
     bool on = option.integer != 0;
@@ -276,6 +293,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
         } else {
             role.password = TRY(hashed_password(option.text, role.name, context));
         }
+        TRY(check_stored_password(role.password, context));
     } else if (option.name == "resource_group") {
         if (role.settings.empty() || role.settings.front().database != kInvalidOid)
             role.settings.emplace(role.settings.begin());

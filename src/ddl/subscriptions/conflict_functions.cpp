@@ -1,7 +1,7 @@
 #include "ddl/subscriptions/conflict_functions.h"
 
-#include "common/qualified_name.h"
 #include "functions/text/text_functions.h"
+#include "types/text/qualified_name.h"
 
 namespace aerolith {
 namespace {

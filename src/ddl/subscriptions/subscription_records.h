@@ -20,7 +20,9 @@ struct SubscriptionRecord {
     std::string name, comment, connection;
     std::string slot;  ///< empty for slot_name = NONE
     std::vector<std::string> publications;
-    bool enabled = true, binary = false, streaming = false, disable_on_error = false;
+    bool enabled = true, binary = false, disable_on_error = false;
+    enum class Streaming : std::uint8_t { kOff, kOn, kParallel };
+    Streaming streaming = Streaming::kParallel;  ///< only stored and dumped
     bool password_required = true;
     bool only_local = false;    ///< origin = none
     bool run_as_owner = false;  ///< changes run as `owner`, not as the owner of each table

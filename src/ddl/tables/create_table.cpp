@@ -38,7 +38,9 @@ Status refuse_unsupported(const ast::CreateTableStatement& statement) {
         statement.access_method != "heap")
         return Error(SqlState::kFeatureNotSupported,
                      "specifying a table access method is not supported on a partitioned table");
-    return {};
+    if (statement.partition_by && statement.persistence == ast::Persistence::kUnlogged)
+        return Error(SqlState::kFeatureNotSupported, "partitioned tables cannot be unlogged");
+    return statement.bound ? check_column_options(statement) : Status();
 }
 
 Status set_persistence(RelationDescriptor& table, ast::Persistence persistence,
@@ -141,7 +143,6 @@ Result<std::string> execute_create_table(const ast::CreateTableStatement& statem
     if (!is_foreign && !statement.partition_by)
         table.access_method = TRY(table_access_method(statement.access_method, context));
     if (statement.partition_by) table.partition_key.emplace();  // completed once the columns exist
-    if (statement.bound) TRY(check_column_options(statement));
     if (statement.of_type) TRY(make_typed_table(table, builder, statement, context));
     std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {

@@ -1,5 +1,6 @@
 #include "catalog/column_masks.h"
 #include "catalog/key_equality.h"
+#include "catalog/object_lookup.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
@@ -8,6 +9,7 @@
 #include "ddl/tables/virtual_column_rules.h"
 #include "ddl/utility_binder.h"
 #include "planner/bind/resolve.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -105,6 +107,27 @@ bool may_reference_part_of(const RelationDescriptor& table, StatementContext& co
                return !column.dropped &&
                       (authority.on_column(role, table, column.number) & privilege::kReferences);
            });
+}
+
+/// Values that are equal under one nondeterministic collation can differ under any other collation.
+Status check_key_collations(std::string_view constraint, const ColumnDescriptor& from,
+                            const ColumnDescriptor& to, const Catalog& catalog) {
+    const auto key_of = [](const ColumnDescriptor& column) {
+        return column.collation.empty() ? std::string("default") : column.collation;
+    };
+    const auto is_deterministic = [&](const ColumnDescriptor& column) {
+        const Collation* collation = find_collation(key_of(column));
+        return !collation || collation->is_deterministic;
+    };
+    if (key_of(from) == key_of(to) || (is_deterministic(from) && is_deterministic(to))) return {};
+    return error(SqlState::kCollationMismatch,
+                 "foreign key constraint \"{}\" cannot be implemented", constraint)
+        .detail(fmt::format(
+            "Key columns \"{}\" of the referencing table and \"{}\" of the referenced table have "
+            "incompatible collations: \"{}\" and \"{}\".  If either collation is "
+            "nondeterministic, then both collations have to be the same.",
+            from.name, to.name, collation_head(key_of(from), catalog).name,
+            collation_head(key_of(to), catalog).name));
 }
 
 }  // namespace
@@ -209,7 +232,10 @@ Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
             is_comparable =
                 class_equality(*key, context_.catalog()) &&
                 binder.coercer().can_coerce(from.type.oid, to.type.oid, CastContext::kImplicit);
-        if (is_comparable) continue;
+        if (is_comparable) {
+            TRY(check_key_collations(constraint.name, from, to, context_.catalog()));
+            continue;
+        }
         return error(SqlState::kDatatypeMismatch,
                      "foreign key constraint \"{}\" cannot be implemented", constraint.name)
             .detail(fmt::format("Key columns \"{}\" of the referencing table and \"{}\" of the "
@@ -253,6 +279,10 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
     }
     if (!syntax.referenced_columns.empty()) {
         constraint.referenced_columns = TRY(key_columns(*referenced, syntax.referenced_columns));
+        if (const auto& all = constraint.referenced_columns;
+            std::set(all.begin(), all.end()).size() < all.size())
+            return Error(SqlState::kInvalidForeignKey,
+                         "foreign key referenced-columns list must not contain duplicates");
         bool unique = std::ranges::any_of(referenced->indexes, [&](const auto& index) {
             return is_unique_over(*referenced, index, constraint.referenced_columns);
         });

@@ -115,16 +115,21 @@ Status add_not_null(RelationDescriptor& table, std::int16_t column, const ast::C
 Status require_not_null(RelationDescriptor& table, std::int16_t column, StatementContext& context) {
     const ConstraintDescriptor* own = table.not_null_constraint(column);
     if (!own) own = TRY(append_not_null(table, column, context));
-    if (own->validated && !own->no_inherit) return {};
-    if (is_being_defined(table, column, context)) return no_inherit_conflict(table, column);
-    const std::string& name = table.column(column).name;
+    if ((!own->validated || own->no_inherit) && is_being_defined(table, column, context))
+        return no_inherit_conflict(table, column);
+    return check_fits_primary_key(*own, table);
+}
+
+Status check_fits_primary_key(const ConstraintDescriptor& own, const RelationDescriptor& table) {
+    if (own.validated && !own.no_inherit) return {};
+    const std::string& name = table.column(own.columns[0]).name;
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "cannot create primary key on column \"{}\"", name)
         .detail(fmt::format("The constraint \"{}\" on column \"{}\" of table \"{}\", marked {}, is "
                             "incompatible with a primary key.",
-                            own->name, name, table.name,
-                            own->no_inherit ? "NO INHERIT" : "NOT VALID"))
-        .hint(std::string(own->no_inherit ? kMakeInheritableHint : kValidateNotNullHint));
+                            own.name, name, table.name,
+                            own.no_inherit ? "NO INHERIT" : "NOT VALID"))
+        .hint(std::string(own.no_inherit ? kMakeInheritableHint : kValidateNotNullHint));
 }
 
 Status set_not_null(RelationDescriptor& table, std::int16_t column, bool only,

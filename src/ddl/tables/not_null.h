@@ -13,6 +13,8 @@ Status add_not_null(RelationDescriptor& table, std::int16_t column, const ast::C
                     StatementContext& context);
 /// Makes sure that a column of a primary key, or a serial or identity column, has a valid and inheritable constraint.
 Status require_not_null(RelationDescriptor& table, std::int16_t column, StatementContext& context);
+/// Fails with 55000 if this NOT NULL constraint of `table` is NOT VALID or NO INHERIT.
+Status check_fits_primary_key(const ConstraintDescriptor& own, const RelationDescriptor& table);
 /// Implements SET NOT NULL, which also validates an existing constraint. A new one is NO INHERIT if `only` is true.
 Status set_not_null(RelationDescriptor& table, std::int16_t column, bool only,
                     StatementContext& context);

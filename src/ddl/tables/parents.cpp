@@ -167,17 +167,7 @@ Status check_inheritance_compatible(const RelationDescriptor& child,
             return error(SqlState::kCollationMismatch,
                          "child table \"{}\" has different collation for column \"{}\"", child.name,
                          own->name);
-        if (column.generated && !own->generated)
-            return error(kMismatch, "column \"{}\" in child table must be a generated column",
-                         own->name);
-        TRY(check_virtual_inheritance(*own, column));
-        // As in PostgreSQL 16, a partition can compute a stored column with its own expression.
-        if (parent.partition_key && !is_virtual_column(column)) continue;
-        if (column.generated &&
-            !TRY(same_expression(own->default_value, child, column.default_value, parent, session)))
-            return error(kMismatch,
-                         "column \"{}\" in child table has a conflicting generation expression",
-                         own->name);
+        TRY(check_same_generation(*own, column));
     }
     for (const TriggerDescriptor& trigger : child.triggers)
         if (trigger.each_row && trigger.has_transition_table())
@@ -222,6 +212,9 @@ Status inherit_constraints(RelationDescriptor& table, StatementContext& context)
             if (const auto own =
                     std::ranges::find(table.constraints, check.name, &ConstraintDescriptor::name);
                 own != table.constraints.end()) {
+                // A new table enforces an inherited constraint if any of its parents does.
+                if (!own->is_local && !check.not_enforced && !context.catalog().relation(table.oid))
+                    own->not_enforced = false, own->validated = true;
                 TRY(check_constraint_mergeable(*own, table, check, *parent, context));
                 if (own->is_local && !context.catalog().relation(table.oid) &&
                     merged.insert(own->oid).second)
@@ -339,20 +332,15 @@ Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_defau
         TRY(column.is_local ? check_same_compression(given, column)
                             : check_same_compression(column, given));
         if (!column.compression) column.compression = given.compression;
-        if (has_own && given.generated && column.generated)
-            return error(SqlState::kInvalidColumnDefinition,
-                         "child column \"{}\" specifies generation expression", column.name)
-                .hint(
-                    "Omit the generation expression in the definition of the child table column "
-                    "to inherit the generation expression from the parent table.");
-        if (has_own && given.generated)
+        if (has_own && given.generated && !column.generated)
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits from generated column but specifies {}",
                          column.name, column.identity ? "identity" : "default");
-        if (has_own && is_virtual_column(column))
+        if (has_own && column.generated && !given.generated)
             return error(SqlState::kInvalidColumnDefinition,
                          "child column \"{}\" specifies generation expression", column.name)
                 .hint("A child table column cannot be generated unless its parent column is.");
+        if (has_own) TRY(check_same_generation(column, given, SqlState::kInvalidColumnDefinition));
         if (has_own || !given.default_value || (has_null_default && !given.generated)) continue;
         if (column.default_value && (!TRY(same_expression(column.default_value, table_,
                                                           given.default_value, table_, context_)) ||
@@ -360,8 +348,8 @@ Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_defau
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits conflicting {}", column.name,
                          given.generated ? "generation expressions" : "default values")
-                .hint(given.generated ? ""
-                                      : "To resolve the conflict, specify a default explicitly.");
+                .hint(fmt::format("To resolve the conflict, specify a {} explicitly.",
+                                  given.generated ? "generation expression" : "default"));
         column.generated = given.generated;
         column.default_value = given.default_value;
         column.default_oid = given.default_oid;

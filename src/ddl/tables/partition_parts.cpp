@@ -30,7 +30,10 @@ std::string_view declared_collation(const IndexColumn& key, const RelationDescri
 
 Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor& table,
                           const Catalog& catalog) {
-    const std::string_view word = index.primary ? "PRIMARY KEY" : "UNIQUE";
+    const ConstraintDescriptor* constraint = table.constraint_of(index);
+    const std::string_view word = index.primary                           ? "PRIMARY KEY"
+                                  : constraint && constraint->kind == 'x' ? "EXCLUDE"
+                                                                          : "UNIQUE";
     for (const IndexColumn& column : table.partition_key->columns) {
         if (column.number == 0)
             return error(SqlState::kFeatureNotSupported,
@@ -59,17 +62,39 @@ Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor
     return {};
 }
 
-/// Returns whether two rows that conflict are always in the same partition.
-bool excludes_within_partitions(const ConstraintDescriptor& constraint,
-                                const RelationDescriptor& table) {
+/// Fails unless two rows that conflict are always in the same partition. check_includes_key() reports missing columns.
+Status check_compares_key_for_equality(const ConstraintDescriptor& constraint,
+                                       const RelationDescriptor& table) {
     const std::vector<IndexColumn>& columns = table.find_index(constraint.index)->columns;
-    return std::ranges::all_of(table.partition_key->columns, [&](const IndexColumn& key) {
-        for (std::size_t i = 0; i < columns.size() && key.number != 0; ++i)
-            if (columns[i].number == key.number && columns[i].collation == key.collation &&
-                (constraint.operators.empty() || constraint.operators[i] == "="))
-                return true;
-        return false;
-    });
+    for (const IndexColumn& key : table.partition_key->columns) {
+        std::string_view compared_with;
+        for (std::size_t i = 0; i < columns.size() && compared_with != "="; ++i) {
+            if (key.number == 0 || columns[i].number != key.number) continue;
+            if (constraint.kind == 'x' && columns[i].collation != key.collation)
+                return not_supported(
+                    "an exclusion constraint with another collation than the partition key");
+            if (constraint.has_period && i + 1 == columns.size())
+                compared_with = "&&";
+            else if (constraint.has_period || constraint.operators.empty())
+                compared_with = "=";
+            else
+                compared_with = constraint.operators[i];
+        }
+        if (!compared_with.empty() && compared_with != "=")
+            return error(SqlState::kFeatureNotSupported,
+                         "cannot match partition key to index on column \"{}\" using non-equal "
+                         "operator \"{}\"",
+                         table.column(key.number).name, compared_with);
+    }
+    return {};
+}
+
+/// Returns whether a stored option is one of PostgreSQL's, which all concern a table's own rows.
+bool is_heap_option(std::string_view option) {
+    const std::string_view name = option.substr(0, option.find('='));
+    return name.find("vacuum_") != name.npos || name == "fillfactor" ||
+           name == "parallel_workers" || name == "toast_tuple_target" ||
+           name == "user_catalog_table";
 }
 
 Status take_index(const IndexDescriptor& index, const RelationPtr& parent,
@@ -150,18 +175,13 @@ Status take_trigger(const TriggerDescriptor& trigger, const RelationDescriptor& 
 
 Status check_partitioned(const RelationDescriptor& table, const Catalog& catalog) {
     if (!table.partition_key) return {};
+    if (std::ranges::any_of(table.options, is_heap_option))
+        return Error(SqlState::kWrongObjectType,
+                     "cannot specify storage parameters for a partitioned table")
+            .hint("Specify storage parameters for its leaf partitions instead.");
     for (const ConstraintDescriptor& constraint : table.constraints) {
-        if (constraint.kind == 'x' && !excludes_within_partitions(constraint, table))
-            return Error(SqlState::kFeatureNotSupported,
-                         "exclusion constraints are not supported on partitioned tables")
-                .hint("Include every column of the partition key, with the operator =.");
-        if (constraint.has_period && constraint.kind != 'f' &&
-            std::ranges::count(table.partition_key->columns, constraint.columns.back(),
-                               &IndexColumn::number) > 0)
-            return error(SqlState::kFeatureNotSupported,
-                         "cannot match partition key to index on column \"{}\" using non-equal "
-                         "operator \"&&\"",
-                         table.column(constraint.columns.back()).name);
+        if (constraint.kind == 'x' || (constraint.has_period && constraint.kind != 'f'))
+            TRY(check_compares_key_for_equality(constraint, table));
         if (constraint.no_inherit)
             return error(SqlState::kInvalidTableDefinition,
                          "cannot add NO INHERIT constraint to partitioned table \"{}\"",

@@ -7,12 +7,12 @@
 #include "catalog/conflict_resolution.h"
 #include "catalog/incremental_view.h"
 #include "catalog/index_methods.h"
-#include "common/qualified_name.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/access_method.h"
 #include "ddl/objects/tablespace.h"
 #include "types/boolean/boolean.h"
+#include "types/text/qualified_name.h"
 #include "types/type_info.h"
 
 namespace aerolith {

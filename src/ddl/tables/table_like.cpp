@@ -74,8 +74,9 @@ Status TableLike::add_columns(TableBuilder& builder) {
         if (includes(ast::kLikeComments)) copy.comment = column.comment;
         if (includes(ast::kLikeStorage))
             copy.storage = column.storage ? column.storage : type_info(column.type.oid).storage;
-        if (includes(ast::kLikeCompression)) copy.compression = column.compression;
-        if (column.identity && includes(ast::kLikeIdentity)) {
+        const bool is_foreign = table_.kind == RelationKind::kForeignTable;
+        if (includes(ast::kLikeCompression) && !is_foreign) copy.compression = column.compression;
+        if (column.identity && includes(ast::kLikeIdentity) && !is_foreign) {
             const RelationPtr source = TRY(identity_sequence(*model_, column, context_));
             SequenceDescriptor options = *source->sequence;
             options.generation = 0;
@@ -108,7 +109,7 @@ Status TableLike::add_constraints(TableBuilder& builder) {
         table_.constraints.push_back(TRY(copy_of(check)));
     }
     for (const IndexDescriptor& index : model_->indexes) {
-        if (!includes(ast::kLikeIndexes)) continue;
+        if (!includes(ast::kLikeIndexes) || table_.kind == RelationKind::kForeignTable) continue;
         TRY(require_types_of(index.predicate, context_));
         for (const IndexColumn& key : index.columns)
             TRY(require_types_of(key.expression, context_));

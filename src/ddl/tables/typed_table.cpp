@@ -78,7 +78,7 @@ Status check_column_options(const ast::CreateTableStatement& statement) {
             return repeated_column(element.column->name);
         for (const ast::Constraint& constraint : element.column->constraints)
             if (constraint.kind == ast::ConstraintKind::kIdentity ||
-                constraint.kind == ast::ConstraintKind::kGenerated)
+                (constraint.kind == ast::ConstraintKind::kGenerated && !statement.bound))
                 return error(
                     SqlState::kFeatureNotSupported, "{} columns are not supported on {}",
                     constraint.kind == ast::ConstraintKind::kIdentity ? "identity" : "generated",

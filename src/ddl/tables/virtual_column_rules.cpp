@@ -63,14 +63,14 @@ Status check_none_virtual(const RelationDescriptor& table, std::span<const std::
     return {};
 }
 
-Status check_virtual_inheritance(const ColumnDescriptor& child, const ColumnDescriptor& parent) {
-    if (is_virtual_column(child) == is_virtual_column(parent)) return {};
+Status check_same_generation(const ColumnDescriptor& child, const ColumnDescriptor& parent,
+                             SqlState state) {
+    if (child.generated == parent.generated) return {};
     if (!child.generated || !parent.generated)
-        return error(SqlState::kDatatypeMismatch,
-                     "column \"{}\" in child table must {}be a generated column", child.name,
+        return error(state, "column \"{}\" in child table must {}be a generated column", child.name,
                      child.generated ? "not " : "");
-    return error(SqlState::kDatatypeMismatch,
-                 "column \"{}\" inherits from generated column of different kind", child.name)
+    return error(state, "column \"{}\" inherits from generated column of different kind",
+                 child.name)
         .detail(fmt::format("Parent column is {}, child column is {}.", generation_keyword(parent),
                             generation_keyword(child)));
 }

@@ -20,8 +20,10 @@ Status check_virtual_definition(const ColumnDescriptor& column, const RelationDe
 Status check_none_virtual(const RelationDescriptor& table, std::span<const std::int16_t> columns,
                           std::string_view objects);
 
-/// Fails with 42804 if only one of a child's column and the parent's column is virtual.
-Status check_virtual_inheritance(const ColumnDescriptor& child, const ColumnDescriptor& parent);
+/// Fails with `state` unless both columns are stored generated columns, both virtual, or both not generated. Their
+/// expressions may differ.
+Status check_same_generation(const ColumnDescriptor& child, const ColumnDescriptor& parent,
+                             SqlState state = SqlState::kDatatypeMismatch);
 
 /// Makes a stored generated column of `table` virtual, for the column option by which dumps restore such columns. Fails
 /// with 55000 if the column is not generated, and with 0A000 if it is shared with a parent or child, or in use.

@@ -58,6 +58,32 @@ Status update_index_readiness(Oid oid, bool is_ready, StatementContext& session)
     return {};
 }
 
+/// Rails clears convalidated and runs VALIDATE CONSTRAINT, to check the fixtures that it has loaded without foreign key
+/// checks. Setting the column would make the planner trust rows that nothing has checked.
+Status update_constraint_validity(Oid oid, bool is_valid, StatementContext& session) {
+    const auto has_it = [&](const RelationDescriptor& table) {
+        return std::ranges::count(table.constraints, oid, &ConstraintDescriptor::oid) > 0;
+    };
+    Oid owner = kInvalidOid;
+    for (const auto& [table, relation] : session.catalog().relations())
+        if (has_it(*relation)) owner = table;
+    if (!owner) return not_supported("changing convalidated of a constraint without a table");
+    const RelationPtr table =
+        TRY(session.lock_latest(owner, RelationLockMode::kShareUpdateExclusive));
+    if (!table || !has_it(*table)) return {};
+    RelationDescriptor changed = *table;
+    ConstraintDescriptor& constraint =
+        *std::ranges::find(changed.constraints, oid, &ConstraintDescriptor::oid);
+    if (constraint.validated == is_valid) return {};
+    if (is_valid)
+        return not_supported("setting convalidated")
+            .hint("Use ALTER TABLE ... VALIDATE CONSTRAINT.");
+    if (constraint.kind != 'f' && constraint.kind != 'c')
+        return not_supported("clearing convalidated of this kind of constraint");
+    constraint.validated = false;
+    return session.save(changed);
+}
+
 Result<Value> update_catalog(StatementContext& session, const std::vector<Value>& arguments) {
     const UpdatableCatalogColumn& column =
         *std::ranges::find(kUpdatableCatalogColumns, arguments[0].as<std::string_view>(),
@@ -74,6 +100,8 @@ Result<Value> update_catalog(StatementContext& session, const std::vector<Value>
     const Oid oid = oid_at(arguments, 1);
     if (column.table == "pg_index")
         TRY(update_index_readiness(oid, value.as<bool>(), session));
+    else if (column.table == "pg_constraint")
+        TRY(update_constraint_validity(oid, value.as<bool>(), session));
     else
         TRY((column.table == "pg_class" ? update_pg_class : update_pg_database)(oid, column.name,
                                                                                 value, session));

@@ -328,10 +328,15 @@ Result<Value> has_setting_privilege(CatalogView& session, const std::vector<Valu
 }
 
 Result<Value> make_acl_item(CatalogView& session, const std::vector<Value>& arguments) {
-    const auto name = arguments[2].as<std::string_view>();
-    const Privileges granted = privilege_from_name(name);
+    Privileges granted = 0;
+    for (const std::string_view name : split_names(arguments[2].as<std::string_view>())) {
+        if (!privilege_from_name(name))
+            return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
+                         name);
+        granted |= privilege_from_name(name);
+    }
     if (!granted)
-        return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"", name);
+        return Error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"\"");
     const std::string text =
         authority_of(session).item_text({oid_of(arguments[0]), oid_of(arguments[1]), granted,
                                          arguments[3].as<bool>() ? granted : Privileges{0}});

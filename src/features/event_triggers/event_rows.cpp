@@ -166,6 +166,19 @@ bool declares_foreign_keys(const RelationPtr& table) {
            });
 }
 
+/// Returns a row for each index that has new storage. The index that holds the rows is never rebuilt.
+EventRows rebuilt_indexes(const CatalogDifference& difference) {
+    EventRows rows;
+    for (const Oid table : difference.objects)
+        for (const ObjectAddress& part : addresses_of(table, difference.after)) {
+            const IndexDescriptor* old =
+                part.type == "index" ? difference.before.index(part.oid).index : nullptr;
+            if (old && old->storage != difference.after.index(part.oid).index->storage)
+                rows.push_back(command_row(part, difference.tag, false));
+        }
+    return rows;
+}
+
 }  // namespace
 
 EventRows dropped_objects(const CatalogDifference& difference) {
@@ -199,6 +212,7 @@ EventRows dropped_objects(const CatalogDifference& difference) {
 EventRows ddl_commands(const CatalogDifference& difference) {
     const std::string_view tag = difference.tag;
     if (tag.starts_with("DROP")) return {};
+    if (tag == "REINDEX") return rebuilt_indexes(difference);
     if (const auto* grant = difference.statement.try_as<ast::GrantStatement>()) {
         std::vector<Value> row = command_row({}, tag, false);
         for (std::size_t of_object : {0u, 1u, 2u, 6u})

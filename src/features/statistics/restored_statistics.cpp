@@ -3,8 +3,11 @@
 #include <cmath>
 #include <set>
 
+#include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/schema_lookup.h"
+#include "ddl/maintenance/analyze.h"
+#include "ddl/names.h"
 #include "features/support/size_estimates.h"
 #include "session/session_function.h"
 #include "session/state/statement_support.h"
@@ -13,6 +16,8 @@
 
 namespace aerolith {
 namespace {
+
+constexpr Oid kFloat4ArrayType = 1021;
 
 /// The arguments of pg_restore_relation_stats() and pg_restore_attribute_stats(): pairs of a name and a value.
 class StatisticsArguments {
@@ -64,9 +69,20 @@ class StatisticsArguments {
         warn(fmt::format("argument \"{}\" is out of range", name));
         return std::nullopt;
     }
+    /// Returns whether both arguments are present. Warns if only one is.
+    bool has_pair(const std::string& first, Oid first_type, const std::string& second,
+                  Oid second_type) {
+        const bool has_first = take(first, first_type), has_second = take(second, second_type);
+        if (has_first != has_second)
+            warn(fmt::format(R"(argument "{}" must be specified when argument "{}" is specified)",
+                             has_first ? second : first, has_first ? first : second));
+        return has_first && has_second;
+    }
     void warn(std::string message) {
         is_complete_ = false;
-        session_.notice(Severity::kWarning, std::move(message));
+        session_.notice({.severity = Severity::kWarning,
+                         .state = SqlState::kInvalidParameterValue,
+                         .message = std::move(message)});
     }
     /// Returns the function's result, which is false if an argument could not be used. `unused` are PostgreSQL's
     /// statistics that the planner has no counterpart for.
@@ -109,7 +125,9 @@ Result<Catalog::IndexLocation> lock_for_statistics(std::string_view schema_name,
                          schema_name, name);
         if (!place.table->has_rows() && place.table->kind != RelationKind::kForeignTable)
             return error(SqlState::kWrongObjectType, "cannot modify statistics for relation \"{}\"",
-                         name);
+                         name)
+                .detail(fmt::format("This operation is not supported for {}s.",
+                                    relation_kind_name(place.table->kind)));
         const AccessChecker authority = authority_of(session);
         if (!authority.owns(session.current_role(), place.table->owner) &&
             !authority.owns(session.current_role(),
@@ -136,25 +154,37 @@ Result<Value> restore_relation_statistics(StatementContext& session,
                                           const std::vector<Value>& given) {
     StatisticsArguments arguments = TRY(StatisticsArguments::read(given, session));
     const Catalog::IndexLocation place = TRY(lock_for_statistics(arguments, session));
-    const std::optional<double> rows =
-                                    arguments.number("reltuples", type_oid::kFloat4, -1, FLT_MAX),
-                                pages =
-                                    arguments.number("relpages", type_oid::kInt4, -1, INT32_MAX);
+    std::optional<double> rows, pages;
+    if (const Value* given_pages = arguments.take("relpages", type_oid::kInt4))
+        pages = given_pages->as<std::int32_t>();
+    if (const Value* given_rows = arguments.take("reltuples", type_oid::kFloat4)) {
+        if (const float count = given_rows->as<float>(); std::isfinite(count) && count >= -1)
+            rows = count;
+        else
+            arguments.warn(std::isfinite(count)
+                               ? "argument \"reltuples\" must not be less than -1.0"
+                               : "argument \"reltuples\" must be a finite value");
+    }
     // The planner derives the size of an index from its table.
     if (!place.index) TRY(set_size_estimates(place.table->oid, rows, pages, session));
     return arguments.finish({"relallvisible", "relallfrozen"});
 }
 
 /// Parses the text of an array of values of `type`.
-Result<std::vector<Value>> parse_statistics_values(std::string_view text, const TypeInfo& type,
+Result<std::vector<Value>> parse_statistics_values(std::string_view name, std::string_view text,
+                                                   const TypeInfo& type,
                                                    const FormatSettings& format) {
     std::string array;
     TRY(type_info(type_oid::kTextArray).parse(text, -1, format, array));
     std::vector<Value> values;
     const ArrayView view(array);
+    if (view.dimension_count() > 1)
+        return error(SqlState::kInvalidParameterValue, "\"{}\" must be a one-dimensional array",
+                     name);
     for (ArrayView::Cursor cursor = view.elements(); cursor.next();) {
         if (cursor.is_null())
-            return Error(SqlState::kNullValueNotAllowed, "statistics must not contain null values");
+            return error(SqlState::kNullValueNotAllowed,
+                         "\"{}\" array must not contain null values", name);
         values.push_back(
             TRY(parse_typed(cursor.datum().as<std::string_view>(), {type.oid}, format)));
     }
@@ -163,34 +193,36 @@ Result<std::vector<Value>> parse_statistics_values(std::string_view text, const 
 
 void restore_distribution(ColumnStatistics& column, const TypeInfo& type,
                           StatisticsArguments& arguments, const FormatSettings& format) {
-    constexpr Oid kFloat4ArrayType = 1021;
     constexpr std::size_t kMaxValues = 10001;  // the highest statistics target, plus one bound
     const auto values = [&](const std::string& name) -> std::optional<std::vector<Value>> {
         const Value* text = arguments.take(name, type_oid::kText);
         if (!text || !type.compare || contains_user_order(type.oid) || !type.parse)
             return std::nullopt;
         Result<std::vector<Value>> parsed =
-            parse_statistics_values(text->as<std::string_view>(), type, format);
+            parse_statistics_values(name, text->as<std::string_view>(), type, format);
         if (parsed.ok() && parsed->size() <= kMaxValues) return std::move(*parsed);
         arguments.warn(parsed.ok() ? fmt::format("argument \"{}\" has too many values", name)
                                    : parsed.error().diagnostic().message);
         return std::nullopt;
     };
-    std::vector<double> frequencies;
-    if (const Value* array = arguments.take("most_common_freqs", kFloat4ArrayType)) {
-        const ArrayView view(array->as<std::string_view>());
+    const bool has_common = arguments.has_pair("most_common_vals", type_oid::kText,
+                                               "most_common_freqs", kFloat4ArrayType);
+    if (auto common = has_common ? values("most_common_vals") : std::nullopt) {
+        std::vector<double> frequencies;
+        const ArrayView view(
+            arguments.take("most_common_freqs", kFloat4ArrayType)->as<std::string_view>());
         for (ArrayView::Cursor cursor = view.elements(); cursor.next();)
             frequencies.push_back(cursor.is_null() ? -1 : cursor.datum().as<float>());
-    }
-    if (std::optional<std::vector<Value>> common = values("most_common_vals")) {
-        if (common->size() == frequencies.size() &&
-            std::ranges::all_of(frequencies, [](double share) { return share >= 0 && share <= 1; }))
+        if (common->size() != frequencies.size())
+            arguments.warn(
+                "could not parse \"most_common_vals\": incorrect number of elements (same as "
+                "\"most_common_freqs\" required)");
+        else if (!std::ranges::all_of(frequencies,
+                                      [](double each) { return each >= 0 && each <= 1; }))
+            arguments.warn("argument \"most_common_freqs\" must contain only fractions");
+        else
             std::tie(column.common_values, column.common_frequencies) =
                 std::tie(*common, frequencies);
-        else
-            arguments.warn(
-                "argument \"most_common_freqs\" must have a fraction for each of "
-                "\"most_common_vals\"");
     }
     if (std::optional<std::vector<Value>> bounds = values("histogram_bounds");
         bounds && bounds->size() > 1) {
@@ -221,6 +253,10 @@ Result<std::int16_t> statistics_column(const Catalog::IndexLocation& place, cons
                   : each == number->as<std::int16_t>()) &&
             (place.index || !table.column(each).dropped))
             return each;
+    if (name && !place.index && find_system_column(name->as<std::string_view>()))
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot modify statistics on system column \"{}\"",
+                     name->as<std::string_view>());
     return error(SqlState::kUndefinedColumn, "column {} of relation \"{}\" does not exist",
                  name ? fmt::format("\"{}\"", name->as<std::string_view>())
                       : std::to_string(number->as<std::int16_t>()),
@@ -237,14 +273,21 @@ Result<Value> restore_column_statistics(StatementContext& session,
     const Value* inherited = arguments.take("inherited", type_oid::kBool);
     if (!inherited)
         return Error(SqlState::kInvalidParameterValue, "argument \"inherited\" must not be null");
+    if (!session.catalog().statistics(place.table->oid) && place.table->has_rows() &&
+        !place.table->partition_key)
+        TRY(count_rows(place.table, session));
     const TableStatisticsPtr old = session.catalog().statistics(place.table->oid);
     if (!old)
         arguments.warn(fmt::format("table \"{}\" has no row count, which column statistics need",
                                    place.table->name));
     TableStatistics statistics = old ? *old : TableStatistics();
     const auto position = static_cast<std::uint32_t>(number - 1);
-    ColumnStatistics& column = place.index ? statistics.expressions[{place.index->oid, position}]
-                                           : statistics.columns[number];
+    ColumnStatistics unknown;
+    unknown.average_width = 0;
+    ColumnStatistics& column =
+        place.index ? statistics.expressions.try_emplace({place.index->oid, position}, unknown)
+                          .first->second
+                    : statistics.columns.try_emplace(number, unknown).first->second;
     const Type type =
         place.index ? place.index->columns[position].type : place.table->column(number).type;
     column.null_fraction =
@@ -260,9 +303,11 @@ Result<Value> restore_column_statistics(StatementContext& session,
     // Only the statistics of a partitioned table include other tables.
     if (old && inherited->as<bool>() == place.table->partition_key.has_value())
         TRY(store_statistics(place.table->oid, statistics, session));
-    return arguments.finish({"most_common_elems", "most_common_elem_freqs", "elem_count_histogram",
-                             "range_length_histogram", "range_empty_frac",
-                             "range_bounds_histogram"});
+    arguments.has_pair("most_common_elems", type_oid::kText, "most_common_elem_freqs",
+                       kFloat4ArrayType);
+    arguments.has_pair("range_length_histogram", type_oid::kText, "range_empty_frac",
+                       type_oid::kFloat4);
+    return arguments.finish({"elem_count_histogram", "range_bounds_histogram"});
 }
 
 Result<Value> clear_relation_statistics(StatementContext& session,

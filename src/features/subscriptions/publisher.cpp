@@ -67,8 +67,9 @@ Result<Publisher> Publisher::connect(const SubscriptionRecord& subscription, Cat
                                session, RemoteProtocol::kReplication);
     if (!opened.ok() &&
         opened.error().state() == SqlState::kSqlclientUnableToEstablishSqlconnection)
-        return error(SqlState::kConnectionFailure, "could not connect to the publisher: {}",
-                     opened.error().diagnostic().detail);
+        return error(SqlState::kConnectionFailure,
+                     "subscription \"{}\" could not connect to the publisher: {}",
+                     subscription.name, opened.error().diagnostic().detail);
     Publisher publisher(subscription, TRY(std::move(opened)));
     const auto version =
         TRY(publisher.rows("SELECT current_setting('server_version_num'), version()", 2));

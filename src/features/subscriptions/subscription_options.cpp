@@ -62,15 +62,22 @@ Status set_subscription_option(const ast::Option& option, SubscriptionRecord& su
         {"enabled", &subscription.enabled},
         {"password_required", &subscription.password_required},
         {"refresh", &actions.refresh},
-        {"streaming", &subscription.streaming},
         {"failover", &subscription.failover},
         {"run_as_owner", &subscription.run_as_owner},
         {"two_phase", &subscription.two_phase}};
     Result<std::string> text = option.text == "none" ? std::string("none") : option_value(option);
     for (const auto& [name, flag] : flags) {
         if (name != option.name) continue;
-        *flag = (name == "streaming" && text.ok() && *text == "parallel") ||
-                TRY(option_boolean(option));
+        *flag = TRY(option_boolean(option));
+        return {};
+    }
+    if (option.name == "streaming") {
+        using enum SubscriptionRecord::Streaming;
+        const Result<bool> is_on = option_boolean(option);
+        if (!is_on.ok() && !(text.ok() && boost::to_lower_copy(*text) == "parallel"))
+            return Error(SqlState::kSyntaxError,
+                         R"(streaming requires a Boolean value or "parallel")");
+        subscription.streaming = !is_on.ok() ? kParallel : *is_on ? kOn : kOff;
         return {};
     }
     return set_subscription_text(option.name, TRY(std::move(text)), subscription);

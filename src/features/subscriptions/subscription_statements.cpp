@@ -99,7 +99,10 @@ class SubscriptionCommand {
 
     Status check_password_rule() {
         if (record_.password_required || session_.roles().is_superuser()) return {};
-        return Error(SqlState::kInsufficientPrivilege, "password_required=false is superuser-only");
+        return Error(SqlState::kInsufficientPrivilege, "password_required=false is superuser-only")
+            .hint(
+                "Subscriptions with the password_required option set to false may only be "
+                "created or modified by the superuser.");
     }
 
     Status check_two_phase() const {

@@ -1,7 +1,6 @@
 // The set-returning functions of full-text search.
 #include <map>
 
-#include "common/qualified_name.h"
 #include "functions/families.h"
 #include "functions/full_text/configuration.h"
 #include "functions/set/value_rows.h"
@@ -11,6 +10,7 @@
 #include "types/full_text/tsquery.h"
 #include "types/full_text/tsvector.h"
 #include "types/oid/object_names.h"
+#include "types/text/qualified_name.h"
 
 namespace aerolith::fts {
 namespace {

@@ -63,7 +63,7 @@ Result<std::int64_t> parse_size(std::string_view written) {
     if (known == std::end(kSizeUnits)) {
         return std::move(invalid)
             .detail(fmt::format("Invalid size unit: \"{}\".", unit))
-            .hint(R"(Valid units are "bytes", "kB", "MB", "GB", "TB", and "PB".)");
+            .hint(R"(Valid units are "bytes", "B", "kB", "MB", "GB", "TB", and "PB".)");
     }
     const Numeric factor = Numeric::of(std::int64_t{1} << (10 * (known - kSizeUnits)));
     if (const auto bytes = numeric_to_int64(TRY(multiply_numerics(count, factor)))) return *bytes;

@@ -7,6 +7,7 @@
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/datetime/epoch.h"
+#include "types/datetime/interval_infinity.h"
 
 namespace aerolith {
 namespace {
@@ -17,6 +18,9 @@ Uuid uuid_version4(EvalContext& context) {
 
 /// The 12 bits after the version hold a fraction of the millisecond, so that the UUIDs of one process ascend.
 Result<Uuid> shifted_uuid_version7(EvalContext& context, Interval shift) {
+    if (infinity_sign(shift))
+        return Error(SqlState::kDatetimeFieldOverflow, "interval out of range for UUID version 7")
+            .detail("UUID version 7 does not support infinite intervals.");
     constexpr std::int64_t kTicksPerMicro = 4, kTicksPerMilli = 1000 * kTicksPerMicro;
     static std::atomic<std::int64_t> last_tick = 0;
     const std::int64_t now = context.clock_time() * kTicksPerMicro;
@@ -27,7 +31,9 @@ Result<Uuid> shifted_uuid_version7(EvalContext& context, Interval shift) {
     const std::int64_t time =
         TRY(add_interval_in_zone(tick / kTicksPerMicro, shift, session_zone(context.format())));
     if (time < -kUnixMicrosAt2000 || time >= (std::int64_t{1000} << 48) - kUnixMicrosAt2000)
-        return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range for UUID version 7");
+        return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range for UUID version 7")
+            .detail(
+                "UUID version 7 supports timestamps from 1970-01-01 to approximately year 10889.");
     tick = (time + kUnixMicrosAt2000) * kTicksPerMicro + tick % kTicksPerMicro;
     const auto millis = static_cast<std::uint64_t>(tick / kTicksPerMilli);
     const auto fraction = static_cast<std::uint64_t>(tick % kTicksPerMilli * 4096 / kTicksPerMilli);

@@ -250,7 +250,45 @@ Status collated_split_part(EvalContext& context, std::string_view text, std::str
     });
 }
 
+Status collated_string_to_array(EvalContext& context, std::span<const Vector> arguments,
+                                std::size_t count, Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        const auto text_at = [&](std::size_t i) {
+            return arguments[i].at(row).as<std::string_view>();
+        };
+        if (arguments[0].is_null(row)) {
+            out.set_value(row, Value::null(out.type()));
+            continue;
+        }
+        ArrayBuilder builder(type_oid::kText);
+        const auto add = [&](std::string_view field) -> Status {
+            bool is_null = false;
+            if (!arguments[2].is_null(row)) {
+                const CollatedSearch search =
+                    TRY(CollatedSearch::make(context, field, text_at(2), text_at(3)));
+                TRY(search.each_end(0, [&](std::size_t end) { is_null |= end == field.size(); }));
+                is_null |= field == text_at(2);
+            }
+            is_null ? builder.add_null() : builder.add(Datum::of(field));
+            return context.check_interrupts();
+        };
+        const std::string_view text = text_at(0);
+        if (arguments[1].is_null(row))
+            for (std::size_t at = 0; at < text.size(); at += utf8_length(text[at]))
+                TRY(add(text.substr(at, utf8_length(text[at]))));
+        else if (!text.empty())
+            TRY(each_collated_field(context, text, text_at(1), text_at(3), add));
+        std::string array;
+        builder.finish(array);
+        out.set_value(row, Value::of<std::string_view>(out.type(), array));
+    }
+    return {};
+}
+
 constexpr FunctionSpec kCollatedSearches[] = {
+    on_null(internal(collation_function::kStringToArray,
+                     "aerolith.collated_string_to_array(text, text, text, text) -> text[]",
+                     collated_string_to_array)),
     internal(collation_function::kLike, "aerolith.collated_like(text, text, text) -> boolean",
              vectorise<collated_like>),
     on_null(internal(collation_function::kLikeAny,

@@ -22,6 +22,8 @@ inline constexpr Oid kLower = 15954, kUpper = 15955, kInitcap = 15956, kCasefold
 inline constexpr Oid kLike = 15881, kStrpos = 15882, kReplace = 15883, kSplitPart = 15884;
 // (text, patterns, is_negated, all, collation): [NOT] LIKE ANY or ALL under a nondeterministic collation
 inline constexpr Oid kLikeAny = 15888;
+// (text, delimiter, null_text, collation): string_to_array() under a nondeterministic collation
+inline constexpr Oid kStringToArray = 15886;
 // (arguments..., rule): array_remove() and array_replace() under a nondeterministic collation
 inline constexpr Oid kArrayRemove = 15889, kArrayReplace = 15890;
 

@@ -151,6 +151,13 @@ std::size_t Tokenizer::one_token(std::size_t at) {
             }
             return end;
         case sql::NUMBER_JUNK:
+            if (const std::string_view number = text_.substr(at, end - at);
+                number.size() == 2 && number[0] == '0')
+                for (const auto& [letter, problem] :
+                     {std::pair('b', "invalid binary integer"),
+                      std::pair('o', "invalid octal integer"),
+                      std::pair('x', "invalid hexadecimal integer")})
+                    if ((number[1] | 0x20) == letter) fail(problem, at, end);
             fail("trailing junk after numeric literal", at, end);
         case sql::PARAM_JUNK:
             fail("trailing junk after parameter", at, end);

@@ -259,7 +259,7 @@ void column_constraint(BuildContext& b, Cursor c, ast::ColumnDefinition& column,
         int location = b.place(c.token());
         bool after_constraint =
             !constraints.empty() && constraints.back().kind >= ast::ConstraintKind::kPrimaryKey;
-        if (c.peek().is(sql::K_NO) && !constraints.empty() && !column.name.empty() &&
+        if (c.peek().is(sql::K_NO) && !constraints.empty() &&
             constraints.back().kind == ast::ConstraintKind::kNotNull) {
             constraints.back().no_inherit = true;
             return;

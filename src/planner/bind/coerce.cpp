@@ -1,6 +1,5 @@
 #include "planner/bind/coerce.h"
 
-#include "common/qualified_name.h"
 #include "functions/misc/planned_calls.h"
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
@@ -8,6 +7,7 @@
 #include "planner/bind/polymorphic.h"
 #include "planner/logical/make.h"
 #include "types/range/range_type_info.h"
+#include "types/text/qualified_name.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 

@@ -109,7 +109,7 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
         // Any string is accepted as the field, and must not be read back as SQL.
         const auto field = arguments[0]->value().as<std::string_view>();
         if (!field.empty() &&
-            std::ranges::all_of(field, [](unsigned char c) { return std::isalpha(c) || c == '_'; }))
+            std::ranges::all_of(field, [](unsigned char c) { return std::islower(c) || c == '_'; }))
             out_ += field;
         else
             quote_identifier(field, out_, true);

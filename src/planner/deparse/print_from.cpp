@@ -149,7 +149,10 @@ void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
                                  : std::string();
     const bool is_renamed = with_renamed_columns_.contains(&table);
     if (ref.alias.name.empty() && relation && alias == own && !is_renamed) return;
-    if (query.change && &ref == &query.change->target) out_ += " AS";
+    // Without AS, this alias would be read as the keyword of UPDATE.
+    if (query.change && &ref == &query.change->target &&
+        (alias == "set" || query.change->syntax->kind == ast::StatementKind::kInsert))
+        out_ += " AS";
     out_ += " " + names_.quoted(alias);
     if (function && !ref.as<ast::FunctionRef>().columns.empty())
         return put_definitions(table.functions.front());

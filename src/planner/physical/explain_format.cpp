@@ -15,7 +15,7 @@ std::string measurement(const Measured& measured, bool timing) {
     if (measured.loops == 0) return " (never executed)";
     const std::string time = fmt::format("time={:.3f}..{:.3f} ", measured.first_row_time,
                                          per_loop(measured.time, measured));
-    return fmt::format(" (actual {}rows={:.0f} loops={})", timing ? time : "",
+    return fmt::format(" (actual {}rows={:.2f} loops={})", timing ? time : "",
                        per_loop(static_cast<double>(measured.rows), measured), measured.loops);
 }
 
@@ -99,7 +99,7 @@ JsonTree tree_of(const ExplainedNode& node, const ExplainOutput& output, bool is
             add_number(tree, "Actual Total Time", per_loop(measured->time, *measured), 3);
         }
         add_number(tree, "Actual Rows", per_loop(static_cast<double>(measured->rows), *measured),
-                   0);
+                   2);
         add_number(tree, "Actual Loops", static_cast<double>(measured->loops), 0);
     }
     tree.members.insert(tree.members.end(), node.details.begin(), node.details.end());

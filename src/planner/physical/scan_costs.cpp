@@ -13,7 +13,7 @@ constexpr double kRowsWithoutSegments = 49152;
 double value_bytes(const LogicalScan& scan, const ScanColumn& column) {
     if (scan.statistics)
         if (const auto known = scan.statistics->columns.find(column.number);
-            known != scan.statistics->columns.end())
+            known != scan.statistics->columns.end() && known->second.average_width > 0)
             return known->second.average_width;
     const std::int16_t length = type_info(column.type.oid).length;
     return length > 0 ? length : 32;

@@ -2,7 +2,6 @@
 
 #include "catalog/tablespaces.h"
 #include "catalog/text_search.h"
-#include "common/qualified_name.h"
 #include "ddl/objects/access_method.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
@@ -12,6 +11,7 @@
 #include "session/state/stream_access.h"
 #include "session/state/temporary_tables.h"
 #include "session/statements/session_statements.h"
+#include "types/text/qualified_name.h"
 
 namespace aerolith {
 namespace {

@@ -74,8 +74,10 @@ class CountedRows final : public RowSource {
     CountedRows(RowSource& source, Job& job) : source_(source), job_(job) {}
 
     /// Also reports how many of the rows that were read the statement of `context` has inserted.
-    void report_inserts(const ExecContext& context, CommandProgress& progress, bool has_where) {
-        before_next_ = [this, &context, &progress, has_where] {
+    void report_inserts(const ExecContext& context, const CopyReader& reader,
+                        CommandProgress& progress, bool has_where) {
+        before_next_ = [this, &context, &reader, &progress, has_where] {
+            progress.set("tuples_skipped", reader.skipped_rows());
             progress.set("tuples_processed", context.statement.rows_affected);
             if (has_where)
                 progress.set("tuples_excluded",
@@ -209,7 +211,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     StatementRun run(plan, runner);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.copy_source = &counted;
-    counted.report_inserts(context, client.progress(), statement.where != nullptr);
+    counted.report_inserts(context, *reader, client.progress(), statement.where != nullptr);
     reader->set_worker_group(WorkerGroup::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));

@@ -105,6 +105,10 @@ Result<std::string> execute_set(const ast::Statement& syntax, SessionContext& se
         }
         case ast::SetKind::kReset: {
             const SettingSpec* spec = TRY(session.settings().get(statement.name));
+            if (spec->name == "transaction_isolation" || spec->name == "transaction_read_only" ||
+                spec->name == "transaction_deferrable")
+                return error(SqlState::kFeatureNotSupported, "parameter \"{}\" cannot be reset",
+                             spec->name);
             TRY(session.settings().reset(*spec));
             return std::string("RESET");
         }

@@ -66,7 +66,8 @@ Status produce_pg_stat_progress_cluster(SystemViewContext& context, RowBuilder& 
 Status produce_pg_stat_progress_copy(SystemViewContext& context, RowBuilder& row) {
     return produce_command_progress(
         ProgressView::kCopy,
-        {"bytes_processed", "bytes_total", "tuples_processed", "tuples_excluded"}, context, row);
+        {"bytes_processed", "bytes_total", "tuples_processed", "tuples_excluded", "tuples_skipped"},
+        context, row);
 }
 
 Status produce_pg_stat_progress_create_index(SystemViewContext& context, RowBuilder& row) {

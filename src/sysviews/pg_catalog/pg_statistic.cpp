@@ -70,7 +70,8 @@ Status produce_pg_statistic(SystemViewContext& context, RowBuilder& row) {
                            column.common_values);
             if (!column.histogram.empty())
                 places.add(StatisticKind::kHistogram, "<", {}, column.histogram);
-            places.add(StatisticKind::kCorrelation, "<", {column.correlation}, {});
+            if (column.correlation != 0)
+                places.add(StatisticKind::kCorrelation, "<", {column.correlation}, {});
             TRY(row.emit());
         }
     }

@@ -31,6 +31,12 @@ Status for_each_subscription(
     return {};
 }
 
+/// Before version 16, the default was off.
+char streaming_code(SubscriptionRecord::Streaming streaming, int version) {
+    using enum SubscriptionRecord::Streaming;
+    return streaming == kOn ? 't' : streaming == kParallel && version >= 16 ? 'p' : 'f';
+}
+
 }  // namespace
 
 Status produce_pg_subscription(SystemViewContext& context, RowBuilder& row) {
@@ -40,7 +46,7 @@ Status produce_pg_subscription(SystemViewContext& context, RowBuilder& row) {
             .set("subskiplsn", lsn_text(each.skip_lsn));
         row.set("subname", each.name).set("subowner", each.owner).set("subenabled", each.enabled);
         row.set("subbinary", each.binary)
-            .set("substream", each.streaming ? 't' : 'f')
+            .set("substream", streaming_code(each.streaming, announced_version(context.session)))
             .set("subtwophasestate", each.two_phase ? 'p' : 'd');
         row.set("subdisableonerr", each.disable_on_error)
             .set("subconninfo", announced_version(context.session) < 17 ? dumped_connection(each)

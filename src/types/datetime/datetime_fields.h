@@ -59,7 +59,11 @@ enum class DateTimeWordKind : std::uint8_t {
     kEpoch,
     kInfinity,
 };
-enum class DateTimeUnit : int { kYear, kMonth, kDay, kHour, kMinute, kSecond, kJulian, kTime };
+enum class DateTimeUnit : int {
+    kJulian,
+    kTime,
+    kField,  ///< the labels in "y2001m02d04", which are errors, and not the names of time zones
+};
 
 struct DateTimeWord {
     std::string_view name;

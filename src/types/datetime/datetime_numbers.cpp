@@ -179,41 +179,11 @@ Status DateTimeReader::labelled(std::string_view text) {
     DateTimeUnit unit = *std::exchange(label_, std::nullopt);
     std::string_view rest = text;
     int value = TRY(whole(rest));
-    bool decimal = rest.starts_with('.');
-    bool may_be_decimal = unit == DateTimeUnit::kJulian || unit == DateTimeUnit::kTime ||
-                          unit == DateTimeUnit::kSecond;
-    if (decimal ? !may_be_decimal : !rest.empty()) return syntax_error();
-    switch (unit) {
-        case DateTimeUnit::kYear:
-            current_flags_ = kYearPart;
-            year_ = value;
-            return {};
-        case DateTimeUnit::kMonth:
-            if (!has(kMonthPart | kHourPart)) return set_month(value);
-            [[fallthrough]];
-        case DateTimeUnit::kMinute:
-            current_flags_ = kMinutePart;
-            minute_ = value;
-            return {};
-        case DateTimeUnit::kDay:
-            return set_day(value);
-        case DateTimeUnit::kHour:
-            current_flags_ = kHourPart;
-            hour_ = value;
-            return {};
-        case DateTimeUnit::kSecond:
-            current_flags_ = kSecondPart;
-            second_ = value;
-            if (!decimal) return {};
-            current_flags_ |= kFractionPart;
-            return fraction(rest);
-        case DateTimeUnit::kJulian:
-            return julian_with_fraction(value, rest);
-        case DateTimeUnit::kTime:
-            TRY(read_undelimited(text, seen_ | kDateParts));
-            return current_flags_ == kTimeParts ? Status() : Status(syntax_error());
-    }
-    UNREACHABLE();
+    if (unit == DateTimeUnit::kField || (!rest.empty() && !rest.starts_with('.')))
+        return syntax_error();
+    if (unit == DateTimeUnit::kJulian) return julian_with_fraction(value, rest);
+    TRY(read_undelimited(text, seen_ | kDateParts));
+    return current_flags_ == kTimeParts ? Status() : Status(syntax_error());
 }
 
 Status DateTimeReader::julian_day(int value) {

@@ -24,6 +24,7 @@ Result<ParsedDateTime> DateTimeReader::read() {
         if (current_flags_ & seen_) return syntax_error();
         seen_ |= current_flags_;
     }
+    if (label_) return syntax_error();
     return finish();
 }
 
@@ -194,6 +195,7 @@ Status DateTimeReader::read_word(std::string_view letters) {
             before_christ_ = word.value;
             return {};
         case DateTimeWordKind::kUnit:
+            if (label_) return syntax_error();
             label_ = static_cast<DateTimeUnit>(word.value);
             return {};
         case DateTimeWordKind::kTimeMark:
@@ -237,7 +239,7 @@ Status DateTimeReader::month_name(int month) {
 
 Status DateTimeReader::time_mark() {
     if (!time_only_ && !has(kDateParts)) return syntax_error();
-    if (place_ + 1 >= fields_.size()) return syntax_error();
+    if (label_ || place_ + 1 >= fields_.size()) return syntax_error();
     FieldKind next = fields_[place_ + 1].kind;
     if (next != FieldKind::kNumber && next != FieldKind::kTime && next != FieldKind::kDate)
         return syntax_error();

@@ -139,7 +139,7 @@ class IntervalReader {
                 return std::optional<Interval>();
             seen_ |= current_flags_;
         }
-        if (seen_ == 0) return std::optional<Interval>();
+        if (seen_ == 0 || awaits_number_) return std::optional<Interval>();
         if (ago_ && !sum_.negate()) return overflow();
         return std::optional<Interval>(TRY(sum_.total()));
     }
@@ -158,6 +158,7 @@ class IntervalReader {
     }
 
     Result<bool> read_field(const DateTimeField& field) {
+        if (field.kind != FieldKind::kWord) awaits_number_ = false;
         switch (field.kind) {
             case FieldKind::kTime:
                 return read_clock(field.text, false);
@@ -181,10 +182,10 @@ class IntervalReader {
             if (!same_datetime_word(unit.name, word)) continue;
             unit_ = unit.flag;
             unit_missing_ = false;
-            return true;
+            return !std::exchange(awaits_number_, true);
         }
         DateTimeWordKind kind = find_datetime_word(word).kind;
-        if (same_datetime_word("ago", word))
+        if (same_datetime_word("ago", word) && place_ + 1 == fields_.size())
             ago_ = unit_missing_ = true;
         else if (kind != DateTimeWordKind::kIgnored)
             return false;
@@ -298,6 +299,7 @@ class IntervalReader {
     unsigned seen_ = 0, current_flags_ = 0;
     std::optional<UnitFlag> unit_;
     bool ago_ = false, unit_missing_ = false, all_negative_ = false;
+    bool awaits_number_ = false;  // the field after this one is a unit
     IntervalSum sum_;
 };
 

@@ -221,6 +221,19 @@ PathOutcome as_type(Path& path, const PathStep& step, const PathItem& item, Path
                             step.method->name)));
         }
         constexpr std::int64_t kMaxDigits = 6;
+        if (*precision > kMaxDigits)
+            path.context().notice(
+                {.severity = Severity::kWarning,
+                 .state = SqlState::kInvalidParameterValue,
+                 .message = fmt::format(
+                     "{}({}){} precision reduced to maximum allowed, {}",
+                     target == type_oid::kTime || target == type_oid::kTimetz ? "TIME"
+                                                                              : "TIMESTAMP",
+                     *precision,
+                     target == type_oid::kTimetz || target == type_oid::kTimestamptz
+                         ? " WITH TIME ZONE"
+                         : "",
+                     kMaxDigits)});
         result.value = round_to_precision(
             result.value, static_cast<std::int32_t>(std::min(*precision, kMaxDigits)));
     }

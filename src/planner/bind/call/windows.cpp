@@ -12,6 +12,7 @@
 #include "planner/bind/resolve.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -35,6 +36,30 @@ Status check_window_place(const ast::FunctionCall& call, ExprPlace place) {
     return error(SqlState::kWindowingError, "window functions are not allowed in {}",
                  place_name(place))
         .at(call.location);
+}
+
+Value infinity_of(Oid type, int sign) {
+    if (type == type_oid::kInterval) return Value::of({type}, infinite_interval(sign));
+    return Value::of<std::int64_t>({type}, sign > 0 ? INT64_MAX : INT64_MIN);
+}
+
+/// An infinite offset from the opposite infinity has no sum. As in PostgreSQL, it reaches every key, so the limit becomes
+/// the infinity with `outer_sign`, which lies outside the frame's edge.
+Status admit_opposite_infinities(BindContext& context, WindowFrameBound& bound, bool subtracts,
+                                 int outer_sign, int location) {
+    const Type type = bound.limit->type;
+    const auto is_infinite = [&](const Expr& value, int sign) {
+        return make_operator("=", value.clone(), make_constant(infinity_of(value.type.oid, sign)),
+                             context.coercer, location);
+    };
+    ExprPtr cancels = make_expr(ExprKind::kAnd, {type_oid::kBool},
+                                expr_list(TRY(is_infinite(*bound.offset, 1)),
+                                          TRY(is_infinite(*bound.key, subtracts ? 1 : -1))));
+    bound.limit =
+        make_expr(ExprKind::kCase, type,
+                  expr_list(std::move(cancels), make_constant(infinity_of(type.oid, outer_sign)),
+                            std::move(bound.limit)));
+    return {};
 }
 
 /// Binds RANGE offset PRECEDING or FOLLOWING as a comparison between the current row's key, shifted by the offset, and
@@ -102,7 +127,10 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
     bound.limit = TRY(make_operator(preceding != order.descending ? "-" : "+", key->clone(),
                                     std::move(moved), context.coercer, syntax.location));
     bound.key = TRY(convert(std::move(key), bound.limit->type.oid));
-    return {};
+    if (!is_datetime_type(key_type) && key_type != type_oid::kInterval) return {};
+    return admit_opposite_infinities(context, bound, preceding != order.descending,
+                                     (&bound == &window.start) != order.descending ? -1 : 1,
+                                     syntax.location);
 }
 
 Status bind_frame(BindContext& context, const ast::WindowDefinition& syntax,

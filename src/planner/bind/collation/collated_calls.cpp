@@ -117,6 +117,7 @@ Oid collated_variant(std::string_view name, Sensitivity sensitivity, bool is_qua
     return name == "strpos" || name == "position" ? kStrpos
            : name == "replace"                    ? kReplace
            : name == "split_part"                 ? kSplitPart
+           : name == "string_to_array"            ? kStringToArray
                                                   : kInvalidOid;
 }
 
@@ -134,6 +135,8 @@ Result<bool> use_collated_search(ExprPtr& call, std::string_view name, Sensitivi
     if (quantified)
         for (const bool flag : {is_negated, quantified->all})
             call->children.push_back(make_constant(Value::boolean(flag)));
+    if (search == collation_function::kStringToArray && call->children.size() == 2)
+        call->children.push_back(make_constant(Value::null({type_oid::kText})));
     call->children.push_back(make_constant(Value::text(rule)));
     call->kind = ExprKind::kFunction;
     call->payload = FunctionCall{Registry::instance().scalar(search)};

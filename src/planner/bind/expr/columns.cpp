@@ -2,6 +2,7 @@
 
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
+#include "functions/registry.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/column_hints.h"
@@ -17,7 +18,12 @@ namespace {
 Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef& ref,
                                      const Scope& scope, ExprPlace place) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
-    if (!context.symbols.is_replaying() && routines.named("", ref.parts.back()).empty())
+    const std::string_view name = ref.parts.back();
+    // The name of a type would make the call a cast, which PostgreSQL does not allow in this notation.
+    const bool is_built_in =
+        !find_type_by_name(name) && !(Registry::instance().scalars(name).empty() &&
+                                      Registry::instance().aggregates(name).empty());
+    if (!context.symbols.is_replaying() && !is_built_in && routines.named("", name).empty())
         return Error(SqlState::kUndefinedFunction, "no such function");
     ast::ColumnRef row = ref;
     row.parts = ref.parts.first(ref.parts.size() - 1);

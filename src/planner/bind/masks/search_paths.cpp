@@ -4,7 +4,7 @@
 
 #include "catalog/languages.h"
 #include "catalog/routine.h"
-#include "common/qualified_name.h"
+#include "types/text/qualified_name.h"
 
 namespace aerolith {
 namespace {

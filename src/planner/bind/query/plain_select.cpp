@@ -138,7 +138,8 @@ Status plan_distinct_on(SelectLevel& level) {
                      "SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
             .at(level.distinct_on[0]->location);
     }
-    if (!level.order.empty()) add_missing_keys(level.distinct_on, level.order);
+    // PostgreSQL always sorts here, and applications rely on that order without ORDER BY.
+    add_missing_keys(level.distinct_on, level.order);
     for (ExprPtr& key : level.distinct_on) key = equality_key(std::move(key), level.order);
     plan_sort(std::move(level.order), level.plan);
     auto distinct = std::make_unique<LogicalDistinct>();

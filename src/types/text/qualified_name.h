@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/result.h"
+#include "types/text/text.h"
 
 namespace aerolith {
 
@@ -19,7 +20,7 @@ inline Error invalid_name_syntax() {
 }
 
 /// Removes one identifier and its surrounding whitespace from the front of `text` and appends it to `name`, lowercased
-/// unless it is quoted. Returns false if there is no valid identifier.
+/// unless it is quoted, and truncated as in a statement. Returns false if there is no valid identifier.
 inline bool take_identifier(std::string_view& text, std::string& name) {
     constexpr std::string_view kDotOrSpace = ". \t\n\r\f";
     const auto skip_space = [&] {
@@ -36,6 +37,7 @@ inline bool take_identifier(std::string_view& text, std::string& name) {
     for (; !is_quoted && !text.empty() && kDotOrSpace.find(text[0]) == text.npos;
          text.remove_prefix(1))
         name += text[0] >= 'A' && text[0] <= 'Z' ? static_cast<char>(text[0] - 'A' + 'a') : text[0];
+    name.resize(truncate_name(name).size());
     skip_space();
     return is_quoted || !name.empty();
 }
