@@ -104,6 +104,9 @@ struct WindowCallStep {
     std::shared_ptr<const UserAggregate> own;  // null unless a user-defined aggregate
     Type result;
     std::vector<std::size_t> arguments;  // columns of the partition
+    /// If not empty, the arguments of a window function are computed for each row that needs them, and `arguments` is
+    /// not valid.
+    std::vector<EvaluatorPtr> on_demand;
     std::size_t filter = SIZE_MAX;
 };
 

@@ -1,3 +1,4 @@
+#include "executor/expression/slices.h"
 #include "executor/window/partition.h"
 
 namespace aerolith {
@@ -51,16 +52,31 @@ class WindowFunctionRun final : public WindowCallRun {
             case WindowKind::kNthValue:
                 break;
         }
-        const Vector& number = argument(1);
-        if (number.is_null(at_)) return missing();
-        std::int32_t n = number.at(at_).as<std::int32_t>();
-        if (n <= 0)
+        const std::optional<std::int32_t> n = TRY(integer_argument(1));
+        if (!n) return missing();
+        if (*n <= 0)
             return error(SqlState::kInvalidArgumentForNthValueFunction,
                          "argument of nth_value must be greater than zero");
-        return nth(static_cast<std::size_t>(n) - 1);
+        return nth(static_cast<std::size_t>(*n) - 1);
     }
 
-    const Vector& argument(std::size_t i) const { return page_->columns[step_.arguments[i]]; }
+    /// Returns a vector and the position in it of argument `i` for row `at` of `rows`. Valid until the next call.
+    Result<std::pair<const Vector*, std::size_t>> argument(std::size_t i, const Chunk& rows,
+                                                           std::size_t at) {
+        if (step_.on_demand.empty()) return std::pair(&rows.columns[step_.arguments[i]], at);
+        computed_ = TRY(step_.on_demand[i]->evaluate(rows_between(rows, at, at + 1)));
+        return std::pair<const Vector*, std::size_t>(&computed_, 0);
+    }
+    Result<std::optional<std::int32_t>> integer_argument(std::size_t i) {
+        const auto [values, at] = TRY(argument(i, *page_, at_));
+        return values->is_null(at) ? std::nullopt
+                                   : std::optional(values->at(at).as<std::int32_t>());
+    }
+    Status copy_argument(std::size_t i, const Chunk& rows, std::size_t row) {
+        const auto [values, at] = TRY(argument(i, rows, row));
+        copy_rows(*values, at, 1, *out_, to_);
+        return {};
+    }
     Status integer(std::size_t value) {
         out_->set(to_, Datum::of<std::int64_t>(static_cast<std::int64_t>(value)));
         return {};
@@ -76,15 +92,13 @@ class WindowFunctionRun final : public WindowCallRun {
     /// The first argument's value at another row.
     Status value_of(std::size_t row) {
         std::size_t at = TRY(others_.seek(row));
-        copy_rows(others_.rows().columns[step_.arguments[0]], at, 1, *out_, to_);
-        return {};
+        return copy_argument(0, others_.rows(), at);
     }
 
     /// The number of buckets is that of the first row; the first buckets are one larger where the
     /// rows do not divide evenly.
     Status ntile() {
-        if (row_ == 0 && !argument(0).is_null(at_))
-            buckets_ = argument(0).at(at_).as<std::int32_t>();
+        if (row_ == 0) buckets_ = TRY(integer_argument(0));
         if (!buckets_) return missing();
         if (*buckets_ <= 0)
             return error(SqlState::kInvalidArgumentForNtileFunction,
@@ -100,17 +114,13 @@ class WindowFunctionRun final : public WindowCallRun {
     }
 
     Status shifted(std::int64_t direction) {
-        std::int64_t by = 1;
-        if (step_.arguments.size() > 1) {
-            if (argument(1).is_null(at_)) return missing();
-            by = argument(1).at(at_).as<std::int32_t>();
-        }
-        std::int64_t row = static_cast<std::int64_t>(row_) + direction * by;
+        const std::size_t arguments = std::max(step_.arguments.size(), step_.on_demand.size());
+        const std::optional<std::int32_t> by = arguments > 1 ? TRY(integer_argument(1)) : 1;
+        if (!by) return missing();
+        std::int64_t row = static_cast<std::int64_t>(row_) + direction * *by;
         if (row >= 0 && row < static_cast<std::int64_t>(size_))
             return value_of(static_cast<std::size_t>(row));
-        if (step_.arguments.size() <= 2) return missing();
-        copy_rows(argument(2), at_, 1, *out_, to_);
-        return {};
+        return arguments > 2 ? copy_argument(2, *page_, at_) : missing();
     }
 
     Status nth(std::size_t n) {
@@ -134,6 +144,7 @@ class WindowFunctionRun final : public WindowCallRun {
     FrameCursor frames_;
     SpoolCursor others_;
     std::optional<std::int32_t> buckets_;
+    Vector computed_;
     // The current row, its location, and the destination of its result.
     std::size_t row_ = 0;
     const Chunk* page_ = nullptr;

@@ -1,3 +1,4 @@
+#include "executor/expression/batch_sizer.h"
 #include "executor/expression/evaluator.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
@@ -30,8 +31,12 @@ class WindowOperator final : public Operator {
                     *step.call->aggregate, *expr, context,
                     node.window.start.kind != WindowFrameBound::Kind::kUnboundedPreceding &&
                         volatility_of(*expr) != Volatility::kVolatile);
-            for (const ExprPtr& argument : expr->children)
-                step.arguments.push_back(add_computed(*argument));
+            if (!step.call->aggregate &&
+                (!can_reevaluate(expr->children) || volatility_of(*expr) == Volatility::kVolatile))
+                step.on_demand = make_evaluators(expr->children, context);
+            else
+                for (const ExprPtr& argument : expr->children)
+                    step.arguments.push_back(add_computed(*argument));
             if (step.call->filter) step.filter = add_computed(*step.call->filter);
             steps_.push_back(std::move(step));
         }
@@ -55,6 +60,23 @@ class WindowOperator final : public Operator {
         types_.push_back(expr.type);
         return types_.size() - 1;
     }
+    /// Evaluates a computed column. A window function may never need the row for which its argument fails, so it then
+    /// computes its arguments on demand.
+    Result<Vector> compute(std::size_t index, const Chunk& rows) {
+        Result<Vector> values = computed_[index]->evaluate(rows);
+        if (values.ok() || !BatchSizer::is_data_exception(values.error())) return values;
+        for (std::size_t i = 0; i < steps_.size(); ++i) {
+            WindowCallStep& step = steps_[i];
+            if (step.call->aggregate || std::ranges::count(step.arguments, width_ + index) == 0)
+                continue;
+            if (step.on_demand.empty())
+                step.on_demand = make_evaluators(node_.calls[i]->children, context_);
+            Vector unused(types_[width_ + index], rows.size);
+            for (std::size_t row = 0; row < rows.size; ++row) unused.set_null(row);
+            return unused;
+        }
+        return values;
+    }
     RangeColumns range_columns(const WindowFrameBound& bound) {
         if (!bound.limit) return {};
         std::size_t key = add_computed(*bound.key);
@@ -70,8 +92,8 @@ class WindowOperator final : public Operator {
             const std::vector<Vector> partition_keys = TRY(evaluate_all(op.partition_keys_, chunk));
             const std::vector<Vector> order_keys = TRY(evaluate_all(op.order_keys_, chunk));
             Chunk wide = chunk;
-            for (const EvaluatorPtr& extra : op.computed_)
-                wide.columns.push_back(TRY(extra->evaluate(chunk)));
+            for (std::size_t i = 0; i < op.computed_.size(); ++i)
+                wide.columns.push_back(TRY(op.compute(i, chunk)));
             std::size_t begin = 0;
             std::string key;
             for (std::size_t row = 0; row < chunk.size; ++row) {
