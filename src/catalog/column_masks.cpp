@@ -28,8 +28,10 @@ class MaskCollector {
         add_masks_of(table_, false);
         for (const RelationPtr& ancestor : all_ancestors(table_, catalog))
             add_masks_of(*ancestor, false);
-        for (const RelationPtr& descendant : descendants_of(table_.oid, catalog))
+        for (const RelationPtr& descendant : descendants_of(table_.oid, catalog)) {
             add_masks_of(*descendant, true);
+            add_generated_from_others(*descendant);
+        }
         if (masks_.empty()) return {};
         for (const auto& [generated, input] : generation_inputs(table_, catalog))
             if (masks_.contains(input)) masks_.try_emplace(generated);
@@ -73,6 +75,21 @@ class MaskCollector {
             else
                 masks_[number] = &holder == &table_ ? policy.visible
                                                     : renumbered(policy.visible, holder, table_);
+        }
+    }
+
+    /// Masks the columns that `descendant` generates from masked columns which `table_` lacks.
+    void add_generated_from_others(const RelationDescriptor& descendant) {
+        std::optional<MaskedColumns> theirs;
+        for (const ColumnDescriptor& column : descendant.columns) {
+            if (column.dropped || !column.generated) continue;
+            const std::int16_t number = own_number(descendant, column.number);
+            if (number == 0) continue;
+            for (const std::int16_t input : own_columns(column.default_value)) {
+                if (input <= 0 || own_number(descendant, input) != 0) continue;
+                if (!theirs) theirs = MaskCollector(descendant, roles_, authority_).collect();
+                if (theirs->contains(input)) masks_.try_emplace(number);
+            }
         }
     }
 

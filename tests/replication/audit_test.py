@@ -154,6 +154,15 @@ def test_columns_partitions_and_policies(node):
           [("auditor", False)])
 
 
+def test_column_that_a_child_generates(node):
+    log = Audited(node, "generated", "role = auditor", schema='''
+        CREATE TABLE p (a int, g int GENERATED ALWAYS AS (a) STORED);
+        CREATE TABLE c (secret int, g int GENERATED ALWAYS AS (secret) STORED) INHERITS (p);
+        GRANT SELECT (secret) ON c TO auditor''')
+    log.check("SELECT a FROM p")
+    log.check("SELECT g FROM p", "READ SELECT public.c")
+
+
 def test_classes_and_denials(node):
     log = Audited(node, "classes", "log = 'ALL, -login'", "log_catalog = off")
     log.check("CREATE TABLE n () | DROP TABLE n", *(f"DDL {verb} TABLE {end}" for verb in ("CREATE", "DROP") for end in ("t", "public.n t")))

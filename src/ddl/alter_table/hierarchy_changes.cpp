@@ -131,13 +131,30 @@ Status erase_masked_statistics(const RelationDescriptor& ancestor, const Catalog
     return {};
 }
 
+/// Returns whether `table` can be the only reason for which a column of an ancestor is masked.
+bool may_mask_ancestors(const RelationDescriptor& table) {
+    return defines_masks(table) ||
+           std::ranges::any_of(table.columns, [](const ColumnDescriptor& column) {
+               return !column.dropped && column.generated;
+           });
+}
+
+bool has_changed_generation(const RelationDescriptor& old, const RelationDescriptor& table) {
+    return std::ranges::any_of(old.columns, [&](const ColumnDescriptor& was) {
+        if (was.dropped || !was.generated) return false;
+        const ColumnDescriptor& column = table.column(was.number);
+        return column.dropped || !column.generated ||
+               own_columns(column.default_value) != own_columns(was.default_value);
+    });
+}
+
 /// `table` is null if `old` has been dropped.
 Status leave_ancestors(const RelationDescriptor& old, const RelationPtr& table,
                        const Catalog& before, StatementContext& context) {
     const bool has_own_masks =
-        defines_masks(old) ||
+        may_mask_ancestors(old) ||
         std::ranges::any_of(descendants_of(old.oid, before),
-                            [](const RelationPtr& child) { return defines_masks(*child); });
+                            [](const RelationPtr& child) { return may_mask_ancestors(*child); });
     std::set<Oid> remaining;
     if (table)
         for (const RelationPtr& ancestor : all_ancestors(*table, context.catalog()))
@@ -158,6 +175,9 @@ Status protect_separated_values(std::span<const Oid> changed, const Catalog& bef
         const RelationPtr old = before.relation(oid), table = context.catalog().relation(oid);
         if (old && !old->parents.empty() && (!table || table->parents != old->parents))
             TRY(leave_ancestors(*old, table, before, context));
+        if (old && table && !old->parents.empty() && has_changed_generation(*old, *table))
+            for (const RelationPtr& ancestor : all_ancestors(*old, before))
+                TRY(erase_masked_statistics(*ancestor, before, context));
     }
     for (const Oid oid : changed) {
         const RelationPtr old = before.relation(oid), table = context.catalog().relation(oid);

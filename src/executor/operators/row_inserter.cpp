@@ -1,5 +1,6 @@
 #include "executor/operators/row_inserter.h"
 
+#include "common/tenant_registry.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/operators/expected_locks.h"
 #include "executor/operators/later_runs.h"
@@ -198,6 +199,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
     Chunk existing;
     TRY(writer_.format().decode(keys, rows, 1, node_.row, types, existing));
+    count_usage(&TenantUsage::rows_read, 1);  // RETURNING can show the row
     OverflowReader values(writer_.format(), node_.row, context_.transaction, node_.unread);
     TRY(values.read_latest(existing, {&latest, 1}));
     if (context_.worker.statistics)

@@ -129,8 +129,10 @@ Status AlertMonitor::examine(const LedgerEntry& entry, LogState& log) const {
     const bool is_login = record.command == "LOGIN";
     if (!is_login && record.command != kRowsReadCommand) return {};
     const std::int64_t time = entry.time();
-    std::optional<std::int64_t>& first = is_login ? log.first_login : log.first_rows;
-    first = first.value_or(time);
+    // A quiet database has no records of read volume, so its logins also begin that learning period.
+    log.first_rows = log.first_rows.value_or(time);
+    if (is_login) log.first_login = log.first_login.value_or(time);
+    const std::optional<std::int64_t>& first = is_login ? log.first_login : log.first_rows;
     std::optional<std::string> message =
         is_login ? log.rules.add_login(time, record.login, record.client,
                                        record.detail.substr(0, record.detail.find(':')))

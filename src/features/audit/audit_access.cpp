@@ -102,6 +102,20 @@ std::vector<AuditedUse> audited_uses(const RelationAccess& access,
     return uses;
 }
 
+/// Adds to a read through a parent the columns from which `child` generates the columns that are read.
+AuditedUse use_in_child(AuditedUse use, const RelationDescriptor& child) {
+    if (use.privileges != privilege::kSelect) return use;
+    const auto is_read = [&](std::string_view name) {
+        return std::ranges::count(use.columns, name) > 0;
+    };
+    for (const ColumnDescriptor& column : child.columns)
+        if (!column.dropped && column.generated && is_read(column.name))
+            for (const std::int16_t input : own_columns(column.default_value))
+                if (input > 0 && !is_read(child.column(input).name))
+                    use.columns.push_back(child.column(input).name);
+    return use;
+}
+
 AuditClass audit_class_of(const AuditedUse& use) {
     return use.privileges == privilege::kSelect ? AuditClass::kRead : AuditClass::kWrite;
 }
@@ -144,8 +158,8 @@ class AccessRecords {
             records.push_back(audit_record_of(oid, relation, use, catalog_));
         if (!relation || !grants_.exist()) return;
         for (const RelationPtr& child : descendants_of(oid, catalog_))
-            if (grants_.cover(*child, use))
-                records.push_back(audit_record_of(child->oid, child.get(), use, catalog_));
+            if (const AuditedUse own = use_in_child(use, *child); grants_.cover(*child, own))
+                records.push_back(audit_record_of(child->oid, child.get(), own, catalog_));
     }
     /// Adds the disclosures of `access`, unless a READ record of the statement already accounts for their columns.
     void add_disclosed(const RelationAccess& access, const RelationDescriptor& relation) {
