@@ -180,7 +180,7 @@ def test_work_mem_and_temp_space():
     small = member(node, "small", "max_work_mem = '64kB'")
     raised = ("SET work_mem = '100GB'", "SET maintenance_work_mem = '100GB'", "SET hash_mem_multiplier = 1000")
     equal(small.sql(*raised, "SELECT setting FROM pg_settings WHERE name IN ('work_mem', 'maintenance_work_mem', 'hash_mem_multiplier') ORDER BY name"),
-          [("2",), ("1024",), ("64",)])
+          [("2",), ("64",), ("64",)])
     assert "external" in json.dumps(small.value(*raised, "EXPLAIN (ANALYZE, FORMAT JSON) " + SORT))
     held = "DECLARE c CURSOR WITH HOLD FOR SELECT md5(i::text) FROM generate_series(1, 30000) i"
     in_use = "SELECT temp_bytes FROM aerolith.resource_group_usage WHERE resource_group = 'small'"

@@ -49,12 +49,15 @@ class ScopedRoleSwitch {
         return {};
     }
 
+    /// Lets the setting changes so far outlast this object.
+    void keep_settings() { setting_changes_ = context_.setting_changes(); }
+
   private:
     Status guard_search_path(Oid role) const;
 
     StatementContext& context_;
     const Oid before_;
-    const std::size_t setting_changes_ = context_.setting_changes();
+    std::size_t setting_changes_ = context_.setting_changes();
     const ScopedValue<std::string_view> pinned_;
 };
 

@@ -99,6 +99,11 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
         if (uses && std::ranges::find(gone, index.oid) == gone.end()) gone.push_back(index.oid);
     }
     for (Oid oid : gone) TRY(remove_index(changed, oid));
+    // A check that reads the column only as a part of the whole row stays.
+    for (ConstraintDescriptor& constraint : changed.constraints)
+        if (constraint.kind == 'c' &&
+            std::ranges::count(own_columns(constraint.check), number) == 0)
+            std::erase(constraint.columns, number);
     std::erase_if(changed.constraints, [&](const ConstraintDescriptor& constraint) {
         return (constraint.kind == 'c' || constraint.kind == 'f' || constraint.kind == 'n') &&
                std::ranges::find(constraint.columns, number) != constraint.columns.end();

@@ -17,7 +17,8 @@ Status check_identifies_rows(const IndexDescriptor& index, const RelationDescrip
         return unusable("expression");
     if (index.predicate) return unusable("partial");
     for (const IndexColumn& key : index.columns)
-        if (const ColumnDescriptor& column = table.column(key.number); !column.not_null)
+        if (const ColumnDescriptor& column = table.column(key.number);
+            !column.not_null && !table.not_null_constraint(key.number))
             return error(
                 SqlState::kWrongObjectType,
                 "index \"{}\" cannot be used as replica identity because column \"{}\" is nullable",

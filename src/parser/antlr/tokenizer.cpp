@@ -38,6 +38,17 @@ std::uint32_t operator_type(std::string_view op) {
     return sql::OP;
 }
 
+/// Returns whether the tokens after `OPERATOR(` are an operator and a parenthesis. Otherwise they are arguments or
+/// columns, as in `INSERT INTO operator(id)`.
+bool begins_operator_name(std::span<const SqlToken> tokens) {
+    while (tokens.size() > 2 && tokens[1].type == sql::DOT) tokens = tokens.subspan(2);
+    constexpr std::uint32_t kSymbols[] = {
+        sql::OP, sql::PLUS, sql::MINUS, sql::STAR, sql::SLASH, sql::PERCENT, sql::CARET,
+        sql::EQ, sql::LT,   sql::GT,    sql::LE,   sql::GE,    sql::NE};
+    return tokens.size() > 1 && std::ranges::count(kSymbols, tokens[0].type) > 0 &&
+           tokens[1].type == sql::RP;
+}
+
 /// Returns true for keywords that start special syntax when a parenthesis follows, and may be names otherwise.
 bool begins_construct(std::uint32_t type) {
     switch (type) {
@@ -385,7 +396,8 @@ void Tokenizer::look_ahead() {
                     token.type = sql::AT_LOCAL;
                 break;
             case sql::K_OPERATOR:
-                if (next == sql::LP) token.type = sql::OPERATOR_LA;
+                if (next == sql::LP && begins_operator_name(std::span(tokens_).subspan(i + 2)))
+                    token.type = sql::OPERATOR_LA;
                 break;
             case sql::K_IS:
             case sql::K_ISNULL:

@@ -132,6 +132,23 @@ void expand_anonymous_row(Expr& row, Symbols* symbols) {
     if (symbols) symbols->note_columns(row);
 }
 
+/// The row of a check, policy or trigger condition has the type record, because partitions share the stored tree. To
+/// become a value of the table's type, it must stay a whole row, which includes later columns. Puts its columns in the
+/// order of `fields`. Returns false, and changes nothing, for another row or if a field is missing.
+bool arrange_own_row(Expr& row, std::span<const RowTypeField> fields, const Symbols* symbols) {
+    RowCall& call = row.get<RowCall>();
+    if (!symbols || !symbols->is_own_row(call.alias) || call.existence >= 0) return false;
+    std::vector<ExprPtr> arranged;
+    for (const RowTypeField& field : fields) {
+        const auto found = std::ranges::find(call.names, field.name);
+        if (found == call.names.end()) return false;
+        arranged.push_back(row.children.begin()[found - call.names.begin()]->clone());
+    }
+    row.children = std::move(arranged);
+    call.names.resize(fields.size());
+    return true;
+}
+
 /// Adapts a stored ROW(...) to the current definition of its type: removes dropped fields and adds NULL for new ones.
 /// For `positions`, see Symbols::field_positions().
 void adapt_to_current_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions) {
@@ -441,7 +458,8 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
 Result<ExprPtr> Coercer::coerce_row(ExprPtr row, Type to, CastContext context) const {
     const std::vector<RowTypeField> fields = row_type_fields(type_info(to.oid));
     RowCall& call = row->get<RowCall>();
-    expand_anonymous_row(*row, scope_.symbols);
+    if (context != CastContext::kImplicit || !arrange_own_row(*row, fields, scope_.symbols))
+        expand_anonymous_row(*row, scope_.symbols);
     if (scope_.symbols) adapt_to_current_fields(*row, scope_.symbols->field_positions(to.oid));
     auto cannot = [&](std::string detail) {
         return error(SqlState::kCannotCoerce, "cannot cast type record to {}",

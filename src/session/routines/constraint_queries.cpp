@@ -123,11 +123,15 @@ Status as_its_caller(const DeferredEvent& event, SessionContext& session, const 
         return Error(SqlState::kUndefinedObject,
                      "the role that queued a deferred trigger has been dropped");
     const std::string_view outer = session.role_restriction();
-    const ScopedRoleSwitch caller(trigger->caller->role, session,
-                                  outer.empty() ? kDefinerFunction : outer,
-                                  ScopedRoleSwitch::SearchPath::kKept);
+    const std::string own_path = session.settings().value("search_path");
+    ScopedRoleSwitch caller(trigger->caller->role, session,
+                            outer.empty() ? kDefinerFunction : outer,
+                            ScopedRoleSwitch::SearchPath::kKept);
     TRY(session.eval().set_setting("search_path", trigger->caller->search_path, true));
-    return fire();
+    TRY(fire());
+    TRY(session.eval().set_setting("search_path", own_path, true));
+    caller.keep_settings();
+    return {};
 }
 
 }  // namespace

@@ -111,7 +111,8 @@ Status produce_columns(SystemViewContext& context, const ObjectFilter& filter, R
             if (relation->kind == RelationKind::kView)
                 owner.updatable =
                     is_updatable(*relation, column.number, context.session.bind_environment());
-            set_column(row, owner, column.number, column.name, column.type, column.not_null);
+            set_column(row, owner, column.number, column.name, column.type,
+                       column.not_null || relation->not_null_constraint(column.number));
             if (const ObjectHead collation = collation_head(column.collation, catalog);
                 !collation.name.empty())
                 row.set("collation_catalog", owner.database)

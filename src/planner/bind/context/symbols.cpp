@@ -53,6 +53,14 @@ void Symbols::note_collation(const std::string& name) {
     if (place == names.end() || *place != name) names.insert(place, name);
 }
 
+bool Symbols::is_own_row(std::string_view alias) const {
+    using enum BoundTree::Kind;
+    if (!is_active() || alias.empty()) return false;
+    const BoundTree& tree = *state_.tree;
+    return tree.kind == kTriggerCondition ||
+           ((tree.kind == kCheck || tree.kind == kPolicy) && alias == tree.label);
+}
+
 void Symbols::note_columns(const Expr& expr) {
     if (!is_recording()) return;
     walk(expr, [&](const Expr& node) {

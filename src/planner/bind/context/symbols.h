@@ -72,6 +72,8 @@ class Symbols {
     /// Returns the name that `table`, to which the stored definition belongs, had when the definition was created.
     std::string_view own_table_name(const RelationDescriptor& table) const;
 
+    /// Returns whether `alias` names the row to which a stored check, policy or trigger condition applies.
+    bool is_own_row(std::string_view alias) const;
     /// Renames the columns of `table`, starting at position `first`, to the names that they had when the stored
     /// definition was created, and hides those added later. `present` lists the corresponding current columns of the
     /// relation or type `owner`, in order.

@@ -14,9 +14,15 @@
 namespace aerolith {
 namespace {
 
+/// Returns whether the name of `table` stands for its only column, and not for a row.
+bool is_scalar_function(const ScopeTable& table) {
+    return table.is_function && table.columns.size() == 1 && table.dropped.empty() &&
+           table.row_type == type_oid::kRecord;
+}
+
 /// Binds the attribute notation t.f as the call f(t).
 Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef& ref,
-                                     const Scope& scope, ExprPlace place) {
+                                     const ScopeTable& table, const Scope& scope, ExprPlace place) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
     const std::string_view name = ref.parts.back();
     // The name of a type would make the call a cast, which PostgreSQL does not allow in this notation.
@@ -27,7 +33,10 @@ Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef&
         return Error(SqlState::kUndefinedFunction, "no such function");
     ast::ColumnRef row = ref;
     row.parts = ref.parts.first(ref.parts.size() - 1);
-    row.star = true;
+    row.star = !is_scalar_function(table);
+    const std::string_view only_column[] = {table.alias,
+                                            row.star ? std::string_view() : table.columns[0].name};
+    if (!row.star) row.parts = {only_column, 2};
     ast::FunctionArgument argument;
     argument.value = &row;
     ast::FunctionCall call;
@@ -110,8 +119,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         Scope::FoundTable table = TRY(scope.find_table("", column, ref.location));
         if (table.table) {
             // A table name is a whole-row reference, except that a single-column function in FROM yields that column.
-            if (table.table->is_function && table.table->columns.size() == 1 &&
-                table.table->dropped.empty() && table.table->row_type == type_oid::kRecord) {
+            if (is_scalar_function(*table.table)) {
                 const ScopeColumn& only = table.table->columns.front();
                 return make_column(only.id, only.type, ref.location);
             }
@@ -137,7 +145,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         if (ExprPtr value = system_column_of_row(column, scope, found))
             return with_system_use(context, std::move(value));
     if (!match) {
-        Result<ExprPtr> computed = bind_computed_column(context, ref, scope, place);
+        Result<ExprPtr> computed = bind_computed_column(context, ref, *found.table, scope, place);
         if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege ||
             computed.error().state() == SqlState::kFeatureNotSupported)
             return computed;
