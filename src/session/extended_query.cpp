@@ -249,7 +249,10 @@ Result<PortalPtr> SessionImpl::make_portal(const PreparedPtr& prepared,
     if (prepared->is_query && prepared->fixed_result && may_differ) {
         TRY(transaction_.ensure());
         TRY(catalog.load());
-        TRY(backend_.planner().plan(*prepared));
+        Status planned = backend_.planner().plan(*prepared);
+        // Another node may just have created a missing object.
+        if (!planned.ok() && catalog.was_behind()) planned = backend_.planner().plan(*prepared);
+        TRY(std::move(planned));
     }
     auto portal = std::make_shared<Portal>();
     portal->statement = prepared;

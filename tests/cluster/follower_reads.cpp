@@ -40,6 +40,30 @@ int other_than(int node) {
     return node == 1 ? 2 : 1;
 }
 
+/// Bind plans a statement again, at a node that may have applied the DROP but not yet the CREATE.
+void prepared_statement_finds_new_table(Cluster& cluster) {
+    const int leader = cluster.await_leader(1);
+    ConnectionPtr writer = connect(cluster, leader, false);
+    answer_of(*writer, "CREATE TABLE renewed ()");
+    for (int node = 1; node <= 3; ++node) {
+        const std::unique_ptr<PGconn, decltype(&PQfinish)> reader(
+            PQconnectdb(cluster.conninfo(node).c_str()), PQfinish);
+        const auto check = [&](PGresult* result) {
+            const ExecStatusType status = PQresultStatus(result);
+            PQclear(result);
+            expect(status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK,
+                   PQerrorMessage(reader.get()));
+        };
+        check(PQprepare(reader.get(), "all", "TABLE renewed", 0, nullptr));
+        for (int round = 0; round < 10; ++round) {
+            answer_of(*writer, "DROP TABLE renewed");
+            check(PQexec(reader.get(), "SELECT count(*) FROM pg_class"));
+            answer_of(*writer, "CREATE TABLE renewed ()");
+            check(PQexecPrepared(reader.get(), "all", 0, nullptr, nullptr, nullptr, 0));
+        }
+    }
+}
+
 void reads_what_it_has(Cluster& cluster) {
     const int leader = cluster.await_leader(1), follower = other_than(leader);
     ConnectionPtr writer = connect(cluster, leader, false);
@@ -177,6 +201,7 @@ int main(int argc, char** argv) {
         Cluster cluster(argv[1], 3, {"--timeout-scale=100"});
         reads_what_it_has(cluster);
         tables_may_change_meanwhile(cluster);
+        prepared_statement_finds_new_table(cluster);
         needs_no_leader(cluster);
         obeys_max_staleness(cluster);
     } catch (const std::exception& problem) {
