@@ -44,6 +44,7 @@ target_link_libraries(pkg_spdlog INTERFACE fmt::fmt)
 aerolith_package(jemalloc LIBRARIES jemalloc)
 aerolith_package(doctest HEADER doctest/doctest.h)
 aerolith_package(lz4 HEADER lz4.h LIBRARIES lz4)
+aerolith_package(snappy HEADER snappy.h LIBRARIES snappy)
 aerolith_package(hnswlib HEADER hnswlib/hnswlib.h)
 aerolith_package(isal HEADER isa-l/crc.h LIBRARIES isal)
 # Only one Abseil container is used. These libraries contain the functions that it calls on failure.

@@ -2,7 +2,7 @@
 # soak.sh <build folder> <name> [rounds or seconds]: runs the long variant of a suite for ./dev soak.
 set -e
 build=$1
-declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [quotas]=200 [stoppable]=5)
+declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [parquet]=1000 [quotas]=200 [stoppable]=5)
 
 soak_history() {
     local seconds=${1:?how many seconds?}
@@ -13,6 +13,14 @@ soak_history() {
 soak_join() {
     echo "Joining by token: $1 new clusters, then growth, shrinking and new addresses under pgbench"
     AEROLITH_ROUNDS=$1 /usr/bin/python3 -B tests/replication/join_soak.py "$build/aerolith"
+}
+
+soak_parquet() {
+    local peers=/var/tmp/aerolith-parquet-peers
+    [[ -x $peers/bin/python ]] || micromamba create --quiet --yes --prefix $peers --override-channels --channel conda-forge \
+        python=3.12 pyarrow-core libparquet libarrow-dataset python-duckdb polars
+    echo "Parquet files of pyarrow, DuckDB and Polars, and $1 mutations"
+    PEER_PYTHON=$peers/bin/python AEROLITH_ROUNDS=$1 /usr/bin/python3 -B tests/replication/parquet_peers.py "$build/aerolith"
 }
 
 soak_resize() {

@@ -45,6 +45,9 @@ struct ForeignSource {
 };
 
 /// The arguments of foreign_scan_routine(). The values of the statement's parameters $1, $2, ... follow them.
+/// For a file, the names of the columns that the plan reads follow as an array, and then three values for each comparison
+/// that the plan will apply to the rows: the name of a column, the OperatorSpec::Kind, and a value or an array of
+/// alternatives. A format may ignore them.
 struct ForeignCall {
     enum Argument : std::uint8_t { kServer, kTable, kRole, kWrites, kSql, kFirstParameter };
 
@@ -54,7 +57,7 @@ struct ForeignCall {
     Oid role = kInvalidOid;  ///< as in ForeignSource
     /// If true, the statement runs to its end at once. Without RETURNING, it yields a row of NULLs for each changed row.
     bool writes = false;
-    std::string sql = {};  ///< empty for a file, of which all columns are read
+    std::string sql = {};  ///< for file_fdw, empty or the folder to import
 
     std::vector<Value> arguments() const;
 };

@@ -23,7 +23,7 @@ class alignas(64) CopyEncoder {
     /// Appends row `row`, in the output encoding. `is_first` marks the first row of the stream.
     virtual Status add(std::size_t row, bool is_first) = 0;
     /// Appends the message that follows all rows, if there is one. `is_first` is true if there were no rows.
-    virtual void add_trailer(bool /*is_first*/) {}
+    virtual Status add_trailer(bool /*is_first*/) { return {}; }
     /// Returns the bytes that have been appended since clear().
     std::string_view rows() const { return out_.view(); }
     void clear() { out_.truncate(0); }

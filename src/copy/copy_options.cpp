@@ -88,6 +88,25 @@ Status check_default_marker(const CopyOptions& options, bool is_from) {
     return {};
 }
 
+Status check_storage_options(const CopyOptions& options, const ast::CopyStatement& statement,
+                             bool has_encoding) {
+    if (statement.file.starts_with("s3://")) return not_supported("an S3 URL as a file name");
+    if (options.stream_compression() > FileCompression::kZstd)
+        return error(SqlState::kInvalidParameterValue,
+                     "COPY COMPRESSION must be none, gzip or zstd in {} mode", mode_of(options));
+    if (!options.format->is_columnar) return {};
+    if (options.compression && statement.is_from)
+        return error(SqlState::kInvalidParameterValue,
+                     "cannot specify COMPRESSION for reading in {} mode", mode_of(options))
+            .detail("The file states its compression.");
+    if (has_encoding)
+        return error(SqlState::kSyntaxError, "cannot specify ENCODING in {} mode",
+                     mode_of(options));
+    if (database_encoding().is_utf8()) return {};
+    return not_supported(
+        fmt::format("{} mode in a database whose encoding is not UTF8", mode_of(options)));
+}
+
 Status check_csv_only(const CopyOptions& options, bool given, std::string_view what) {
     if (given && !options.format->is_quoted)
         return error(SqlState::kFeatureNotSupported, "COPY {} requires CSV mode", what);
@@ -96,9 +115,14 @@ Status check_csv_only(const CopyOptions& options, bool given, std::string_view w
 
 }  // namespace
 
+FileCompression CopyOptions::stream_compression() const {
+    return format->is_columnar ? FileCompression::kNone
+                               : compression.value_or(FileCompression::kNone);
+}
+
 std::vector<const FileFormat*>& file_formats() {
     static auto* const all =
-        new std::vector{&kTextFormat, &kCsvFormat, &kBinaryFormat, &kJsonFormat};
+        new std::vector{&kTextFormat, &kCsvFormat, &kBinaryFormat, &kJsonFormat, &kParquetFormat};
     return *all;
 }
 
@@ -159,6 +183,9 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
             options.reject_limit = TRY(read_reject_limit(option));
         else if (option.name == "default")
             options.default_text = option.text;
+        else if (option.name == "compression")
+            options.compression = static_cast<FileCompression>(
+                TRY(chosen_word(option, "COMPRESSION", {"none", "gzip", "zstd", "snappy", "lz4"})));
         else if (option.name == "freeze")
             options.freeze = TRY(boolean_option(option));
         else if (option.name == "encoding") {
@@ -176,6 +203,9 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
     if (given.contains("quote") && !given.contains("escape")) options.escape = options.quote;
     if (given.contains("on_error") && !statement.is_from)
         return Error(SqlState::kInvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO");
+    if (!options.compression && !format.is_columnar)
+        options.compression = compression_of_path(statement.file);
+    TRY(check_storage_options(options, statement, given.contains("encoding")));
     TRY(check_error_handling(options));
     TRY(check_default_marker(options, statement.is_from));
     if (!format.is_delimited) {

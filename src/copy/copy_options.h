@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/result.h"
+#include "copy/compression.h"
 #include "parser/ast/copy.h"
 #include "types/text/encoding.h"
 
@@ -34,6 +35,11 @@ struct CopyOptions {
         kVerbose
     } verbosity = Verbosity::kDefault;
     const Encoding* encoding = nullptr;
+    /// As given, or as the file's name implies. A columnar format compresses its pages, and any other the whole stream.
+    std::optional<FileCompression> compression = {};
+
+    /// Returns the compression of the whole stream.
+    FileCompression stream_compression() const;
 };
 
 /// Reads and validates the options as PostgreSQL does. `encoding` is the client encoding, used unless the statement

@@ -3,6 +3,7 @@
 #include <deque>
 #include <functional>
 
+#include "copy/copy_column.h"
 #include "copy/copy_decoder.h"
 #include "copy/copy_options.h"
 #include "executor/context.h"
@@ -13,12 +14,6 @@ namespace aerolith {
 
 /// Returns the next chunk of a COPY FROM stream, or nullopt at its end.
 using CopyInput = std::function<Result<std::optional<std::string_view>>()>;
-
-struct CopyColumn {
-    std::string name;
-    Type type;
-    bool has_default = false;
-};
 
 /// Base class of the parsers that turn a COPY FROM stream into rows. Errors have PostgreSQL's context, such as "COPY t,
 /// line 3, column b". With the option DEFAULT, a row has a second, Boolean column for each column, which is true if
@@ -32,6 +27,8 @@ class CopyReader : public RowSource {
     /// Enables parallel parsing: the threads of `worker_group` parse blocks of a long stream while the caller consumes earlier
     /// rows.
     void set_worker_group(WorkerGroup worker_group) { worker_group_ = worker_group; }
+    /// Sets the place in which the reader of a columnar format stores the stream. It must outlive the reader.
+    void set_temp_space(TempSpace& space) { temp_space_ = &space; }
 
     /// Implements ON_ERROR ignore: skips the rows that have a value which is invalid for its type. `eval` checks domains
     /// and receives the notices; it must outlive the reader. Disables parallel parsing.
@@ -71,6 +68,7 @@ class CopyReader : public RowSource {
     bool has_asked_ = false;  // more input was read since the last row
     std::uint64_t line_ = 0;
     std::string bytes_;
+    TempSpace* temp_space_ = nullptr;
 
   private:
     /// A run of complete rows from the stream, and the result of parsing it with a separate reader.

@@ -36,8 +36,10 @@ CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColu
                                              can_encode_in_parallel() ? format_ : format)) {}
 
 bool CopyWriter::can_encode_in_parallel() const {
-    return std::ranges::all_of(
-        columns_, [](const CopyColumn& column) { return parses_without_session(column.type.oid); });
+    return !options_.format->is_columnar &&
+           std::ranges::all_of(columns_, [](const CopyColumn& column) {
+               return parses_without_session(column.type.oid);
+           });
 }
 
 void CopyWriter::set_worker_group(const WorkerGroup& worker_group) {
@@ -77,7 +79,7 @@ Status CopyWriter::send_rows(const Chunk& chunk, std::size_t from) {
     for (std::size_t row = from; row < chunk.size; ++row) {
         encoder_->clear();
         TRY(encoder_->add(row, rows_ == 0 && row == 0));
-        TRY(client_.send_copy_data(encoder_->rows()));
+        if (!encoder_->rows().empty()) TRY(client_.send_copy_data(encoder_->rows()));
     }
     return {};
 }
@@ -114,7 +116,7 @@ Result<bool> CopyWriter::push(Chunk& chunk) {
 Status CopyWriter::end() {
     TRY(send_batches(0));
     encoder_->clear();
-    encoder_->add_trailer(rows_ == 0);
+    TRY(encoder_->add_trailer(rows_ == 0));
     if (!encoder_->rows().empty()) TRY(client_.send_copy_data(encoder_->rows()));
     return client_.end_copy_out();
 }

@@ -40,7 +40,7 @@ class CopyWriter final : public RowSink {
     Status end();
     std::uint64_t rows() const { return rows_; }
 
-    /// Returns true if all columns can be formatted without the session, and thus on any thread.
+    /// Returns true if each row can be formatted without the others and without the session, and thus on any thread.
     bool can_encode_in_parallel() const;
     EncodedCopyRows new_encoded_rows(std::size_t max_bytes) const;
     /// Sends the rows that a worker has encoded into `printed`, as an alternative to push(). Returns false, sending

@@ -10,6 +10,9 @@ struct FileFormat {
     std::string_view name;
     /// The stream is not text, so it is not converted from or to the client encoding as a whole.
     bool is_binary = false;
+    /// Rows are stored by column, with metadata at the end. So one encoder receives all rows, and the reader needs
+    /// CopyReader::set_temp_space().
+    bool is_columnar = false;
     /// A row is a line of delimited text fields, with the options DELIMITER, NULL, DEFAULT, HEADER and ON_ERROR.
     bool is_delimited = false;
     bool is_quoted = false;  ///< accepts QUOTE, ESCAPE, FORCE_QUOTE, FORCE_NOT_NULL and FORCE_NULL
@@ -36,6 +39,6 @@ std::unique_ptr<Base> make_format_part(Arguments... arguments) {
 std::vector<const FileFormat*>& file_formats();
 
 /// The built-in formats, each defined in a file of formats/.
-extern const FileFormat kTextFormat, kCsvFormat, kBinaryFormat, kJsonFormat;
+extern const FileFormat kTextFormat, kCsvFormat, kBinaryFormat, kJsonFormat, kParquetFormat;
 
 }  // namespace aerolith

@@ -120,9 +120,10 @@ class BinaryCopyEncoder final : public CopyEncoder {
         }
         return {};
     }
-    void add_trailer(bool is_first) override {
+    Status add_trailer(bool is_first) override {
         if (is_first) out_ += kBinaryHeader;
         append_network_order<std::int16_t>(-1, out_);
+        return {};
     }
 
   private:

@@ -83,8 +83,9 @@ class JsonCopyEncoder final : public CopyEncoder {
         out_ += value_ += "}\n";
         return convert_from(start);
     }
-    void add_trailer(bool) override {
+    Status add_trailer(bool) override {
         if (options_.force_array) out_ += "]\n";
+        return {};
     }
 };
 

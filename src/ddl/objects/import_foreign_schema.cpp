@@ -1,4 +1,4 @@
-// IMPORT FOREIGN SCHEMA, with the options and the resulting definitions of postgres_fdw.
+// IMPORT FOREIGN SCHEMA, with the options and the resulting definitions of postgres_fdw, and for the Parquet files of file_fdw.
 #include <fmt/ranges.h>
 
 #include "catalog/foreign_tables.h"
@@ -7,6 +7,7 @@
 #include "ddl/objects/foreign_data.h"
 #include "functions/text/text_functions.h"
 #include "parser/parser.h"
+#include "types/array/array.h"
 #include "types/boolean/boolean.h"
 #include "types/type_parts.h"
 
@@ -31,8 +32,8 @@ Result<ImportOptions> read_import_options(ast::List<ast::Option> given) {
     return options;
 }
 
-/// Returns the query for the remote tables. A row has the name of a table and the definitions of its columns. A schema
-/// without tables yields a row of NULLs, and a missing schema none.
+/// Returns the query for the remote tables. A row has the name of a table, the definitions of its columns and no
+/// path. A schema without tables yields a row of NULLs, and a missing schema none.
 std::string remote_definitions_query(const ast::ImportForeignSchemaStatement& statement,
                                      const ImportOptions& options) {
     std::vector<std::string> names;
@@ -55,7 +56,7 @@ std::string remote_definitions_query(const ast::ImportForeignSchemaStatement& st
                 || CASE WHEN {3} AND attnotnull THEN ' NOT NULL' ELSE '' END, ', ' ORDER BY attnum)
             FROM pg_attribute a LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
             LEFT JOIN pg_collation k ON k.oid = attcollation LEFT JOIN pg_namespace o ON o.oid = collnamespace
-            WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped)
+            WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped), NULL::text
         FROM pg_namespace n LEFT JOIN pg_class c ON c.relnamespace = n.oid AND c.relkind IN ('r', 'v', 'f', 'm', 'p'){4}
         WHERE n.nspname = {5} ORDER BY 1)",
                        options.at("import_collate"), options.at("import_generated"),
@@ -63,13 +64,28 @@ std::string remote_definitions_query(const ast::ImportForeignSchemaStatement& st
                        single_quoted(statement.remote_schema));
 }
 
-Status create_imported_table(std::string_view name, std::string_view columns,
+/// The name of a schema is too short for many paths, so an option can replace it.
+Result<std::string> imported_folder(const ast::ImportForeignSchemaStatement& statement) {
+    std::string_view folder = statement.remote_schema;
+    for (const ast::Option& option : statement.options) {
+        if (option.name != "directory")
+            return error(SqlState::kFdwInvalidOptionName, "invalid option \"{}\"", option.name);
+        folder = option.text;
+    }
+    return std::string(folder);
+}
+
+/// `path` is empty for postgres_fdw.
+Status create_imported_table(std::string_view name, std::string_view columns, std::string_view path,
                              const ast::ImportForeignSchemaStatement& statement,
                              StatementContext& context) {
-    const std::string sql = fmt::format(
-        "CREATE FOREIGN TABLE {}.{} ({}) SERVER {} OPTIONS (schema_name {}, table_name {})",
-        quoted_name(statement.local_schema), quoted_name(name), columns,
-        quoted_name(statement.server), single_quoted(statement.remote_schema), single_quoted(name));
+    const std::string options =
+        !path.empty() ? fmt::format("filename {}, format 'parquet'", single_quoted(path))
+                      : fmt::format("schema_name {}, table_name {}",
+                                    single_quoted(statement.remote_schema), single_quoted(name));
+    const std::string sql = fmt::format("CREATE FOREIGN TABLE {}.{} ({}) SERVER {} OPTIONS ({})",
+                                        quoted_name(statement.local_schema), quoted_name(name),
+                                        columns, quoted_name(statement.server), options);
     // The other server has written a part of the text, and must not add statements.
     if (Parser parser; TRY(parser.parse(sql)).size() != 1)
         return error(SqlState::kFdwError, "the remote definition of table \"{}\" is invalid", name);
@@ -83,17 +99,27 @@ Result<std::string> execute_import_foreign_schema(
     const Oid server =
         TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
     TRY(creation_schema({{}, statement.local_schema, {}}, context));
-    if (handler_of_server(server, context.catalog()) != ForeignHandler::kPostgres)
+    const ForeignHandler handler = handler_of_server(server, context.catalog());
+    if (handler == ForeignHandler::kNone)
         return foreign_access_error("IMPORT FOREIGN SCHEMA from this wrapper", server,
                                     context.catalog());
+    const bool is_folder = handler == ForeignHandler::kFile;
     const ForeignCall call{
         .server = server,
-        .sql = remote_definitions_query(statement, TRY(read_import_options(statement.options)))};
-    const auto tables = TRY(context.eval().open_routine(foreign_scan_routine(), call.arguments()));
+        .sql = is_folder ? TRY(imported_folder(statement))
+                         : remote_definitions_query(statement,
+                                                    TRY(read_import_options(statement.options)))};
+    std::vector<Value> arguments = call.arguments();
+    if (is_folder) {
+        arguments.push_back(text_array({statement.tables.begin(), statement.tables.end()}));
+        arguments.push_back(Value::boolean(statement.excludes_tables || statement.tables.empty()));
+    }
+    const auto tables = TRY(context.eval().open_routine(foreign_scan_routine(), arguments));
     const Type text{type_oid::kText};
-    for (const std::string_view column : {"name", "columns"}) tables->define_column(column, text);
-    for (bool has_schema = false;; has_schema = true) {
-        Chunk rows{{Vector(text), Vector(text)}, 0};
+    for (const std::string_view column : {"name", "columns", "path"})
+        tables->define_column(column, text);
+    for (bool has_schema = is_folder;; has_schema = true) {
+        Chunk rows{{Vector(text), Vector(text), Vector(text)}, 0};
         TRY(tables->next(context.eval(), rows));
         if (rows.size == 0 && has_schema) return std::string("IMPORT FOREIGN SCHEMA");
         if (rows.size == 0)
@@ -101,11 +127,11 @@ Result<std::string> execute_import_foreign_schema(
                          "schema \"{}\" is not present on foreign server \"{}\"",
                          statement.remote_schema, statement.server);
         for (std::size_t row = 0; row < rows.size && !rows.columns[0].is_null(row); ++row) {
-            const Vector& columns = rows.columns[1];
-            TRY(create_imported_table(
-                rows.columns[0].at(row).as<std::string_view>(),
-                columns.is_null(row) ? "" : columns.at(row).as<std::string_view>(), statement,
-                context));
+            const auto field = [&](std::size_t column) {
+                const Vector& values = rows.columns[column];
+                return values.is_null(row) ? "" : values.at(row).as<std::string_view>();
+            };
+            TRY(create_imported_table(field(0), field(1), field(2), statement, context));
         }
     }
 }

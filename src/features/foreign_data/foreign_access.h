@@ -18,6 +18,9 @@ Result<ForeignOptions> mapped_server_options(Oid server, Oid role, const Catalog
 /// Converts the options of a table of file_fdw, and validates them as COPY does.
 Result<CopyOptions> file_copy_options(const ForeignOptions& options);
 
+/// Checks the first `count` values against the constraints of the domains in their type.
+Status check_column_domains(const Vector& values, std::size_t count, EvalContext& context);
+
 /// Returns the kernel of dblink_fdw_validator().
 ScalarKernel dblink_validator();
 /// Implements foreign_scan_routine(). The caller has checked the privileges on the table.

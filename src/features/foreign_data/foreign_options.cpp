@@ -42,7 +42,7 @@ constexpr WrapperOption kPostgresOptions[] = {
     {kOnForeignColumn, "column_name"}};
 constexpr WrapperOption kFileOptions[] = {
     {kOnForeignTable,
-     "filename, program, format, header, delimiter, quote, escape, null, encoding"},
+     "filename, program, format, header, delimiter, quote, escape, null, encoding, compression"},
     {kOnForeignColumn, "force_not_null, force_null", WrapperOption::kBoolean}};
 
 Status check_wrapper_value(const std::string& name, const std::string& value,
@@ -168,6 +168,8 @@ Result<CopyOptions> file_copy_options(const ForeignOptions& options) {
     ast::CopyStatement statement;
     statement.is_from = true;
     statement.options = list;
+    if (const auto path = options.find("filename"); path != options.end())
+        statement.file = path->second;
     return read_copy_options(statement, database_conversion());
 }
 

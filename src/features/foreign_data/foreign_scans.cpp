@@ -7,6 +7,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/sharding/operator_statement.h"
 #include "features/foreign_data/foreign_access.h"
+#include "features/foreign_data/parquet_tables.h"
 #include "features/foreign_data/remote_links.h"
 #include "features/foreign_data/remote_transaction.h"
 #include "functions/json/populate.h"
@@ -109,7 +110,10 @@ Result<std::unique_ptr<SetSource>> run_remotely(const std::shared_ptr<RemoteTran
 class ForeignFileRows final : public SetSource {
   public:
     ForeignFileRows(std::unique_ptr<CopyFile> file, CopyOptions options, std::string table)
-        : file_(std::move(file)), options_(std::move(options)), table_(std::move(table)) {}
+        : file_(std::move(file)),
+          compressed_(*file_, options.stream_compression()),
+          options_(std::move(options)),
+          table_(std::move(table)) {}
 
     void define_column(std::string_view name, Type type) override {
         columns_.push_back({std::string(name), type});
@@ -118,21 +122,22 @@ class ForeignFileRows final : public SetSource {
     Status next(EvalContext& context, Chunk& out) override {
         const auto read = [this, &context]() -> Result<std::optional<std::string_view>> {
             TRY(context.check_interrupts());
-            return file_->read_copy_data();
+            return compressed_.or_plain().read_copy_data();
         };
-        if (!reader_)
+        if (!reader_) {
+            TRY(compressed_.or_plain().begin_copy_in(options_.format->is_binary, columns_.size()));
             reader_ =
                 options_.format->make_reader(read, options_, table_, columns_, context.format());
+        }
         TRY(reader_->next(out));
-        for (std::size_t i = 0; i < columns_.size(); ++i)
-            for (std::size_t row = 0; columns_[i].type.oid >= kFirstUserOid && row < out.size;
-                 ++row)
-                TRY(check_domains(out.columns[i].value(row), context));
+        for (const Vector& values : out.columns)
+            TRY(check_column_domains(values, out.size, context));
         return {};
     }
 
   private:
     std::unique_ptr<CopyFile> file_;
+    CompressedCopy compressed_;
     CopyOptions options_;
     std::string table_;
     std::vector<CopyColumn> columns_;
@@ -140,7 +145,8 @@ class ForeignFileRows final : public SetSource {
 };
 
 /// The validator has checked that the role which named the file may read it.
-Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& table) {
+Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& table,
+                                                     std::span<const Value> request) {
     ForeignOptions stored = split_foreign_options(table.options);
     if (stored.contains("program")) return not_supported("the option \"program\" of file_fdw");
     CopyOptions options = TRY(file_copy_options(stored));
@@ -154,12 +160,29 @@ Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& t
             (is_null ? options.force_null : options.force_not_null).insert(column.name);
         }
     }
+    if (options.format == &kParquetFormat) return scan_parquet_table(stored["filename"], request);
     auto file = TRY(CopyFile::open_unchecked(stored["filename"], true));
     return std::unique_ptr<SetSource>(
         std::make_unique<ForeignFileRows>(std::move(file), std::move(options), table.name));
 }
 
+Result<std::unique_ptr<SetSource>> list_importable_files(std::span<const Value> arguments,
+                                                         SessionContext& session) {
+    if (authority_of(session).acts_as(session.current_role(), kReadServerFilesRole))
+        return list_parquet_tables(std::string(arguments[ForeignCall::kSql].as<std::string_view>()),
+                                   arguments[ForeignCall::kFirstParameter],
+                                   arguments[ForeignCall::kFirstParameter + 1].as<bool>());
+    return Error(SqlState::kInsufficientPrivilege, "permission denied to import files")
+        .detail(only_for_role("pg_read_server_files", "import files"));
+}
+
 }  // namespace
+
+Status check_column_domains(const Vector& values, std::size_t count, EvalContext& context) {
+    for (std::size_t row = 0; values.type().oid >= kFirstUserOid && row < count; ++row)
+        TRY(check_domains(values.value(row), context));
+    return {};
+}
 
 Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
                                                      SessionContext& session,
@@ -184,7 +207,8 @@ Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> argu
                                 arguments, session, transaction);
         case ForeignHandler::kFile:
             TRY(check_host_access("read a table of file_fdw", session));
-            return scan_foreign_file(*table);
+            if (!table) return list_importable_files(arguments, session);
+            return scan_foreign_file(*table, arguments.subspan(ForeignCall::kFirstParameter));
         case ForeignHandler::kNone:
             break;
     }

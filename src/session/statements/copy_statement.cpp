@@ -196,15 +196,18 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
             {column.name, column.type, column.default_value || (domain && domain->default_value)});
     }
     ProgressOfCopy client(statement, table->oid, peer, file, session);
-    TRY(client.begin_copy_in(options.format->is_binary, columns.size()));
+    CompressedCopy compressed(client, options.stream_compression());
+    Client& stream = compressed.or_plain();
+    TRY(stream.begin_copy_in(options.format->is_binary, columns.size()));
     const auto read = [&]() -> Result<std::optional<std::string_view>> {
-        const std::optional<std::string_view> data = TRY(client.read_copy_data());
+        const std::optional<std::string_view> data = TRY(stream.read_copy_data());
         if (data && session.process().recorder)
             TRY(session.process().recorder->add_copy_data(*data));
         return data;
     };
     auto reader = options.format->make_reader(read, options, table->name, std::move(columns),
                                               session.format());
+    reader->set_temp_space(session.temp());
     TRY(session.transaction().begin_statement());
     if (options.ignores_errors) reader->skip_invalid_rows(session.eval());
     CountedRows counted(*reader, job);
@@ -329,7 +332,8 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     columns.reserve(bound.fields.size());
     for (const ResultField& field : bound.fields) columns.push_back({field.name, field.type});
     PhysicalPlanPtr plan = plan_statement(bound, session.eval());
-    CopyWriter writer(client, options, std::move(columns), session.format());
+    CompressedCopy compressed(client, options.stream_compression());
+    CopyWriter writer(compressed.or_plain(), options, std::move(columns), session.format());
     TRY(writer.begin());
     TransformTarget counted(writer, [&](Chunk& chunk) {
         const std::size_t rows = chunk.size;

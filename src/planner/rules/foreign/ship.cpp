@@ -3,8 +3,10 @@
 #include <fmt/ranges.h>
 
 #include "catalog/foreign_tables.h"
+#include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 #include "planner/rules/foreign/remote_query.h"
+#include "types/array/array.h"
 
 namespace aerolith {
 namespace {
@@ -33,6 +35,35 @@ bool can_change_directly(const LogicalModify& change) {
            std::ranges::none_of(change.table->triggers, &TriggerDescriptor::each_row);
 }
 
+/// Appends the arguments for `condition` (see ForeignCall), if it compares a scalar column with a value that is known
+/// before the scan.
+void add_file_bound(const Expr& condition, const LogicalScan& scan, std::vector<ExprPtr>& out) {
+    using Kind = OperatorSpec::Kind;
+    const auto* any = std::get_if<AnyAllCall>(&condition.payload);
+    const auto* plain = std::get_if<FunctionCall>(&condition.payload);
+    const OperatorSpec* op = any && !any->all ? any->op : plain ? plain->op : nullptr;
+    if (!op || op->oid >= kFirstUserOid || op->kind < Kind::kEqual ||
+        op->kind > Kind::kGreaterEqual || op->kind == Kind::kNotEqual)
+        return;
+    const std::size_t side =
+        plain && strip_relabels(*condition.children[0]).kind != ExprKind::kColumn;
+    const Expr &tested = strip_relabels(*condition.children[side]),
+               &value = *condition.children[1 - side];
+    if (tested.kind != ExprKind::kColumn || !reads_no_columns(value) || !is_repeatable(value))
+        return;
+    const auto column = std::ranges::find(scan.columns, tested.column(), &ScanColumn::id);
+    // A relabelled value can have another order, as an integer that is compared as an oid.
+    const Oid compared = condition.children[side]->type.oid;
+    if (column == scan.columns.end() || column->number <= 0 || type_info(compared).is_array() ||
+        (compared != column->type.oid &&
+         !(compared == type_oid::kText && column->type.oid == type_oid::kVarchar)))
+        return;
+    out.push_back(make_constant(Value::text(column->name)));
+    out.push_back(make_constant(
+        Value::int4(static_cast<std::int32_t>(side == 0 ? op->kind : mirrored(op->kind)))));
+    out.push_back(value.clone());
+}
+
 class ForeignShipper {
   public:
     /// The columns that the operators above read; nullopt means all.
@@ -52,8 +83,11 @@ class ForeignShipper {
             if (const std::optional<RemoteQuery> query = builder.translate(*plan))
                 return replace(plan, *query, builder, std::move(needed));
         }
-        if (plan->kind == LogicalKind::kScan) return read_file(plan);
+        if (plan->kind == LogicalKind::kScan) return read_file(plan, needed, {});
         needed = needed_below(*plan, std::move(needed));
+        if (plan->kind == LogicalKind::kFilter && plan->child().kind == LogicalKind::kScan &&
+            !RemoteQueryBuilder(locks_, context_.hides_rows).translate(plan->child()))
+            return read_file(plan->children[0], needed, plan->as<LogicalFilter>().conditions);
         for (LogicalPtr& child : plan->children) ship(child, needed);
     }
 
@@ -146,7 +180,7 @@ class ForeignShipper {
         plan = std::move(rows);
     }
 
-    void read_file(LogicalPtr& plan) {
+    void read_file(LogicalPtr& plan, const Needed& needed, std::span<const ExprPtr> conditions) {
         const auto& scan = plan->as<LogicalScan>();
         const RelationDescriptor& table = *scan.table;
         std::vector<OutputColumn> fields;
@@ -159,8 +193,15 @@ class ForeignShipper {
                  column.number > 0
                      ? make_column(*std::ranges::find(fields, column.name, &OutputColumn::name))
                      : make_constant(foreign_system_value(column, table.oid))});
-        plan = project_above(call(scan, {table.server, table.oid}, {}, std::move(fields)),
-                             std::move(items));
+        std::vector<std::string> names;
+        for (const ScanColumn& column : scan.columns)
+            if (column.number > 0 && (!needed || needed->contains(column.id)))
+                names.push_back(column.name);
+        std::vector<ExprPtr> request = expr_list(make_constant(text_array(names)));
+        for (const ExprPtr& condition : conditions) add_file_bound(*condition, scan, request);
+        plan = project_above(
+            call(scan, {table.server, table.oid}, std::move(request), std::move(fields)),
+            std::move(items));
     }
 
     /// Moves a LIMIT, with the ORDER BY below it, into a remote query. The sort also stays, because the operators above

@@ -1,0 +1,54 @@
+#pragma once
+
+#include "copy/copy_column.h"
+#include "copy/parquet/field_reader.h"
+#include "functions/function.h"
+
+namespace aerolith::parquet {
+
+/// A condition that every wanted row meets: the column compares as `kind` with at least one of `values`. None of them is
+/// NULL. Strings compare by their bytes.
+struct ColumnBound {
+    std::string column;
+    OperatorSpec::Kind kind = OperatorSpec::Kind::kEqual;
+    std::vector<Value> values;
+
+    /// Returns false if no value from `min` to `max`, which have the type `type`, meets the condition. A null pointer means
+    /// that the end is unknown.
+    bool admits(Oid type, const Datum* min, const Datum* max) const;
+};
+
+/// Reads some top-level fields of a Parquet file. Not thread-safe.
+class FileReader {
+  public:
+    /// Reads the footer. Fails with 22P04 if the file is not valid, and with 0A000 if it is encrypted.
+    static Result<std::unique_ptr<FileReader>> open(Source source);
+
+    const std::vector<Field>& fields() const { return root_.children; }
+    /// Chooses the columns of the following chunks, by name. Row groups whose statistics contradict one of `bounds` are
+    /// skipped. Fails with 42703 if the file lacks a column. `format` must outlive the reader.
+    Status select(std::vector<CopyColumn> columns, std::span<const ColumnBound> bounds,
+                  const FormatSettings& format);
+    /// Returns the next rows. An empty chunk marks the end.
+    Result<Chunk> next();
+
+  private:
+    explicit FileReader(Source source) : source_(std::move(source)) {}
+    Result<const Field*> find_field(std::string_view name) const;
+    bool may_match(const Thrift& group, const Field& field, const ColumnBound& bound) const;
+    Status open_group(const Thrift& group);
+
+    const Source source_;
+    std::string footer_;
+    Thrift metadata_;  // points into footer_
+    Field root_;
+    std::vector<CopyColumn> columns_;
+    std::vector<const Field*> selected_;  // for each of columns_
+    const FormatSettings* format_ = nullptr;
+    std::vector<const Thrift*> groups_;  // those still to be read, the next one last
+    std::vector<FieldReader> readers_;
+    std::int64_t rows_left_ = 0;  // in the current group
+    std::size_t chunk_rows_ = kVectorSize;
+};
+
+}  // namespace aerolith::parquet
