@@ -108,9 +108,8 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
              "Memory for the columnar segments that speed up table scans, for example 2GB; "
              "0 disables them (default: a quarter of the memory limit)");
     add_size("--segment-disk", options.segment_disk_bytes,
-             "Disk space in the data directory for columnar segments that do not fit in "
-             "memory; 0 keeps them in memory only (default: four times --segment-memory, at "
-             "most a tenth of the free space)");
+             "Disk space in the data directory for columnar segments; 0 keeps them in memory "
+             "only, until the next restart (default: a tenth of the free space)");
     add_size("--work-mem", options.work_mem_bytes,
              "Memory for one sort or hash operation before it spills to disk, for example "
              "16MB (default: 4MB)");

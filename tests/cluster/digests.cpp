@@ -165,9 +165,11 @@ void expose(Cluster& cluster) {
 /// `finder`: the statement that comes upon it.
 void rot(Cluster& cluster, const char* finder) {
     constexpr int kDamaged = 2;
-    (void)scalar(cluster, 1,
-                 "CREATE TABLE IF NOT EXISTS cold AS SELECT g, md5(g::text) FROM "
-                 "generate_series(1, 30000) g");
+    // With segments, which survive the restart, a scan would not read the file.
+    (void)scalar(
+        cluster, 1,
+        "CREATE TABLE IF NOT EXISTS cold WITH (segments = off) AS SELECT g, md5(g::text) FROM "
+        "generate_series(1, 30000) g");
     expect_everywhere(cluster, "SELECT count(*) FROM cold", "30000");
     (void)scalar(cluster, kDamaged, "VACUUM");
     cluster.signal(kDamaged, SIGTERM);

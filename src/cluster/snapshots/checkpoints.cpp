@@ -6,6 +6,7 @@
 #include "storage/cache/index_summary.h"
 #include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/local_index_ids.h"
+#include "storage/segments/record_prefix.h"
 
 namespace aerolith {
 namespace {
@@ -38,7 +39,7 @@ class CanonicalEntries {
         using namespace state_names;
         if (name.starts_with(kAppliedPrefix)) return name == applied_;
         return name != kSnapshotInstalled && name != kSnapshotHorizon && name != kUnloggedLoad &&
-               name != stored_point_name();
+               name != stored_point_name() && !name.starts_with(kSegmentRecordPrefix);
     }
 
     /// The system group erases an index at a time that does not depend on the log of a commit group.

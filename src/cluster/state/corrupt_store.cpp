@@ -9,6 +9,7 @@
 #include "storage/encryption/encrypted_disk.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "storage/rocksdb/rocks_store.h"
+#include "storage/segments/record_prefix.h"
 
 namespace aerolith {
 namespace {
@@ -27,7 +28,8 @@ Status copy_states(Disk& disk, const std::string& from, const std::string& to) {
     const std::unique_ptr<StoreBatch> batch = fresh->new_batch();
     const auto states = old.engine().iterate(Family::kState, {}, {});
     for (states->seek({}); states->valid(); states->next())
-        batch->put(Family::kState, states->key(), states->value());
+        if (!states->key().starts_with(kSegmentRecordPrefix))
+            batch->put(Family::kState, states->key(), states->value());
     TRY(states->status());
     for (std::uint32_t group = TRY(stored_commit_groups(old)); group > 0; --group)
         batch->put(Family::kState, state_names::incomplete_group(kSystemGroup + group), {});

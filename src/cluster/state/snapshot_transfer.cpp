@@ -6,6 +6,7 @@
 #include "cluster/state/applied_state.h"
 #include "cluster/state/state_names.h"
 #include "common/bytes.h"
+#include "storage/segments/record_prefix.h"
 
 namespace aerolith {
 
@@ -35,6 +36,7 @@ SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commi
 SpanSet system_snapshot_keys(Family family, bool has_commit_groups) {
     SpanSet keys;
     keys.add({{}, kAboveAllKeys});
+    if (family == Family::kState) keys.remove(KeySpan::of_prefix(kSegmentRecordPrefix));
     if (!has_commit_groups) return keys;
     if (family == Family::kState) {
         keys.remove(KeySpan::of_prefix(state_names::kGroupPrefix));

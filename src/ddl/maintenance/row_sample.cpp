@@ -221,7 +221,9 @@ RowSample::RowSink RowSample::row_sink(const TableFormat& format, const Drawn& d
 Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
                        Transaction& transaction) {
     const TableFormat format(member);
-    const SegmentRequest request = segment_request(member);
+    SegmentRequest request = segment_request(member);
+    // A sample is no reason to build every column.
+    if (request.use == SegmentUse::kOn) request.use = SegmentUse::kAuto;
     for (KeySpan rest{std::max(request.table.start, first_key_), request.table.end};
          rest.start < rest.end;) {
         SegmentPiece piece = transaction.first_piece(snapshot, request, rest);

@@ -107,6 +107,7 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
     for (const std::int16_t number : scan.output)
         request.columns.add(ColumnMask::of(static_cast<std::size_t>(number) - 1));
     request.reads_files = !scan.search;
+    request.reads_keys = bool(scan.search);
     return request;
 }
 

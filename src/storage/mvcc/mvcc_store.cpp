@@ -60,7 +60,7 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       garbage_(std::make_unique<GarbageCollector>(
           clones(), [this](std::uint32_t index) { return horizon_.target_of(index); })),
       states_(std::make_unique<StateCache>()),
-      watched_(watch_store(*engine_, *states_,
+      watched_(watch_store(*engine_, *states_, *segments_,
                            [this](const KeySpan& span) {
                                ++rewrites_;
                                newest_writes_->invalidate();
@@ -247,6 +247,8 @@ Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
         store_.newest_writes_->note(span.start, commit);
         store_.newest_writes_->note_removal(span.start, commit);
     }
+    SegmentStore::Write announced(*store_.segments_, {}, staged.spans);
+    TRY(announced.begin(false));
     TRY(store_.engine_->ingest(staged.id, commit.value));
     store_.feed_->advance(commit);
     for (const KeySpan& span : staged.spans) {
@@ -409,6 +411,10 @@ void ApplyBatch::erase_span(const KeySpan& span) {
 Status ApplyBatch::commit() {
     DEBUG_ASSERT(allows_any_keys_ || has_prefix_free_keys(changes_));
     put_gathered();
+    for (const auto& [span, commit] : shared_) dropped_.push_back(span);
+    std::optional<SegmentStore::Write> announced(std::in_place, *store_.segments_, changes_,
+                                                 dropped_);
+    TRY(announced->begin(false));
     std::optional<StateCache::Change> change;
     if (std::exchange(changes_cached_state_, false)) change.emplace(*store_.states_);
     TRY(store_.engine_->write(*batch_));
@@ -417,11 +423,9 @@ Status ApplyBatch::commit() {
     store_.feed_->note(changes_);
     store_.deleted_->written(changes_);
     update_row_cache(*store_.rows_, changes_);
+    for (const auto& [span, commit] : std::exchange(shared_, {})) store_.feed_->advance(commit);
     for (const KeySpan& span : dropped_) store_.invalidate_rows(span);
-    for (const auto& [span, commit] : std::exchange(shared_, {})) {
-        store_.feed_->advance(commit);
-        store_.invalidate_rows(span);
-    }
+    announced.reset();
     // If this fails, a compaction frees the space later.
     for (const KeySpan& span : std::exchange(dropped_for_good_, {}))
         for (const Family family : {Family::kRows, Family::kHistory})

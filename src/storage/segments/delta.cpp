@@ -16,6 +16,14 @@ Delta::Size Delta::size() const {
     return size_;
 }
 
+std::vector<RowChange> Delta::list() {
+    const std::lock_guard placing(placing_);
+    const std::lock_guard lock(mutex_);
+    std::vector<RowChange> all(placed_->all.begin(), placed_->all.end());
+    all.insert(all.end(), unplaced_.begin(), unplaced_.end());
+    return all;
+}
+
 Delta::ChangesPtr Delta::changes(const Segment& segment) {
     std::lock_guard placing(placing_);
     std::vector<RowChange> news;

@@ -13,7 +13,7 @@ class Delta {
     struct Changes {
         /// The row changes, sorted by key and then by commit timestamp. Their bytes are owned by the Delta.
         std::vector<PlacedChange> all;
-        ColumnMask differ;  ///< columns in which any change differs from the segment's row
+        ColumnMask differ;        ///< columns in which any change differs from the segment's row
         bool are_updates = true;  ///< true if no change inserts or deletes a row
     };
     using ChangesPtr = std::shared_ptr<const Changes>;
@@ -24,6 +24,8 @@ class Delta {
     /// Appends a copy of `change` and returns the new size.
     Size add(const RowChange& change);
     Size size() const;
+    /// Returns all changes added so far, in no particular order. Their bytes are owned by the Delta.
+    std::vector<RowChange> list();
     /// Returns all changes added so far, positioned in `segment`.
     /// REQUIRES: every call passes the same segment, although different columns may be loaded.
     ChangesPtr changes(const Segment& segment);

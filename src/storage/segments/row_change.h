@@ -12,6 +12,8 @@ struct RowChange {
     Timestamp commit;
     bool deleted = false;
     bool keeps_keys = false;  // the row has the same unique keys as its previous version
+
+    void fields(auto& archive) { archive(key, row, commit, deleted, keeps_keys); }
 };
 
 }  // namespace aerolith

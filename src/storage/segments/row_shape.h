@@ -52,6 +52,7 @@ struct ColumnMask {
     }
     void add(ColumnMask more) { bits |= more.bits; }
     bool meets(ColumnMask other) const { return (bits & other.bits) != 0; }
+    bool covers(ColumnMask other) const { return (other.bits & ~bits) == 0; }
     bool has(std::size_t column) const { return meets(of(column)); }
 };
 

@@ -6,7 +6,6 @@
 #include "common/assert.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/mvcc_format.h"
-#include "storage/segments/segment_checkpoint.h"
 
 namespace aerolith {
 namespace {
@@ -37,7 +36,8 @@ Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, Segm
                          "row is too large for a columnar segment");
         rows.keys.push_back(rows.arena.copy(stored->key()));
         rows.values.push_back(rows.arena.copy(row));
-        segment.digest = XXH3_64bits_withSeed(row.data(), row.size(), segment.digest);
+        for (const std::string_view part : {rows.keys.back(), row})
+            segment.digest = XXH3_64bits_withSeed(part.data(), part.size(), segment.digest);
         bytes += rows.keys.back().size() + row.size();
     }
     return stored->status();
@@ -81,27 +81,42 @@ SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
 }  // namespace
 
 Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                  SegmentSizes sizes, StringCompression texts,
-                                  SegmentCheckpoint* checkpoint) {
+                                  ColumnMask wanted, SegmentSizes sizes, StringCompression texts,
+                                  const Segment* earlier) {
     auto segment = std::make_shared<Segment>(Segment{std::move(span), std::move(shape)});
     const std::string formed =
         encode_fields(segment->shape->columns(), sizes.block_rows, sizes.block_bytes);
     segment->digest = XXH3_64bits(formed.data(), formed.size());
-    if (checkpoint) checkpoint->align(segment->span);
     SegmentRows rows;
     TRY(read_rows(store, sizes, *segment, rows));
     segment->keys = std::make_shared<const SegmentKeys>(rows.keys, block_ends(rows.values, sizes));
-    if (checkpoint)
-        for (std::string& bytes : checkpoint->find(segment->digest))
-            segment->columns.push_back(std::make_shared<const SegmentColumn>(
-                segment->shape->column(segment->columns.size()), std::move(bytes)));
+    segment->columns.resize(segment->shape->size());
+    if (earlier && earlier->digest == segment->digest) {
+        segment->columns = earlier->columns;
+        segment->built = earlier->built;
+    }
     std::vector<RowValue> values(rows.values.size());
-    for (std::size_t column = segment->columns.size(); column < segment->shape->size(); ++column) {
+    for (std::size_t column = 0; column < segment->shape->size(); ++column) {
+        if (!wanted.has(column) || segment->built.has(column)) continue;
         for (std::size_t row = 0; row < values.size(); ++row)
             values[row] = segment->shape->value(rows.values[row], column);
-        segment->columns.push_back(make_column(*segment, column, values, texts));
+        segment->columns[column] = make_column(*segment, column, values, texts);
     }
+    segment->built.add(wanted);
     return SegmentPtr(std::move(segment));
+}
+
+SegmentPtr Segment::outline() const {
+    auto copy = std::make_shared<Segment>(*this);
+    copy->keys = std::make_shared<const SegmentKeys>(keys->ends());
+    std::ranges::fill(copy->columns, nullptr);
+    return copy;
+}
+
+bool Segment::is_loaded(ColumnMask wanted, bool with_keys) const {
+    for (std::size_t column = 0; column < columns.size(); ++column)
+        if (wanted.has(column) && !columns[column]) return false;
+    return !with_keys || keys->has_keys();
 }
 
 PlacedChange Segment::place(const RowChange& change) const {
@@ -125,8 +140,9 @@ SegmentPtr Segment::updated(std::span<const PlacedChange> changes) const {
     DEBUG_ASSERT(std::ranges::is_sorted(changes, {}, [](const PlacedChange& change) {
         return std::pair(change.key, change.commit);
     }));
-    if (std::ranges::count(columns, nullptr) > 0) return nullptr;
+    if (!is_loaded(built, true)) return nullptr;
     auto next = std::make_shared<Segment>(*this);
+    next->digest = 0;
     ColumnMask changed;
     for (const PlacedChange& change : changes) {
         if (!change.is_update() || !shape->check(change.row).ok()) return nullptr;
@@ -134,7 +150,8 @@ SegmentPtr Segment::updated(std::span<const PlacedChange> changes) const {
         next->newest = std::max(next->newest, change.commit);
     }
     for (std::size_t column = 0; column < columns.size(); ++column)
-        if (changed.has(column)) next->columns[column] = updated_column(*this, column, changes);
+        if (changed.has(column) && columns[column])
+            next->columns[column] = updated_column(*this, column, changes);
     return next;
 }
 

@@ -24,19 +24,18 @@ struct PlacedChange : RowChange {
     bool is_update() const { return place.is_taken && !deleted; }
 };
 
-class SegmentCheckpoint;
 struct Segment;
 using SegmentPtr = std::shared_ptr<const Segment>;
 
 /// A columnar segment: a column-oriented copy of the newest rows in a key span at one point in time. Copying a Segment
 /// shares its keys and columns.
 struct Segment {
-    /// Builds a segment from the first rows of `span`, up to `sizes`. Reuses columns from `checkpoint` if it has them.
-    /// Fails with XX001 if a row does not match `shape`, and with 54000 if a row is larger than a segment.
+    /// Builds the `wanted` columns of a segment from the first rows of `span`, up to `sizes`. If `earlier` has the same
+    /// rows, shares its columns, whether or not they are in memory. Fails with XX001 if a row does not match `shape`, and
+    /// with 54000 if a row is larger than a segment.
     static Result<SegmentPtr> build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                    SegmentSizes sizes,
-                                    StringCompression texts = StringCompression::kPlain,
-                                    SegmentCheckpoint* checkpoint = nullptr);
+                                    ColumnMask wanted, SegmentSizes sizes, StringCompression texts,
+                                    const Segment* earlier);
 
     /// Returns `change` with its position in this segment and the columns in which it differs.
     PlacedChange place(const RowChange& change) const;
@@ -44,6 +43,10 @@ struct Segment {
     /// change inserts or deletes a row, or if some columns are not in memory.
     /// REQUIRES: `changes` is sorted by key, then by commit.
     SegmentPtr updated(std::span<const PlacedChange> changes) const;
+    /// Returns a copy without the keys and columns.
+    SegmentPtr outline() const;
+    /// Returns whether the `wanted` columns, and the keys if `with_keys`, are in memory.
+    bool is_loaded(ColumnMask wanted, bool with_keys) const;
     std::uint32_t rows() const { return keys->rows(); }
     std::size_t memory() const;
 
@@ -52,9 +55,10 @@ struct Segment {
     /// The newest commit reflected in the segment. Older snapshots may see different rows and cannot use it.
     Timestamp newest;
     std::shared_ptr<const SegmentKeys> keys;
-    /// An element is nullptr if that column is not in memory
+    /// An element is nullptr if that column has not been built, or is only in a file.
     std::vector<SegmentColumnPtr> columns;
-    /// A hash of the rows from which build() made the columns. A SegmentCheckpoint stores the columns under it.
+    ColumnMask built;
+    /// A hash of the keys and rows from which build() made the columns, or 0 after updated().
     std::uint64_t digest = 0;
 };
 

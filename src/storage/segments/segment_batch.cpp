@@ -168,15 +168,15 @@ SegmentCursor::SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, c
                              Timestamp at, ColumnMask wanted)
     : segment_(std::move(segment)),
       delta_(std::move(delta)),
-      all_changes_(delta_->changes(*segment_)),
+      all_changes_(segment_->keys->has_keys() ? delta_->changes(*segment_)
+                                              : std::make_shared<const Delta::Changes>()),
       at_(at),
       wanted_(wanted),
-      row_(segment_->keys->find(span.start).row),
-      end_(segment_->keys->find(span.end).row),
+      row_(span.start == segment_->span.start ? 0 : segment_->keys->find(span.start).row),
+      end_(span.end == segment_->span.end ? segment_->rows() : segment_->keys->find(span.end).row),
       block_(segment_->keys->block_of(row_)) {
     DEBUG_ASSERT(at >= segment_->newest);
-    for (std::size_t column = 0; column < segment_->columns.size(); ++column)
-        DEBUG_ASSERT(!wanted.has(column) || segment_->columns[column]);
+    DEBUG_ASSERT(segment_->is_loaded(wanted, false));
     auto first_from = [this](std::string_view key) {
         return std::ranges::lower_bound(all_changes_->all, key, {}, &PlacedChange::key);
     };

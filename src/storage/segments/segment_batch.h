@@ -48,7 +48,7 @@ class SegmentBatch {
 class SegmentCursor {
   public:
     /// REQUIRES: `at` is not older than the segment, all commits up to `at` have been applied, and the `wanted` columns
-    /// are in memory.
+    /// are in memory. So are the keys, unless the cursor only scans the whole segment and `delta` was empty at `at`.
     SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, const KeySpan& span,
                   Timestamp at, ColumnMask wanted);
     /// Fills `batch` with the next rows. An empty batch marks the end. Reuse the batch between calls.
@@ -71,7 +71,7 @@ class SegmentCursor {
     std::shared_ptr<Delta> delta_;
     Delta::ChangesPtr all_changes_;
     std::span<const PlacedChange> changes_;  // remaining changes in the span
-    bool has_changes_;  // also set by changes to columns outside wanted_
+    bool has_changes_;                       // also set by changes to columns outside wanted_
     Timestamp at_;
     ColumnMask wanted_;
     std::uint32_t row_, end_;

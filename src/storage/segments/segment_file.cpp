@@ -6,50 +6,82 @@
 
 namespace aerolith {
 
-Result<std::shared_ptr<const SegmentFile>> SegmentFile::write(const Segment& segment, Disk& disk,
-                                                              std::string path) {
-    const auto written = std::make_shared<SegmentFile>(disk, std::move(path));
-    const std::unique_ptr<File> file = TRY(disk.open(written->path_, OpenMode::kCreate));
-    std::string stored;
-    for (const SegmentColumnPtr& column : segment.columns) {
-        const std::string& bytes = column->bytes();
-        const auto size = static_cast<int>(bytes.size()), most = LZ4_compressBound(size);
-        stored.resize(static_cast<std::size_t>(most));
-        stored.resize(static_cast<std::size_t>(
-            LZ4_compress_default(bytes.data(), stored.data(), size, most)));
-        TRY(file->pwrite(stored, written->bytes_));
-        written->extents_.push_back(
-            {written->bytes_, stored.size(), bytes.size(), crc32c(0, stored)});
-        written->bytes_ += stored.size();
-    }
-    return std::shared_ptr<const SegmentFile>(written);
-}
+SegmentFile::SegmentFile(const SegmentOptions& options, std::uint64_t number)
+    : disk_(*options.disk), path_(fmt::format("{}/{}", options.directory, number)) {}
 
 SegmentFile::~SegmentFile() {
-    (void)disk_.remove(path_);  // on failure, removed at the next start
+    if (!is_kept_) (void)disk_.remove(path_);  // on failure, removed at the next start
 }
 
-Result<std::string> SegmentFile::read(File& file, const Extent& extent) const {
-    const auto stored = std::make_unique_for_overwrite<char[]>(extent.stored_bytes);
-    const std::size_t got = TRY(file.pread(stored.get(), extent.stored_bytes, extent.offset));
-    std::string bytes(extent.bytes, '\0');
-    const auto size = static_cast<int>(extent.bytes);
-    if (got != extent.stored_bytes || crc32c(0, {stored.get(), got}) != extent.checksum ||
-        LZ4_decompress_safe(stored.get(), bytes.data(), static_cast<int>(got), size) != size)
-        return error(SqlState::kDataCorrupted, "columnar segment file \"{}\" is corrupt", path_);
+Result<std::string> SegmentExtent::read() const {
+    const auto corrupt = [this] {
+        return error(SqlState::kDataCorrupted, "columnar segment file \"{}\" is corrupt",
+                     file->path());
+    };
+    std::string stored(stored_bytes, '\0');
+    const std::unique_ptr<File> opened = TRY(file->open(OpenMode::kRead));
+    if (TRY(opened->pread(stored.data(), stored.size(), offset)) != stored.size() ||
+        crc32c(0, stored) != checksum)
+        return corrupt();
+    if (stored_bytes == bytes) return stored;
+    std::string plain(bytes, '\0');
+    const auto size = static_cast<int>(bytes);
+    if (LZ4_decompress_safe(stored.data(), plain.data(), static_cast<int>(stored_bytes), size) !=
+        size)
+        return corrupt();
+    return plain;
+}
+
+Result<SegmentExtent> SegmentFileWriter::add(std::string_view bytes) {
+    if (!open_) {
+        file_ = std::make_shared<SegmentFile>(options_, number_);
+        open_ = TRY(file_->open(OpenMode::kCreate));
+    }
+    // Each scan that misses the cache decompresses the part again, so compression must save a quarter.
+    std::string compressed(bytes.size() * 3 / 4, '\0');
+    compressed.resize(static_cast<std::size_t>(
+        LZ4_compress_default(bytes.data(), compressed.data(), static_cast<int>(bytes.size()),
+                             static_cast<int>(compressed.size()))));
+    const std::string_view stored = compressed.empty() ? bytes : compressed;
+    TRY(open_->pwrite(stored, end_));
+    end_ += stored.size();
+    return SegmentExtent{number_,      end_ - stored.size(), stored.size(),
+                         bytes.size(), crc32c(0, stored),    file_};
+}
+
+Status SegmentExtents::store(const Segment& segment, SegmentFileWriter& writer) {
+    if (!keys.file) keys = TRY(writer.add(segment.keys->encode()));
+    columns.resize(segment.columns.size());
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (segment.built.has(i) && !columns[i].file)
+            columns[i] = TRY(writer.add(segment.columns[i]->bytes()));
+    return {};
+}
+
+Result<SegmentPtr> SegmentExtents::load(const Segment& segment, ColumnMask wanted,
+                                        bool with_keys) const {
+    auto loaded = std::make_shared<Segment>(segment);
+    if (with_keys && !segment.keys->has_keys())
+        loaded->keys = std::make_shared<const SegmentKeys>(segment.keys->ends(), TRY(keys.read()));
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (wanted.has(i) && !segment.columns[i])
+            loaded->columns[i] = std::make_shared<const SegmentColumn>(segment.shape->column(i),
+                                                                       TRY(columns[i].read()));
+    return SegmentPtr(std::move(loaded));
+}
+
+std::size_t SegmentExtents::missing_bytes(const Segment& segment, ColumnMask wanted,
+                                          bool with_keys) const {
+    std::size_t bytes = with_keys && !segment.keys->has_keys() ? keys.bytes : 0;
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (wanted.has(i) && !segment.columns[i]) bytes += columns[i].bytes;
     return bytes;
 }
 
-Result<SegmentPtr> SegmentFile::load(const Segment& segment, ColumnMask wanted) const {
-    auto loaded = std::make_shared<Segment>(segment);
-    const std::unique_ptr<File> file = TRY(disk_.open(path_, OpenMode::kRead));
-    for (std::size_t column = 0; column < extents_.size(); ++column) {
-        if (!wanted.has(column)) continue;
-        std::string bytes = TRY(read(*file, extents_[column]));
-        loaded->columns[column] =
-            std::make_shared<const SegmentColumn>(segment.shape->column(column), std::move(bytes));
-    }
-    return SegmentPtr(std::move(loaded));
+std::size_t SegmentExtents::stored_bytes() const {
+    std::size_t bytes = keys.stored_bytes;
+    for (const SegmentExtent& column : columns) bytes += column.stored_bytes;
+    return bytes;
 }
 
 }  // namespace aerolith

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "runtime/jobs.h"
-#include "storage/segments/segment_checkpoint.h"
 #include "storage/segments/segment_options.h"
 
 namespace aerolith {
@@ -19,14 +18,15 @@ class SegmentJob {
     /// `wake` is called when the job is paused, resumed or cancelled.
     SegmentJob(Job job, Plan plan, const SegmentOptions& options, Wake wake);
     static std::unique_ptr<SegmentJob> begin(Plan plan, const SegmentOptions& options, Wake wake);
-    /// Resumes the jobs that an earlier process left in the segment directory, and deletes all other files there.
+    /// Resumes the jobs that an earlier process left in the segment directory, and deletes the files of those that
+    /// cannot be resumed.
     static Result<std::vector<std::unique_ptr<SegmentJob>>> resume_all(
         const SegmentOptions& options, const Wake& wake);
+    /// Returns whether a file of the segment directory belongs to a job.
+    static bool owns_file(std::string_view name);
 
     const Plan& plan() const { return plan_; }
     JobState state() const { return job_.record().state; }
-    /// Returns the job's checkpoint, or nullptr if disk use is disabled or the file could not be created.
-    SegmentCheckpoint* checkpoint() { return checkpoint_ ? &*checkpoint_ : nullptr; }
     /// Records that the segment `built` is complete. `wanted` is the span that scans have so far found without
     /// segments; the job's plan is extended to cover it. The total row count is estimated from the bytes done and the
     /// bytes remaining.
@@ -44,7 +44,6 @@ class SegmentJob {
     Plan plan_;
     Disk* const disk_;
     const std::string path_, program_;
-    std::optional<SegmentCheckpoint> checkpoint_;
     std::uint64_t rows_ = 0, bytes_ = 0;
 };
 

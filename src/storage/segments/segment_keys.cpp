@@ -1,7 +1,9 @@
 #include "storage/segments/segment_keys.h"
 
+#include "common/assert.h"
 #include "common/byte_numbers.h"
 #include "common/short_bytes.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -30,6 +32,25 @@ SegmentKeys::SegmentKeys(std::span<const std::string_view> keys, std::vector<std
     for (std::string_view rest = bytes_; Block & block : blocks_) block.keys = PackedBytes(rest);
 }
 
+SegmentKeys::SegmentKeys(std::vector<std::uint32_t> ends) : ends_(std::move(ends)) {
+    for (std::uint32_t first = 0; const std::uint32_t end : ends_) {
+        blocks_.push_back({first, end - first});
+        first = end;
+    }
+}
+
+SegmentKeys::SegmentKeys(std::vector<std::uint32_t> ends, std::string_view encoded)
+    : ends_(std::move(ends)) {
+    FieldReader reader(encoded);
+    reader(blocks_, bytes_);
+    ASSERT(reader.is_complete() && blocks_.size() == ends_.size());
+    for (std::string_view rest = bytes_; Block & block : blocks_) block.keys = PackedBytes(rest);
+}
+
+std::string SegmentKeys::encode() const {
+    return encode_fields(blocks_, bytes_);
+}
+
 std::size_t SegmentKeys::block_of(std::uint32_t row) const {
     return static_cast<std::size_t>(std::upper_bound(ends_.begin(), ends_.end() - 1, row) -
                                     ends_.begin());
@@ -50,6 +71,7 @@ std::size_t SegmentKeys::block_of(std::uint32_t row) const {
 }
 
 SegmentKeys::Place SegmentKeys::find(std::string_view key) const {
+    DEBUG_ASSERT(has_keys());
     const auto behind = std::ranges::partition_point(
         blocks_, [&](const Block& block) { return compare_short(block.first_key, key) <= 0; });
     if (behind == blocks_.begin()) return {0, false};

@@ -1,7 +1,9 @@
 #include "storage/segments/segment_store.h"
 
 #include "common/memory_pin.h"
+#include "common/node_owned.h"
 #include "common/process_memory.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 namespace {
@@ -18,46 +20,92 @@ constexpr std::int64_t kIdleNanos = 60'000'000'000;
 constexpr std::size_t kLoadedRowsPerWanted = 16;
 constexpr std::size_t kMaxBuildRequests = 1024;
 
-bool overlap(const KeySpan& left, const KeySpan& right) {
-    return (right.end.empty() || left.start < right.end) && right.start < left.end;
-}
-
 bool outgrows(Delta::Size delta, std::size_t rows, std::size_t rows_per_change,
               const SegmentSizes& sizes) {
     return delta.changes * rows_per_change > std::max(rows, sizes.rows / 4) ||
            delta.bytes * rows_per_change > sizes.bytes;
 }
 
+bool serves(const Segment& segment, const SegmentRequest& request) {
+    return *segment.shape == *request.shape && segment.built.covers(request.columns);
+}
+
+/// Returns the locations of the parts that `next` shares with `old`.
+SegmentExtents shared_extents(const StoredSegment& old, const Segment& next) {
+    SegmentExtents shared;
+    if (!old.extents) return shared;
+    if (next.digest == old.segment->digest && next.digest != 0) return *old.extents;
+    if (next.keys != old.segment->keys) return shared;
+    shared = *old.extents;
+    for (std::size_t i = 0; i < next.columns.size(); ++i)
+        if (next.columns[i] != old.segment->columns[i]) shared.columns[i] = {};
+    return shared;
+}
+
 }  // namespace
 
-void SegmentStore::enable(SegmentOptions options, Clock& clock, std::function<void()> wake) {
+Status SegmentStore::enable(SegmentOptions options, Clock& clock, std::function<void()> wake) {
+    const std::lock_guard lock(mutex_);
     options_ = std::move(options);
     clock_ = &clock;
     wake_ = std::move(wake);
+    files_ = TRY(cache_.open());
+    knows_manifest_ = true;
+    return {};
 }
 
-SegmentStore::Entries::iterator SegmentStore::first_ending_after(std::string_view key) {
-    const auto next = entries_.upper_bound(key);
-    if (next == entries_.begin()) return next;
-    return key < std::prev(next)->second.segment->span.end ? std::prev(next) : next;
+Status SegmentStore::Write::begin(bool is_direct) {
+    const std::lock_guard lock(store_.mutex_);
+    SegmentCache& cache = store_.cache_;
+    store_.writes_.push_back(this);
+    if (changes_.empty() && spans_.empty()) return {};
+    // A tool that changes the store of a stopped server does not enable segments.
+    if (!store_.knows_manifest_) TRY(cache.manifest().clear());
+    store_.knows_manifest_ = true;
+    if (!cache.entries().empty())
+        for (const RowChange& change : changes_)
+            if (Entry* entry = cache.find(change.key)) TRY(cache.unlist(*entry));
+    for (const KeySpan& span : spans_) TRY(cache.unlist_overlapping(span));
+    return is_direct ? cache.manifest().flush_removals() : Status();
 }
 
-SegmentStore::Entries::iterator SegmentStore::drop(Entries::iterator entry) {
-    bytes_ -= entry->second.segment->memory();
-    if (entry->second.file) disk_bytes_ -= entry->second.file->bytes();
-    return entries_.erase(entry);
+SegmentStore::Write::~Write() {
+    const std::lock_guard lock(store_.mutex_);
+    std::erase(store_.writes_, this);
 }
 
-void SegmentStore::drop_overlapping(const KeySpan& span) {
-    auto entry = first_ending_after(span.start);
-    while (entry != entries_.end() && overlap(entry->second.segment->span, span))
-        entry = drop(entry);
+bool SegmentStore::Write::touches(const KeySpan& span) const {
+    return std::ranges::any_of(changes_,
+                               [&](const RowChange& each) { return span.contains(each.key); }) ||
+           std::ranges::any_of(spans_,
+                               [&](const KeySpan& each) { return spans_overlap(span, each); });
+}
+
+Status SegmentStore::list_in_manifest(Entry& entry) {
+    if (entry.is_listed || !entry.extents || std::ranges::any_of(writes_, [&](const Write* write) {
+            return write->touches(entry.segment->span);
+        }))
+        return {};
+    SegmentExtent changes;
+    if (entry.delta->size().changes > 0) {
+        changes =
+            TRY(SegmentFileWriter(options_, ++files_).add(encode_fields(entry.delta->list())));
+        changes.file->keep();
+    }
+    entry.is_listed = true;
+    return cache_.manifest().add(entry, changes);
+}
+
+void SegmentStore::store_deltas() {
+    const std::lock_guard lock(mutex_);
+    for (auto& [start, entry] : cache_.entries())
+        if (!list_in_manifest(entry).ok()) return;
 }
 
 void SegmentStore::note(std::span<const RowChange> changes) {
     for (const RowChange& change : changes) {
         std::lock_guard lock(mutex_);
-        if (entries_.empty() && builds_.empty()) return;
+        if (cache_.entries().empty() && builds_.empty()) return;
         auto takes = [&, &sizes = options_.sizes](Delta& delta, std::size_t rows) {
             return change.row.size() < sizes.bytes &&
                    !outgrows(delta.add(change), rows, kRowsPerChangeDropped, sizes);
@@ -67,20 +115,19 @@ void SegmentStore::note(std::span<const RowChange> changes) {
                 !takes(*build.delta, options_.sizes.rows))
                 build.delta = nullptr;
         }
-        const auto found = first_ending_after(change.key);
-        if (found != entries_.end() && found->first <= change.key &&
-            !takes(*found->second.delta, found->second.segment->rows()))
-            drop(found);
+        const Entry* entry = cache_.find(change.key);
+        if (entry && !takes(*entry->delta, entry->segment->rows()))
+            cache_.drop(cache_.first_ending_after(change.key));
     }
 }
 
 void SegmentStore::invalidate_rows(const KeySpan& span) {
     std::lock_guard lock(mutex_);
-    drop_overlapping(span);
+    cache_.drop_overlapping(span);
     for (Build& build : builds_)
-        if (overlap(build.span, span)) build.delta = nullptr;
+        if (spans_overlap(build.span, span)) build.delta = nullptr;
     const auto gone = std::erase_if(build_requests_, [&](const auto& pending_build) {
-        return overlap(pending_build.second.span, span);
+        return spans_overlap(pending_build.second.span, span);
     });
     if (gone > 0 && !jobs_.empty()) wake_();
 }
@@ -99,44 +146,70 @@ SegmentPiece SegmentStore::first_piece(const SegmentRequest& request, const KeyS
         return {span};
     }
     std::unique_lock lock(mutex_);
-    auto found = first_ending_after(span.start);
-    auto is_found = [&] { return found != entries_.end() && found->first <= span.start; };
-    if (is_found() && *found->second.segment->shape != *request.shape) found = drop(found);
-    if (!is_found()) {
-        KeySpan gap = span;
-        if (found != entries_.end()) gap.end = std::min(gap.end, found->first);
-        if (use != SegmentUse::kOn || !build(lock, gap, request.shape)) return {std::move(gap)};
-        found = first_ending_after(span.start);
+    Entry* entry = cache_.find(span.start);
+    if (entry && *entry->segment->shape != *request.shape) {
+        cache_.drop(cache_.first_ending_after(span.start));
+        entry = nullptr;
     }
-    Entry& entry = found->second;
-    SegmentPiece piece{{span.start, std::min(span.end, entry.segment->span.end)}};
-    if (at < entry.segment->newest) return piece;
-    entry.used_at = clock_->monotonic_nanos();
-    ++entry.scans;
-    if (needs_rebuild(entry) && add_build_request(request, entry.segment->span, kRowsWorthBuilding))
+    if (!entry || !serves(*entry->segment, request)) {
+        KeySpan lacking = entry ? entry->segment->span : span;
+        const auto next = cache_.first_ending_after(span.start);
+        if (!entry && next != cache_.entries().end()) lacking.end = std::min(span.end, next->first);
+        entry = use == SegmentUse::kOn && build(lock, lacking, request) ? cache_.find(span.start)
+                                                                        : nullptr;
+        if (!entry) return {{span.start, std::min(span.end, lacking.end)}};
+    }
+    SegmentPiece piece{{span.start, std::min(span.end, entry->segment->span.end)}};
+    if (at < entry->segment->newest) return piece;
+    entry->used_at = clock_->monotonic_nanos();
+    ++entry->scans;
+    if (needs_rebuild(*entry) &&
+        add_build_request(request, entry->segment->span, kRowsWorthBuilding))
         wake_();
-    Entry read = entry;
-    lock.unlock();
-    read.segment = read.file ? load(read, request, piece.span)
-                             : pin_shared(read.segment, read.segment.get(), read.segment->memory());
-    if (read.segment)
-        piece.cursor.emplace(std::move(read.segment), std::move(read.delta), piece.span, at,
-                             request.columns);
+    const Entry read = *entry;
+    if (SegmentPtr loaded = load(lock, read, request, piece.span))
+        piece.cursor.emplace(pin_shared(loaded, loaded.get(), loaded->memory()), read.delta,
+                             piece.span, at, request.columns);
     return piece;
 }
 
-SegmentPtr SegmentStore::load(const Entry& entry, const SegmentRequest& request,
-                              const KeySpan& span) {
-    const SegmentKeys& keys = *entry.segment->keys;
-    const std::size_t rows = keys.find(span.end).row - keys.find(span.start).row;
-    if (!request.reads_files || rows * kLoadedRowsPerWanted < keys.rows()) return nullptr;
-    Result<SegmentPtr> loaded = entry.file->load(*entry.segment, request.columns);
-    if (loaded.ok()) return *std::move(loaded);
-    options_.report(loaded.error());
-    const std::lock_guard lock(mutex_);
-    const auto found = entries_.find(entry.segment->span.start);
-    if (found != entries_.end() && found->second.file == entry.file) drop(found);
-    if (add_build_request(request, entry.segment->span, kRowsWorthBuilding)) wake_();
+std::int64_t SegmentStore::idle_since() const {
+    return clock_->monotonic_nanos() - kIdleNanos;
+}
+
+SegmentPtr SegmentStore::load(std::unique_lock<std::mutex>& lock, const Entry& entry,
+                              const SegmentRequest& request, const KeySpan& span) {
+    SegmentPtr segment = entry.segment;
+    const bool is_whole = span.start == segment->span.start && span.end == segment->span.end;
+    const bool with_keys = request.reads_keys || !is_whole || entry.delta->size().changes > 0;
+    if (segment->is_loaded(request.columns, with_keys)) return lock.unlock(), segment;
+    const bool is_cached =
+        options_.files_every == 0 && !process_memory::is_short() &&
+        cache_.make_memory(entry.extents->missing_bytes(*segment, request.columns, with_keys),
+                           idle_since());
+    lock.unlock();
+    if (!is_cached && !request.reads_files) return nullptr;
+    std::optional<NodeOwned> of_node;
+    if (is_cached) of_node.emplace();
+    Result<SegmentPtr> loaded = entry.extents->load(*segment, {}, with_keys);
+    if (loaded.ok() && !is_whole && !is_cached) {
+        const SegmentKeys& keys = *(*loaded)->keys;
+        if ((keys.find(span.end).row - keys.find(span.start).row) * kLoadedRowsPerWanted <
+            keys.rows())
+            return nullptr;
+    }
+    if (loaded.ok()) loaded = entry.extents->load(**loaded, request.columns, with_keys);
+    if (!loaded.ok()) options_.report(loaded.error());
+    const std::lock_guard again(mutex_);
+    Entry* const current = cache_.find(span.start);
+    if (loaded.ok()) {
+        if (is_cached && current && current->segment == segment)
+            cache_.replace_parts(*current, *loaded);
+        return *std::move(loaded);
+    }
+    if (current && current->extents == entry.extents)
+        cache_.drop(cache_.first_ending_after(span.start));
+    if (add_build_request(request, segment->span, kRowsWorthBuilding)) wake_();
     return nullptr;
 }
 
@@ -154,110 +227,97 @@ bool SegmentStore::add_build_request(const SegmentRequest& request, const KeySpa
         build_requests_.erase(build_requests_.begin());
     BuildRequest& pending_build =
         build_requests_.try_emplace(request.table.start, BuildRequest{request, span}).first->second;
+    const ColumnMask earlier = pending_build.request.columns;
     pending_build.request = request;
+    pending_build.request.columns.add(earlier);
     pending_build.span = {std::min(pending_build.span.start, span.start),
                           std::max(pending_build.span.end, span.end)};
     pending_build.rows += rows;
     return pending_build.rows >= kRowsWorthBuilding;
 }
 
-SegmentStore::Residence SegmentStore::make_room(const Entry* replaced) {
-    if (process_memory::is_short()) return Residence::kNone;
+SegmentStore::Residence SegmentStore::make_room(std::size_t replaced_bytes) {
     const std::size_t needed = (builds_.size() + 1) * options_.sizes.bytes;
-    auto drop_idle = [&](bool with_file) {
-        auto oldest = entries_.end();
-        for (auto entry = entries_.begin(); entry != entries_.end(); ++entry)
-            if ((entry->second.file || !with_file) && &entry->second != replaced &&
-                (oldest == entries_.end() || entry->second.used_at < oldest->second.used_at))
-                oldest = entry;
-        if (oldest == entries_.end() ||
-            clock_->monotonic_nanos() - oldest->second.used_at < kIdleNanos)
-            return false;
-        drop(oldest);
-        return true;
-    };
-    const std::size_t freed = replaced ? replaced->segment->memory() : 0;
-    auto fits = [&](std::size_t most) { return bytes_ - freed + needed <= most; };
-    // Segments in files keep their keys in memory, so reserve part of the budget for those.
-    const std::size_t for_columns =
-        options_.memory_bytes - (options_.disk_bytes > 0 ? options_.memory_bytes / 4 : 0);
-    const bool is_forced = options_.files_every > 0 && ++begun_ % options_.files_every == 0;
-    while (!is_forced && !fits(for_columns) && drop_idle(false)) {
-    }
-    const bool compresses = options_.files_every > 0 && begun_ % options_.files_every == 1;
-    if (!is_forced && fits(for_columns))
-        return compresses || !fits(for_columns / 2) ? Residence::kShortMemory : Residence::kMemory;
-    while (disk_bytes_ + checkpoint_bytes_ + needed > options_.disk_bytes)
-        if (!drop_idle(true)) return Residence::kNone;
-    return fits(options_.memory_bytes) ? Residence::kFile : Residence::kNone;
+    // Full caches keep a busy node short of memory, so a segment must still be able to go to a file.
+    const bool is_short = process_memory::is_short();
+    if (is_short && !process_memory::has_room_for(2 * needed)) return {};
+    const std::size_t turn = options_.files_every > 0 ? ++begun_ % options_.files_every : 0;
+    Residence home;
+    home.in_file =
+        turn == 0 && options_.uses_files() && cache_.make_disk_space(needed, idle_since());
+    home.in_memory = !is_short && !(home.in_file && options_.files_every > 0) &&
+                     cache_.make_memory(needed - std::min(needed, replaced_bytes), idle_since());
+    if (turn == 1 || cache_.bytes() + needed > options_.memory_bytes / 2)
+        home.texts = StringCompression::kCompressed;
+    return home;
 }
 
-Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const KeySpan& span,
-                                                     RowShapePtr shape, Residence home,
-                                                     SegmentCheckpoint* checkpoint) {
-    Entry entry;
-    if (old.segment && *old.segment->shape == *shape)
-        entry.segment = old.segment->updated(old.delta->changes(*old.segment)->all);
-    if (!entry.segment)
-        entry.segment =
-            TRY(Segment::build(rows_, span, std::move(shape), options_.sizes,
-                               home == Residence::kShortMemory ? StringCompression::kCompressed
-                                                               : StringCompression::kPlain,
-                               checkpoint));
-    if (checkpoint && !old.segment && has_checkpoint_room()) (void)checkpoint->add(*entry.segment);
-    if (home != Residence::kFile) return entry;
-    entry.file = TRY(SegmentFile::write(*entry.segment, *options_.disk,
-                                        fmt::format("{}/{}", options_.directory, ++files_)));
-    auto keys_only = std::make_shared<Segment>(*entry.segment);
-    std::ranges::fill(keys_only->columns, nullptr);
-    entry.segment = std::move(keys_only);
-    return entry;
+Result<StoredSegment> SegmentStore::make_segment(const StoredSegment& old, const KeySpan& span,
+                                                 const SegmentRequest& request, Residence home) {
+    const NodeOwned of_node;
+    SegmentPtr segment;
+    ColumnMask wanted = request.columns;
+    if (old.segment) wanted.add(old.segment->built);
+    if (old.segment && serves(*old.segment, request) && old.segment->keys->has_keys())
+        segment = old.segment->updated(old.delta->changes(*old.segment)->all);
+    // A segment that has no files needs the columns of the old one in memory.
+    const bool shares = old.segment && (home.in_file || !old.extents);
+    if (!segment)
+        segment = TRY(Segment::build(rows_, span, request.shape, wanted, options_.sizes, home.texts,
+                                     shares ? old.segment.get() : nullptr));
+    if (!home.in_file) return StoredSegment{std::move(segment)};
+    auto extents = std::make_shared<SegmentExtents>(shared_extents(old, *segment));
+    SegmentFileWriter writer(options_, ++files_);
+    TRY(extents->store(*segment, writer));
+    return StoredSegment{home.in_memory ? std::move(segment) : segment->outline(),
+                         std::move(extents)};
 }
 
 SegmentPtr SegmentStore::build(std::unique_lock<std::mutex>& lock, const KeySpan& span,
-                               RowShapePtr shape, SegmentCheckpoint* checkpoint) {
-    const auto found = entries_.find(span.start);
-    const Residence home = make_room(found == entries_.end() ? nullptr : &found->second);
-    if (home == Residence::kNone) return nullptr;
-    const Entry old = found == entries_.end() ? Entry() : found->second;
+                               const SegmentRequest& request) {
+    const Entry* replaced = cache_.find(span.start);
+    StoredSegment old;
+    if (replaced && *replaced->segment->shape == *request.shape) old = *replaced;
+    const Residence home = make_room(old.segment ? old.segment->memory() : 0);
+    if (!home.in_memory && !home.in_file) return nullptr;
+    // A segment that was evicted just now misses the writes from here on.
+    if (!cache_.find(span.start)) old = {};
     const auto build = builds_.insert(builds_.end(), {span, std::make_shared<Delta>()});
     lock.unlock();
     // Errors are ignored: a corrupt row is reported by the scan that reads it, and a disk error by writers.
-    Result<Entry> entry = make_entry(old, span, std::move(shape), home, checkpoint);
+    Result<StoredSegment> made = make_segment(old, span, request, home);
     lock.lock();
     std::shared_ptr<Delta> delta = std::move(build->delta);
     builds_.erase(build);
-    if (!entry.ok() || !delta) return nullptr;
-    drop_overlapping(entry->segment->span);
-    bytes_ += entry->segment->memory();
-    if (entry->file) disk_bytes_ += entry->file->bytes();
-    entry->delta = std::move(delta);
-    entry->used_at = clock_->monotonic_nanos();
-    return (entries_[span.start] = std::move(*entry)).segment;
+    if (!made.ok() || !delta) return nullptr;
+    made->delta = std::move(delta);
+    Entry& entry = cache_.insert({std::move(*made), clock_->monotonic_nanos()});
+    if (entry.delta->size().changes == 0) (void)list_in_manifest(entry);
+    has_unflushed_columns_ |= entry.is_listed && !(old.segment && serves(*old.segment, request));
+    return entry.segment;
 }
 
 std::vector<SegmentStore::Line> SegmentStore::list() const {
     std::lock_guard lock(mutex_);
     std::vector<Line> lines;
-    for (const auto& [start, entry] : entries_) {
+    for (const auto& [start, entry] : cache_.entries()) {
         const Delta::Size delta = entry.delta->size();
         lines.push_back({entry.segment->span, entry.segment->rows(),
                          entry.segment->memory() + delta.bytes,
-                         entry.file ? entry.file->bytes() : 0, delta.changes, entry.scans});
+                         entry.extents ? entry.extents->stored_bytes() : 0, delta.changes,
+                         entry.scans, entry.segment->built});
     }
     return lines;
 }
 
 void SegmentStore::evict_lru(std::size_t bytes) {
     const std::lock_guard lock(mutex_);
-    for (const std::size_t kept = bytes_ - std::min(bytes, bytes_); bytes_ > kept;)
-        drop(std::ranges::min_element(entries_, {},
-                                      [](const auto& each) { return each.second.used_at; }));
+    cache_.evict(bytes);
 }
 
 std::size_t SegmentStore::bytes() const {
     std::lock_guard lock(mutex_);
-    return bytes_;
+    return cache_.bytes();
 }
 
 // The background builds.
@@ -284,22 +344,18 @@ std::unique_ptr<SegmentJob> SegmentStore::take_ended_job() {
     return nullptr;
 }
 
-bool SegmentStore::has_checkpoint_room() const {
-    const std::lock_guard lock(mutex_);
-    return disk_bytes_ + checkpoint_bytes_ + options_.sizes.bytes <= options_.disk_bytes / 2;
-}
-
 KeySpan SegmentStore::next_span(const BuildRequest& pending_build, bool& replaces) {
     KeySpan span{pending_build.span.start, pending_build.request.table.end};
     auto is_good = [&](const Entry& entry) {
-        return *entry.segment->shape == *pending_build.request.shape && !needs_rebuild(entry);
+        return serves(*entry.segment, pending_build.request) && !needs_rebuild(entry);
     };
-    auto next = first_ending_after(span.start);
-    for (; next != entries_.end() && next->first <= span.start && is_good(next->second); ++next)
+    const auto end = cache_.entries().end();
+    auto next = cache_.first_ending_after(span.start);
+    for (; next != end && next->first <= span.start && is_good(next->second); ++next)
         span.start = next->second.segment->span.end;
-    replaces = next != entries_.end() && next->first <= span.start;
+    replaces = next != end && next->first <= span.start;
     if (replaces) span.start = next++->first;
-    if (next != entries_.end()) span.end = std::min(span.end, next->first);
+    if (next != end) span.end = std::min(span.end, next->first);
     return span;
 }
 
@@ -310,9 +366,6 @@ bool SegmentStore::build_next() {
         ended->finish();
         return true;
     }
-    checkpoint_bytes_ = 0;
-    for (const auto& [table, job] : jobs_)
-        if (job->checkpoint()) checkpoint_bytes_ += job->checkpoint()->bytes();
     const auto job_of = [&](const std::string& table) {
         return jobs_.contains(table) ? jobs_.at(table).get() : nullptr;
     };
@@ -321,14 +374,19 @@ bool SegmentStore::build_next() {
         return pending_build.second.rows >= kRowsWorthBuilding &&
                !(job && job->state() == JobState::kPaused);
     });
-    if (found == build_requests_.end()) return false;
+    if (found == build_requests_.end()) {
+        const bool flushes = std::exchange(has_unflushed_columns_, false);
+        lock.unlock();
+        // Without writes, nothing else would make the manifest durable before a crash.
+        if (flushes) (void)rows_.flush();
+        return false;
+    }
     SegmentJob* job = job_of(found->first);
     const BuildRequest pending_build = std::move(build_requests_.extract(found).mapped());
     bool replaces = false;
     const KeySpan span = next_span(pending_build, replaces);
     if (span.start >= pending_build.span.end) return true;
-    const SegmentPtr built = build(lock, span, pending_build.request.shape,
-                                   job && !replaces ? job->checkpoint() : nullptr);
+    const SegmentPtr built = build(lock, span, pending_build.request);
     if (built && built->span.end < pending_build.span.end)
         add_build_request(pending_build.request, {built->span.end, pending_build.span.end},
                           pending_build.rows);

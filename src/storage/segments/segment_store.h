@@ -6,7 +6,7 @@
 
 #include "runtime/clock.h"
 #include "storage/segments/segment_batch.h"
-#include "storage/segments/segment_file.h"
+#include "storage/segments/segment_cache.h"
 #include "storage/segments/segment_job.h"
 
 namespace aerolith {
@@ -25,11 +25,35 @@ struct SegmentPiece {
 /// calls note() after it writes to the store, so any write that the build misses reaches its delta.
 class SegmentStore {
   public:
-    explicit SegmentStore(OrderedStore& rows) : rows_(rows) {}
-    /// Configures the store. `wake` is called when build_next() has work. Must be called before any scan.
-    void enable(SegmentOptions options, Clock& clock, std::function<void()> wake);
-    /// Resumes the builds of an earlier process and removes its other files. Must be called before any scan.
+    explicit SegmentStore(OrderedStore& rows) : rows_(rows), cache_(rows, options_) {}
+    /// Configures the store, and loads the segments of an earlier process. `wake` is called when build_next() has work. Must
+    /// be called before any scan.
+    Status enable(SegmentOptions options, Clock& clock, std::function<void()> wake);
+    /// Resumes the builds of an earlier process. Must be called before any scan.
     Status resume_builds();
+    /// Stores the deltas, so that changed segments also survive the shutdown. The caller then flushes the row store.
+    void store_deltas();
+
+    /// Announces a write to the row store, and must live until note() or invalidate_rows() has reported it. No segment with
+    /// one of its rows is in the manifest meanwhile.
+    class Write {
+      public:
+        /// The write has `changes`, and other rows within `spans`. Both must outlive the object.
+        Write(SegmentStore& store, std::span<const RowChange> changes,
+              std::span<const KeySpan> spans)
+            : store_(store), changes_(changes), spans_(spans) {}
+        Write(const Write&) = delete;
+        ~Write();
+
+        /// Must succeed before the write begins. `is_direct` is true if the write adds files to the row store.
+        Status begin(bool is_direct);
+        bool touches(const KeySpan& span) const;
+
+      private:
+        SegmentStore& store_;
+        const std::span<const RowChange> changes_;
+        const std::span<const KeySpan> spans_;
+    };
 
     // --- For writers: call after writing to the row store and before any snapshot can see the change
     /// Adds `changes` to the Delta of each affected segment, including segments that are being built.
@@ -54,6 +78,7 @@ class SegmentStore {
     struct Line {
         KeySpan span;
         std::size_t rows, bytes, disk_bytes, changes, scans;
+        ColumnMask columns;
     };
     std::vector<Line> list() const;
     /// Returns the memory used by all segments.
@@ -69,14 +94,7 @@ class SegmentStore {
     /// Number of rows that scans of a table must read from the row store before a build of columnar segments starts.
     static constexpr std::size_t kRowsWorthBuilding = 16384;
 
-    struct Entry {
-        SegmentPtr segment;
-        std::shared_ptr<const SegmentFile> file;  // null if the columns are in memory
-        std::shared_ptr<Delta> delta;
-        std::int64_t used_at = 0;  // monotonic nanoseconds
-        std::size_t scans = 0;
-    };
-    using Entries = std::map<std::string, Entry, std::less<>>;  // keyed by start key
+    using Entry = SegmentCache::Entry;
     struct Build {
         KeySpan span;
         std::shared_ptr<Delta> delta;  // null if the build has been invalidated
@@ -88,37 +106,37 @@ class SegmentStore {
         KeySpan span;
         std::size_t rows = 0;
     };
-    /// Where a new segment is stored. kShortMemory is in memory with compressed strings.
-    enum class Residence : std::uint8_t { kNone, kMemory, kShortMemory, kFile };
+    /// How a new segment is stored.
+    struct Residence {
+        bool in_memory = false, in_file = false;
+        StringCompression texts = StringCompression::kPlain;
+    };
 
-    /// Returns the first segment that ends after `key`.
-    Entries::iterator first_ending_after(std::string_view key);
-    Entries::iterator drop(Entries::iterator entry);
-    void drop_overlapping(const KeySpan& span);
+    std::int64_t idle_since() const;
     bool needs_rebuild(const Entry& entry) const;
     /// Adds `rows` rows that no segment could serve to the table's build request. Returns whether the total now
     /// justifies a build.
     bool add_build_request(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    /// Loads the requested columns from the entry's file. Returns nullptr if the scan should use the row store instead.
-    /// Called without holding mutex_.
-    SegmentPtr load(const Entry& entry, const SegmentRequest& request, const KeySpan& span);
-    /// Evicts idle segments as needed and returns where a new segment fits, or kNone if it fits nowhere.
-    Residence make_room(const Entry* replaced);
+    /// Returns the entry's segment with the parts that the scan needs, or nullptr if the scan should use the row store.
+    /// Releases `lock`.
+    SegmentPtr load(std::unique_lock<std::mutex>& lock, const Entry& entry,
+                    const SegmentRequest& request, const KeySpan& span);
+    /// Evicts idle segments as needed, and returns where a new segment fits.
+    Residence make_room(std::size_t replaced_bytes);
     /// Builds and installs one segment, releasing `lock` meanwhile. Returns nullptr if none was installed.
-    SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape,
-                     SegmentCheckpoint* checkpoint = nullptr);
-    /// Builds the segment for `span` and returns it as an Entry without a delta. Updates the segment of `old` instead
-    /// of rebuilding it if possible. Called without holding mutex_.
-    Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape,
-                             Residence home, SegmentCheckpoint* checkpoint);
+    SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span,
+                     const SegmentRequest& request);
+    /// Builds the segment for `span` and returns it without a delta. Reuses as much of `old` as possible. Called without
+    /// holding mutex_.
+    Result<StoredSegment> make_segment(const StoredSegment& old, const KeySpan& span,
+                                       const SegmentRequest& request, Residence home);
+    /// Adds the entry to the manifest, unless it has no files or a write is about to change it.
+    Status list_in_manifest(Entry& entry);
     /// Returns the span of the next segment to build for the request `pending_build`. Sets `replaces` to whether an outdated
     /// segment already exists there.
     KeySpan next_span(const BuildRequest& pending_build, bool& replaces);
     /// Removes and returns a job that is cancelled or has no work left, or nullptr if there is none.
     std::unique_ptr<SegmentJob> take_ended_job();
-    /// Returns whether build checkpoints may grow; they must leave half of the disk budget to segments. Called without
-    /// holding mutex_.
-    bool has_checkpoint_room() const;
 
     OrderedStore& rows_;
     SegmentOptions options_;
@@ -126,10 +144,12 @@ class SegmentStore {
     std::function<void()> wake_;
 
     mutable std::mutex mutex_;
-    Entries entries_;
-    std::size_t bytes_ = 0, disk_bytes_ = 0, begun_ = 0;
-    std::size_t checkpoint_bytes_ = 0;
-    std::atomic<std::size_t> files_{0};
+    SegmentCache cache_;
+    bool knows_manifest_ = false;  // the cache has every segment that the manifest lists
+    bool has_unflushed_columns_ = false;
+    std::size_t begun_ = 0;
+    std::atomic<std::uint64_t> files_{0};
+    std::vector<const Write*> writes_;
     std::list<Build> builds_;
     std::map<std::string, BuildRequest> build_requests_;       // keyed by the table's start key
     std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // keyed by the table's start key

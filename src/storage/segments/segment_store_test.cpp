@@ -19,8 +19,27 @@ using Line = std::vector<std::optional<std::string>>;
 /// A table whose last column came later, over a store in memory.
 struct SegmentedTable {
     explicit SegmentedTable(std::size_t segment_rows, std::size_t memory = 1u << 30) {
-        store.segments().enable({memory, {.rows = segment_rows, .block_rows = segment_rows / 4}},
-                                system_clock(), [] {});
+        enable({memory, {.rows = segment_rows, .block_rows = segment_rows / 4}});
+    }
+    /// Starts with the store of an earlier table, as after a restart.
+    SegmentedTable(std::unique_ptr<OrderedStore> engine, std::uint64_t newest,
+                   const SegmentOptions& options)
+        : store(std::move(engine)), visible(newest) {
+        enable(options);
+    }
+    static std::unique_ptr<OrderedStore> copy_of(OrderedStore& source) {
+        std::unique_ptr<OrderedStore> copy = new_memory_store();
+        const auto batch = copy->new_batch();
+        for (const Family family : {Family::kRows, Family::kHistory, Family::kState}) {
+            const auto each = source.iterate(family, {}, {});
+            for (each->seek({}); each->valid(); each->next())
+                batch->put(family, each->key(), each->value());
+        }
+        REQUIRE(copy->write(*batch).ok());
+        return copy;
+    }
+    void enable(const SegmentOptions& options) {
+        REQUIRE(store.segments().enable(options, system_clock(), [] {}).ok());
     }
 
     static std::string key(std::uint64_t number) { return fmt::format("t{:05}\1", number); }
@@ -215,14 +234,13 @@ TEST_CASE("a segment's file with a flipped bit is noticed, dropped and built ane
         SeededRandom random(1);
         SegmentedTable table(64);
         std::size_t reports = 0;
-        table.store.segments().enable({.memory_bytes = 1u << 30,
-                                       .sizes = {.rows = 64, .block_rows = 16},
-                                       .disk_bytes = 1u << 30,
-                                       .disk = &disk,
-                                       .directory = directory,
-                                       .files_every = 1,
-                                       .report = [&](const Error&) { ++reports; }},
-                                      system_clock(), [] {});
+        table.enable({.memory_bytes = 1u << 30,
+                      .sizes = {.rows = 64, .block_rows = 16},
+                      .disk_bytes = 1u << 30,
+                      .disk = &disk,
+                      .directory = directory,
+                      .files_every = 1,
+                      .report = [&](const Error&) { ++reports; }});
         table.commit(random, 200, 400);
         auto check_all = [&] { return table.check(table.request.table, {table.visible}, random); };
         auto build_all = [&] {
@@ -246,60 +264,62 @@ TEST_CASE("a segment's file with a flipped bit is noticed, dropped and built ane
             CHECK(check_all() == rows);
         }
     }
-    CHECK(std::filesystem::remove(directory));
+    CHECK(std::filesystem::remove_all(directory) > 1);
 }
 
-TEST_CASE("a build goes on after a restart, with the columns of the rows that are as they were") {
+TEST_CASE("segments survive a restart unless their rows have changed, and gain columns on demand") {
     const std::string directory =
         std::filesystem::temp_directory_path() / fmt::format("aerolith_builds_test_{}", ::getpid());
-    Disk& disk = system_disk();
-    REQUIRE(disk.create_directories(directory).ok());
-    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    const SegmentOptions options{1u << 30,          {.rows = 64, .block_rows = 16},
+                                 SegmentUse::kAuto, 1u << 30,
+                                 &system_disk(),    directory};
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
         INFO("seed ", seed);
-        const auto start = [&] {
-            auto table = std::make_unique<SegmentedTable>(64);
-            SeededRandom same(seed);
-            table->commit(same, 2000, 2000);
-            table->store.segments().enable({1u << 30,
-                                            {.rows = 64, .block_rows = 16},
-                                            SegmentUse::kAuto,
-                                            1u << 30,
-                                            &disk,
-                                            directory},
-                                           system_clock(), [] {});
-            REQUIRE(table->store.segments().resume_builds().ok());
-            return table;
+        REQUIRE(system_disk().create_directories(directory).ok());
+        SeededRandom random(seed);
+        auto table = std::make_unique<SegmentedTable>(64);
+        table->enable(options);
+        table->commit(random, 2000, 2000);
+        const auto check_all = [&] {
+            return table->check(table->request.table, {table->visible}, random);
         };
-        SeededRandom random(seed + 100);
-        auto table = start();
-        const auto build = [&](int most) {
-            while (most-- > 0 && table->store.segments().build_next()) {
+        const auto build_all = [&] {
+            while (table->store.segments().build_next()) {
             }
+            std::size_t bytes = 0;
+            for (const SegmentStore::Line& line : table->store.segments().list())
+                bytes += line.disk_bytes;
+            return bytes;
         };
-        CHECK(table->check(table->request.table, {table->visible}, random) == 0);
-        build(10);
-        const std::uint64_t job = jobs().list().back().number;
-        REQUIRE(jobs().request_state(job, JobState::kPaused));
-        table.reset();
+        SegmentRequest narrow = table->request;
+        narrow.columns = ColumnMask::of(1);
+        table->store.segments().missed(narrow, narrow.table, 1u << 20);
+        const std::size_t narrow_bytes = build_all();
+        if (seed % 2 == 0) table->commit(random, 2000, 5);
+        CHECK(check_all() == 0);
+        CHECK(build_all() > 2 * narrow_bytes);
+        const std::size_t rows = check_all();
+        REQUIRE(rows > 800);
 
-        const std::string path = fmt::format("{}/build-{}", directory, job);
-        std::string bytes = disk.read_file(path).value();
-        const std::size_t somewhere = bytes.size() / 10 + random.below(bytes.size() / 2);
-        if (seed % 4 == 1) bytes[somewhere] ^= 4;
-        if (seed % 4 == 2) bytes.resize(somewhere);
-        REQUIRE(disk.replace_file(path, bytes).ok());
-        table = start();
-        if (seed % 4 == 3) table->commit(random, 2000, 5);
-        CHECK(!table->store.segments().build_next());
-        REQUIRE(jobs().request_state(job, JobState::kRunning));
-        build(10);
-        if (seed % 4 == 0) CHECK(disk.read_file(path).value().size() < bytes.size() * 3 / 2);
-        build(100);
-        const JobRecord ended = jobs().list().back();
-        CHECK((ended.number == job && ended.state == JobState::kDone && ended.done > 800));
-        CHECK(table->check(table->request.table, {table->visible}, random) == ended.done);
+        for (std::size_t restart = 0, changed = 0; restart < 3; ++restart) {
+            const bool is_clean = random.below(2) == 0;
+            table->commit(random, 2000, 1);
+            if (is_clean) table->store.segments().store_deltas();
+            const std::uint64_t newest = table->visible;
+            auto stored = SegmentedTable::copy_of(table->store.engine());
+            table.reset();
+            table = std::make_unique<SegmentedTable>(std::move(stored), newest, options);
+            const std::size_t kept = check_all();
+            // A crash loses the segments that have changed, also before a clean restart.
+            ++changed;
+            CHECK(kept + 3 + (is_clean ? 0 : 64 * std::exchange(changed, 0)) >= rows);
+            build_all();
+            table->store.segments().evict_lru(SIZE_MAX);
+            CHECK(check_all() >= kept);
+        }
+        table.reset();
+        std::filesystem::remove_all(directory);
     }
-    CHECK(std::filesystem::remove(directory));
 }
 
 }  // namespace

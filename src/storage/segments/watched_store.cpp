@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "storage/cache/state_cache.h"
+#include "storage/segments/segment_store.h"
 
 namespace aerolith {
 namespace {
@@ -19,12 +20,26 @@ class WrittenSpan {
     void add(Family family, std::string_view key) {
         if (family == Family::kRows) add(family, key, KeySpan::of_key(key).end);
     }
-    void notify(const InvalidateRows& invalidate_rows) const {
-        if (span_) invalidate_rows(*span_);
-    }
+    std::span<const KeySpan> spans() const { return {span_ ? &*span_ : nullptr, span_ ? 1u : 0u}; }
 
   private:
     std::optional<KeySpan> span_;
+};
+
+/// The caches of a store.
+struct StoreWatchers {
+    StateCache& states;
+    SegmentStore& segments;
+    InvalidateRows invalidate_rows;
+
+    Status write(const WrittenSpan& written, bool is_direct, const auto& write_rows) const {
+        SegmentStore::Write announced(segments, {}, written.spans());
+        TRY(announced.begin(is_direct));
+        const StateCache::Change change(states);
+        Status status = write_rows();
+        for (const KeySpan& span : written.spans()) invalidate_rows(span);
+        return status;
+    }
 };
 
 struct WatchedBatch final : StoreBatch {
@@ -53,9 +68,8 @@ struct WatchedBatch final : StoreBatch {
 
 class WatchedLoad final : public StoreLoad {
   public:
-    WatchedLoad(std::unique_ptr<StoreLoad> load, StateCache& states,
-                const InvalidateRows& invalidate_rows)
-        : load_(std::move(load)), states_(states), invalidate_rows_(invalidate_rows) {}
+    WatchedLoad(std::unique_ptr<StoreLoad> load, const StoreWatchers& watchers)
+        : load_(std::move(load)), watchers_(watchers) {}
     Status put(Family family, std::string_view key, std::string_view value,
                std::string_view more) override {
         if (family == Family::kRows) {
@@ -65,38 +79,32 @@ class WatchedLoad final : public StoreLoad {
         return load_->put(family, key, value, more);
     }
     Status finish() override {
-        const StateCache::Change change(states_);
-        Status status = load_->finish();
         if (last_row_) written_.add(Family::kRows, *last_row_);
-        written_.notify(invalidate_rows_);
-        return status;
+        return watchers_.write(written_, true, [this] { return load_->finish(); });
     }
 
   private:
     std::unique_ptr<StoreLoad> load_;
-    StateCache& states_;
-    const InvalidateRows& invalidate_rows_;
+    const StoreWatchers& watchers_;
     WrittenSpan written_;
     std::optional<std::string> last_row_;
 };
 
 class WatchedStore final : public OrderedStore {
   public:
-    WatchedStore(OrderedStore& store, StateCache& states, InvalidateRows invalidate_rows)
-        : store_(store), states_(states), invalidate_rows_(std::move(invalidate_rows)) {}
+    WatchedStore(OrderedStore& store, StoreWatchers watchers)
+        : store_(store), watchers_(std::move(watchers)) {}
 
     std::unique_ptr<StoreBatch> new_batch() override {
         return std::make_unique<WatchedBatch>(store_.new_batch());
     }
     Status write(StoreBatch& batch) override {
         auto& watched = static_cast<WatchedBatch&>(batch);
-        const StateCache::Change change(states_);
-        Status status = store_.write(*watched.batch);
-        watched.written.notify(invalidate_rows_);
-        return status;
+        return watchers_.write(watched.written, false,
+                               [&] { return store_.write(*watched.batch); });
     }
     std::unique_ptr<StoreLoad> new_load() override {
-        return std::make_unique<WatchedLoad>(store_.new_load(), states_, invalidate_rows_);
+        return std::make_unique<WatchedLoad>(store_.new_load(), watchers_);
     }
 
     /// ApplyBatch::ingest() does this, and invalidates exactly the spans that were written.
@@ -146,15 +154,15 @@ class WatchedStore final : public OrderedStore {
 
   private:
     OrderedStore& store_;
-    StateCache& states_;
-    const InvalidateRows invalidate_rows_;
+    const StoreWatchers watchers_;
 };
 
 }  // namespace
 
 std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, StateCache& states,
-                                          InvalidateRows invalidate_rows) {
-    return std::make_unique<WatchedStore>(store, states, std::move(invalidate_rows));
+                                          SegmentStore& segments, InvalidateRows invalidate_rows) {
+    return std::make_unique<WatchedStore>(
+        store, StoreWatchers{states, segments, std::move(invalidate_rows)});
 }
 
 }  // namespace aerolith

@@ -14,7 +14,12 @@ Status produce_segments(SystemViewContext& context, RowBuilder& row) {
         const auto relation = relations.find(line.span.start.substr(0, sizeof(IndexId)));
         if (relation == relations.end()) continue;
         row.set("relation", relation->second).set("rows", line.rows).set("bytes", line.bytes);
-        row.set("disk_bytes", line.disk_bytes);
+        std::string columns;
+        for (const ColumnDescriptor& column :
+             context.session.catalog().relation(relation->second)->columns)
+            if (!column.dropped && line.columns.has(static_cast<std::size_t>(column.number) - 1))
+                columns += (columns.empty() ? "" : ", ") + column.name;
+        row.set("disk_bytes", line.disk_bytes).set("columns", columns);
         TRY(row.set("changes", line.changes).set("scans", line.scans).emit());
     }
     return {};

@@ -56,6 +56,7 @@ struct NodeStorage::Parts {
         if (cluster) cluster->stop();
         if (alone) alone->stop();
         scrub.reset();
+        if (store && ready) store->segments().store_deltas();
         if (store && ready) (void)store->engine().flush();  // else the next start replays the log
     }
 
@@ -221,8 +222,8 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
     segments.program =
         fmt::format("{} {}", std::filesystem::file_size(kProgram, unknown),
                     std::filesystem::last_write_time(kProgram, unknown).time_since_epoch().count());
-    segments.disk_bytes = options.segment_disk_bytes.value_or(std::min<std::size_t>(
-        4 * options.segment_bytes, std::filesystem::space(files, unknown).available / 10));
+    segments.disk_bytes =
+        options.segment_disk_bytes.value_or(std::filesystem::space(files, unknown).available / 10);
     if (options.report)
         segments.report = [report = options.report](const Error& failure) {
             report(Severity::kWarning,
@@ -234,7 +235,7 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
         segments.automatic = SegmentUse::kOn;
         segments.files_every = 4;
     }
-    store->segments().enable(segments, runtime.clock, [this] { segment_builder->wake(); });
+    TRY(store->segments().enable(segments, runtime.clock, [this] { segment_builder->wake(); }));
     if (options.segment_bytes == 0) return {};
     segment_builder = runtime.scheduler.start_service(
         {"segments"}, [this] { return !is_closing && store->segments().build_next(); });
