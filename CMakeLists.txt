@@ -26,7 +26,7 @@ include(cmake/Protobuf.cmake)
 enable_testing()
 # Lowest layer first: a folder links only folders above it in this list (tests/tidy checks the includes).
 foreach(folder common runtime security types parser functions catalog extensions storage cluster txn jobs
-               planner executor ddl portal copy plpgsql monitoring backup replication session features sysviews wire api server)
+               planner executor ddl portal backup copy plpgsql monitoring replication session features sysviews wire api server)
   if(EXISTS ${CMAKE_SOURCE_DIR}/src/${folder}/CMakeLists.txt)
     add_subdirectory(src/${folder})
   endif()

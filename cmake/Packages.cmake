@@ -37,6 +37,7 @@ aerolith_package(date HEADER date/tz.h LIBRARIES date-tz)
 target_compile_definitions(pkg_date INTERFACE USE_OS_TZDB=1 ONLY_C_LOCALE=1 HAS_STRING_VIEW=1)
 # Link libraft statically, so that only its core is included and not its event loop.
 aerolith_package(raft HEADER raft.h LIBRARIES libraft.a)
+aerolith_package(murmurhash HEADER murmurhash.h LIBRARIES murmurhash)
 aerolith_package(xxhash HEADER xxhash.h LIBRARIES xxhash)
 aerolith_package(spdlog HEADER spdlog/spdlog.h LIBRARIES spdlog)
 target_compile_definitions(pkg_spdlog INTERFACE SPDLOG_SHARED_LIB SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)

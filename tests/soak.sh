@@ -2,7 +2,7 @@
 # soak.sh <build folder> <name> [rounds or seconds]: runs the long variant of a suite for ./dev soak.
 set -e
 build=$1
-declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [parquet]=1000 [quotas]=200 [stoppable]=5)
+declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [cold]=100 [parquet]=1000 [quotas]=200 [stoppable]=5)
 
 soak_history() {
     local seconds=${1:?how many seconds?}
@@ -51,6 +51,19 @@ soak_clones() {
     AEROLITH_CLONE_SEEDS=$((10 * $1)) "$build/tests/lower_unit_tests" --test-case='clones behave*'
     AEROLITH_CLONE_NODES=6 AEROLITH_CLONE_ROUNDS=$1 AEROLITH_SEED=${AEROLITH_SEED:-$RANDOM} \
         /usr/bin/python3 -B tests/tenants/clones_test.py "$build/aerolith" random
+}
+
+soak_cold() {
+    local s3=/var/tmp/aerolith-seaweedfs port=$((9000 + RANDOM % 900))
+    [[ -x $s3/bin/weed ]] || micromamba create --quiet --yes --prefix $s3 --override-channels --channel conda-forge seaweedfs
+    export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret AWS_ENDPOINT_URL=http://127.0.0.1:$port
+    folder=$(mktemp -d)
+    $s3/bin/weed server -dir "$folder" -ip 127.0.0.1 -ip.bind 127.0.0.1 -s3 -s3.port $port -master.port $((port + 1)) \
+        -volume.port $((port + 2)) -filer.port $((port + 3)) -master.volumeSizeLimitMB 100 > "$folder/log" 2>&1 &
+    trap "kill -KILL $!; rm -rf $folder" EXIT
+    curl -sS -o /dev/null --noproxy '*' --retry 60 --retry-delay 1 --retry-connrefused "$AWS_ENDPOINT_URL" 2> /dev/null
+    echo "The cold tier in SeaweedFS: $1 kills on six nodes"
+    AEROLITH_NODES=6 AEROLITH_KILLS=$1 /usr/bin/python3 -B tests/replication/time_series_test.py "$build/aerolith"
 }
 
 soak_quotas() {

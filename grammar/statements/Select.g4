@@ -57,7 +57,7 @@ tableRef : tablePrimary joinTail* ;
 joinTail
     : K_CROSS K_JOIN tablePrimary
     | K_NATURAL joinType? K_JOIN tablePrimary
-    | joinType? K_JOIN tableRef (K_ON expr | K_USING columnList (K_AS colId)?)
+    | (joinType | ASOF_LA (K_INNER | K_LEFT K_OUTER?)?)? K_JOIN tableRef (K_ON expr | K_USING columnList (K_AS colId)?)
     ;
 joinType : K_INNER | (K_LEFT | K_RIGHT | K_FULL) K_OUTER? ;
 

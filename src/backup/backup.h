@@ -24,6 +24,7 @@ struct BackupRun {
     double busy_share = 1;
     /// Warnings to send to the client when the work is done.
     std::vector<std::string> warnings = {};
+    std::string cold_location = {};  ///< the value of aerolith.cold_location
 
     /// Calls `work` for each work item number in [first, parts) on the threads of `worker_group`, and reports the progress to
     /// `job`. `reached` is called periodically, while no `work` call is running, with a number below which all items
@@ -34,7 +35,7 @@ struct BackupRun {
 };
 
 /// Locks the backup repository with the URI `place` until the transaction ends. A backup sets `writes` to get an
-/// exclusive lock, because it may delete files that another statement reads or builds on.
+/// exclusive lock, because it may delete files that another statement reads or builds on. Also calls lock_cold_objects().
 Status lock_repository(Transaction& transaction, std::string_view place, bool writes);
 
 /// The objects that a backup includes. Every backup includes the roles, and a backup of tables includes all definitions

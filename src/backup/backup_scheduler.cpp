@@ -241,6 +241,7 @@ Status BackupScheduler::back_up(const Place& place, const BackupPlan& plan) {
     return job.run(stop_backup_, [&]() -> Status {
         BackupRun run{place.repository, host_.storage, {},
                       stop_backup_,     job.shown(),   plan.busy_share};
+        run.cold_location = plan.cold_location;
         const Manifest taken = TRY(take_backup(run, task, job));
         lacks_group_ = !is_complete_backup(taken);
         for (const std::string& warning : run.warnings) host_.report(Severity::kWarning, warning);

@@ -15,6 +15,7 @@ struct BackupPlan {
     std::chrono::milliseconds archive_interval{};  ///< 0 disables archiving
     /// Share of the CPUs that a backup may use even while the server is busy; see CpuThrottle.
     double busy_share = 1;
+    std::string cold_location = {};
 
     bool operator==(const BackupPlan&) const = default;
 };

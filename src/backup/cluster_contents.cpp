@@ -85,13 +85,17 @@ Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp af
     return states;
 }
 
-Result<std::int64_t> timeline_of(NodeStorage& storage) {
+Result<std::int64_t> assigned_once(SequenceId sequence, NodeStorage& storage) {
     // The sequence is exhausted after its first value, so concurrent first callers agree.
     const SequenceOptions once{.start = system_clock().wall_micros(), .increment = INT64_MAX};
-    const SequenceState state = TRY(storage.sequences().state(kTimelineSequence, once));
+    const SequenceState state = TRY(storage.sequences().state(sequence, once));
     if (state.is_called) return state.last_value;
-    TRY(storage.sequences().take(kTimelineSequence, once));
-    return TRY(storage.sequences().state(kTimelineSequence, once)).last_value;
+    TRY(storage.sequences().take(sequence, once));
+    return TRY(storage.sequences().state(sequence, once)).last_value;
+}
+
+Result<std::int64_t> timeline_of(NodeStorage& storage) {
+    return assigned_once(kTimelineSequence, storage);
 }
 
 Result<std::int64_t> begin_timeline(NodeStorage& storage) {

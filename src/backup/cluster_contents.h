@@ -37,6 +37,8 @@ std::optional<Oid> database_of_key(std::string_view key);
 /// result's StateChange::after is set to `after`.
 Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after);
 
+/// Returns the value of a system sequence that identifies the cluster. The first call sets it to the current time.
+Result<std::int64_t> assigned_once(SequenceId sequence, NodeStorage& storage);
 /// Returns the timeline ID, assigning one on first use. The ID distinguishes this cluster's commit history from that of
 /// every other cluster, including one that was restored or recovered from it.
 Result<std::int64_t> timeline_of(NodeStorage& storage);

@@ -5,7 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include <functional>
 #include "common/result.h"
+#include "runtime/disk.h"
 #include "runtime/wait.h"
 
 namespace aerolith {
@@ -32,10 +34,14 @@ Result<std::unique_ptr<ObjectStore>> open_object_store(std::string_view uri, Can
 /// Opens a store in a local directory, which is created on the first write. `readers` has the read
 /// permissions, such as 0040 for the group, that the files and directories which the store creates get in addition.
 std::unique_ptr<ObjectStore> open_directory_store(std::string path, unsigned readers = 0);
-/// Opens an S3 store. `place` is "bucket/prefix". The configuration comes from the standard AWS environment variables:
-/// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN, AWS_REGION and AWS_ENDPOINT_URL. Fails
-/// with 55000 if the credentials are not set.
+/// Opens an S3 store; see S3Client. `place` is "bucket/prefix".
 Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, CancelToken& cancel);
+/// Opens the object at s3://bucket/key as a file that is read, or written from its start. A written object appears, and replaces
+/// an older one, only with File::sync_data(). A read fails if the object has been replaced. The calls park the calling fiber.
+Result<std::unique_ptr<File>> open_s3_file(std::string_view uri, bool for_reading,
+                                           CancelToken& cancel);
+/// Runs `work`, which blocks, on another thread while the calling fiber is parked.
+Status run_off_fiber(const std::function<Status()>& work);
 /// Fails with 22023 unless `uri` is a file:/// or s3:// URI.
 Status check_place(std::string_view uri);
 

@@ -242,6 +242,14 @@ Result<std::string> Repository::read_listed(std::string_view folder,
     return unpack(packed, file);
 }
 
+Result<std::string> Repository::read_cold(const std::string& name) const {
+    return unpack(TRY(store_->get("cold/" + name)), "cold/" + name);
+}
+
+Status Repository::write_cold(const std::string& name, std::string_view bytes) const {
+    return store_->put("cold/" + name, TRY(pack(bytes, "cold/" + name)));
+}
+
 Result<std::vector<std::string>> Repository::backups() const {
     std::vector<std::string> names = TRY(store_->list("backups"));
     std::erase_if(names, std::not_fn(is_backup_name));

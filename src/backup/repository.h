@@ -14,6 +14,8 @@
 //   layers/NAME-n     packed(layer)+        NAME is the backup that wrote the file
 //   archive/WINDOW    record(ArchiveFile)   WINDOW is timeline-from-to, 16 hex digits each
 //   archive/WINDOW.x  packed(versions)      additional row versions, written before archive/WINDOW
+//   cold/OBJECT       packed(object)        a copy of an object of the cold tier
+//   cold/NAME.list    packed(objects)       the objects that the backup NAME needs, if any
 // where
 //   packed(x)   x as a Zstandard frame; if encrypted, the file name is authenticated with it
 //   record(x)   packed(x), its SHA-256 and, if signed, a signature of the file name and that checksum
@@ -67,6 +69,11 @@ class Repository {
     Status remove_layer(const std::string& name) const { return store_->remove("layers/" + name); }
     /// Reads and merges the layers of the backup range `part`, and verifies their checksums, row count and key range.
     Result<LayeredRows> read_part(const BackupPart& part) const;
+
+    Result<std::vector<std::string>> cold_files() const { return store_->list("cold"); }
+    Result<std::string> read_cold(const std::string& name) const;
+    Status write_cold(const std::string& name, std::string_view bytes) const;
+    Status remove_cold(const std::string& name) const { return store_->remove("cold/" + name); }
 
     /// Returns the time windows that the commit archive holds, in sorted order: the complete or the partial ones.
     Result<std::vector<ArchiveWindow>> windows(bool are_partial = false) const;

@@ -2,6 +2,7 @@
 
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
+#include "backup/cold_store.h"
 #include "backup/incomplete_rows.h"
 #include "backup/part_writer.h"
 #include "backup/point_catalog.h"
@@ -78,6 +79,7 @@ class Restorer {
         TRY(read_catalog());
         TRY(check_complete(run_, point_, RestoredObjects::of_databases(catalogs_)));
         for (const auto& [table, catalog] : tables_) TRY(host_.check_table(*table));
+        TRY(restore_cold_objects(run_, RestoredObjects::of_databases(catalogs_).tables));
         TRY(advance_timestamps_past(point_, run_.storage, run_.cancel));
         if (!is_claimed) TRY(postpone_audit_records());
         if (!is_claimed) TRY(restore_sequences());

@@ -29,6 +29,8 @@ void collect_s3_elements(const xmlNode* node, S3Response& response) {
             response.is_last_page = xml_element_text(*node) == "false";
         else if (is_xml_element(*node, "Code"))
             response.error_code = xml_element_text(*node);
+        else if (is_xml_element(*node, "UploadId"))
+            response.upload_id = xml_element_text(*node);
         else if (node->type == XML_ELEMENT_NODE)
             collect_s3_elements(node->children, response);
     }

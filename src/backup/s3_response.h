@@ -11,6 +11,7 @@ struct S3Response {
     std::vector<std::string> keys;  ///< of the listed objects
     bool is_last_page = false;
     std::string error_code;  ///< such as "NoSuchKey"
+    std::string upload_id;   ///< of a new multipart upload
 };
 
 /// Parses the XML body of a response. Returns an empty S3Response if the body is malformed or has a DTD.

@@ -1,5 +1,6 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
+#include "backup/cold_store.h"
 #include "backup/incomplete_rows.h"
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
@@ -57,6 +58,11 @@ class BackupTaker {
         TRY(failpoint("backup.snapshot_taken", run_.cancel));
         TRY(note_unavailable_keys());
         TRY(write_parts());
+        std::vector<RelationPtr> tables = RestoredObjects::of_databases(catalogs_).tables;
+        const std::set<IndexId> storages = TRY(storages_in_scope());
+        std::erase_if(tables,
+                      [&](const RelationPtr& table) { return !storages.contains(table->storage); });
+        TRY(back_up_cold_objects(run_, manifest_.name, tables));
         TRY(failpoint("backup.data_written", run_.cancel));
         // Installing a snapshot from another node cancels all sessions. In that case the scan may have missed rows.
         TRY(run_.cancel.check());

@@ -2,6 +2,7 @@
 #include <thread>
 
 #include "backup/backup.h"
+#include "backup/cold_store.h"
 #include "backup/cpu_throttle.h"
 #include "security/hash.h"
 
@@ -45,7 +46,7 @@ Status lock_repository(Transaction& transaction, std::string_view place, bool wr
     TRY(transaction.lock_object(LockClass::kObject, kRepositoryLocks,
                                 load_little<std::uint32_t>(sha256(place).data()),
                                 writes ? RelationLockMode::kExclusive : RelationLockMode::kShare));
-    return {};
+    return lock_cold_objects(transaction);
 }
 
 Status verify_backup(BackupRun& run, const RestorePoint& point) {
@@ -53,6 +54,7 @@ Status verify_backup(BackupRun& run, const RestorePoint& point) {
         TRY(run.repository.read_part(point.backup.parts[part]));
         return {};
     }));
+    TRY(verify_cold_objects(run, point.backup.name));
     return replay_archive(run.repository, point, {.change = [](auto, auto) { return Status(); }},
                           run.cancel);
 }
@@ -81,6 +83,8 @@ static Status remove_expired(BackupRun& run, std::size_t kept) {
         if (!needed.contains(layer) && !names.empty() && layer < names.back())
             TRY(repository.remove_layer(layer));
     }
+    if (first_kept != names.begin())
+        TRY(expire_cold_objects(run, first_kept[-1], {first_kept, names.end()}));
     return names.empty() ? Status() : repository.remove_archive(oldest, run.cancel);
 }
 

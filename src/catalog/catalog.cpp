@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "catalog/aerolith_schema.h"
+#include "catalog/incremental_view.h"
 #include "catalog/toast_tables.h"
 #include "catalog/virtual_table.h"
 #include "functions/registry.h"
@@ -88,8 +89,8 @@ const ScalarFunction* Catalog::function(Oid oid) const {
 
 const CastSpec* Catalog::cast(Oid source, Oid target) const {
     const CastSpec* built_in = Registry::instance().find_cast(source, target);
-    if (built_in || casts().empty()) return built_in;
-    const auto own = casts().find(kInvalidOid, cast_name(source, target));
+    if (built_in || objects<CastDescriptor>().empty()) return built_in;
+    const auto own = objects<CastDescriptor>().find(kInvalidOid, cast_name(source, target));
     return own ? &own->spec : nullptr;
 }
 
@@ -163,6 +164,7 @@ void Catalog::add(RelationPtr relation) {
         all.insert(std::ranges::upper_bound(all, oid), oid);
         children_.set(parent, std::move(all));
     }
+    if (is_maintained_view(*relation)) incremental_views_.set(oid, relation);
     relations_.set(oid, std::move(relation));
 }
 
@@ -196,6 +198,7 @@ void Catalog::remove_relation(Oid oid) {
         else
             children_.set(parent, std::move(others));
     }
+    if (is_maintained_view(old)) incremental_views_.erase(oid);
     relations_.erase(oid);
 }
 

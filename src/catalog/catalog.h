@@ -78,7 +78,6 @@ class Catalog {
     const ObjectTable<Routine>& routines() const { return objects<Routine>(); }
     const ObjectTable<TypeDescriptor>& types() const { return objects<TypeDescriptor>(); }
     const ObjectTable<UserOperator>& operators() const { return objects<UserOperator>(); }
-    const ObjectTable<CastDescriptor>& casts() const { return objects<CastDescriptor>(); }
     /// Calls `visit(descriptor)` for every function, type, operator, cast and other object of a kind listed in
     /// ObjectTables. Relations, schemas and roles are not visited.
     void for_each_object(auto&& visit) const {
@@ -112,6 +111,8 @@ class Catalog {
     const CopyOnWriteMap<Oid, SchemaPtr>& schemas() const { return schemas_; }
     const CopyOnWriteMap<Oid, RolePtr>& roles() const { return roles_; }
     const CopyOnWriteMap<Oid, RelationPtr>& relations() const { return relations_; }
+    /// Returns the relations for which is_maintained_view() holds.
+    const CopyOnWriteMap<Oid, RelationPtr>& incremental_views() const { return incremental_views_; }
 
     /// The mutators below may be called only before the catalog is published, that is, shared with readers.
     void add(DatabasePtr database);
@@ -155,7 +156,7 @@ class Catalog {
     CopyOnWriteMap<Oid, DatabasePtr> databases_;
     CopyOnWriteMap<Oid, SchemaPtr> schemas_;
     CopyOnWriteMap<Oid, RolePtr> roles_;
-    CopyOnWriteMap<Oid, RelationPtr> relations_;
+    CopyOnWriteMap<Oid, RelationPtr> relations_, incremental_views_;
     CopyOnWriteMap<std::pair<Oid, std::string>, Oid> relation_names_;
     CopyOnWriteMap<Oid, Oid> index_tables_;  // also has the TOAST relations
     CopyOnWriteMap<std::pair<Oid, std::string>, Oid> index_names_;

@@ -19,6 +19,7 @@ struct NativeEntry {
     const NativeFunction* function = nullptr;
     FunctionSpec spec;
     ScalarFunction scalar{};
+    AggregateFunction aggregate{};
 };
 
 Oid representation_named(std::string_view name) {
@@ -48,6 +49,7 @@ const NativeEntry* find_native_entry(std::string_view declaration) {
                 if (!parameter.is_output)
                     entry.scalar.signature.arguments.push_back(
                         representation_named(parameter.type));
+            entry.aggregate = {function->aggregate, entry.scalar.signature};
         }
         return all.release();
     }();
@@ -90,7 +92,13 @@ const NativeFunction* find_native_function(std::string_view declaration) {
 
 const ScalarFunction* find_pure_native_function(std::string_view declaration) {
     const NativeEntry* entry = find_native_entry(declaration);
-    return entry && entry->function->is_pure() ? &entry->scalar : nullptr;
+    return entry && entry->function->kernel && entry->function->is_pure() ? &entry->scalar
+                                                                          : nullptr;
+}
+
+const AggregateFunction* find_native_aggregate(std::string_view declaration) {
+    const NativeEntry* entry = find_native_entry(declaration);
+    return entry && entry->function->aggregate ? &entry->aggregate : nullptr;
 }
 
 std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,

@@ -52,12 +52,16 @@ struct NativeFunction {
     unsigned traits = 0;
     decltype(SetFunctionSpec::open) open =
         nullptr;  ///< replaces `kernel` in a set-returning function
+    /// Replaces `kernel` in an aggregate. Its states can be combined and serialized.
+    const AggregateSpec* aggregate = nullptr;
 
     std::string_view name() const {
         return std::string_view(declaration).substr(0, declaration.find('('));
     }
     /// Returns whether any thread or node may evaluate the function at any time.
-    bool is_pure() const { return kernel && !(traits & (kStable | kVolatile | kUsesSession)); }
+    bool is_pure() const {
+        return (kernel || aggregate) && !(traits & (kStable | kVolatile | kUsesSession));
+    }
 };
 
 /// A parsed NativeFunction::declaration. The strings point into the declaration.
@@ -83,6 +87,8 @@ const NativeFunction* find_native_function(std::string_view declaration);
 /// Returns a pure function in a form that needs no catalog, for a plan fragment from another node, or null if there is
 /// none. In the signature, bytea stands for the extension's types.
 const ScalarFunction* find_pure_native_function(std::string_view declaration);
+/// Like find_pure_native_function(), for an aggregate.
+const AggregateFunction* find_native_aggregate(std::string_view declaration);
 
 /// Creates the TypeInfo of an extension's base type. If the server lacks `implementation`, values are shown as bytea.
 std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,

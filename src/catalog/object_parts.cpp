@@ -9,7 +9,7 @@ TypePtr creating_type(Oid object, const Catalog& catalog) {
     Oid type = object;
     if (const RoutinePtr routine = catalog.routines().find(object))
         type = routine->descriptor.result;
-    if (const auto cast = catalog.casts().find(object)) type = cast->spec.source;
+    if (const auto cast = catalog.objects<CastDescriptor>().find(object)) type = cast->spec.source;
     const TypePtr found = catalog.types().find(type);
     const TypePtr range =
         found && found->range ? catalog.types().find(found->range->range) : nullptr;

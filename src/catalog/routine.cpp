@@ -70,6 +70,10 @@ void Routine::describe() {
     if (!native) return;
     spec.kernel = native->kernel;
     set_spec.open = native->open;
+    if (!native->aggregate) return;
+    aggregate_spec = *native->aggregate;
+    aggregate_spec.oid = descriptor.oid;
+    aggregate_spec.signature = native->declaration;
 }
 
 const Routine& Routine::with_collation(const Collation& of_arguments) const {

@@ -41,8 +41,8 @@ struct Routine : std::enable_shared_from_this<Routine> {
     std::vector<std::pair<std::string_view, Oid>> columns;
     SetFunctionSpec set_spec;
     SetFunction set;  // for calls in FROM and set-returning calls
-    /// Set for an aggregate. It has the callbacks and signature text of the equivalent_aggregate(), if there is one.
-    /// Otherwise executor/aggregate/user_aggregate.h evaluates it.
+    /// Set for an aggregate. It has the callbacks and signature text of the native function or the
+    /// equivalent_aggregate(), if there is one. Otherwise executor/aggregate/user_aggregate.h evaluates it.
     AggregateSpec aggregate_spec;
     AggregateFunction aggregate;
 

@@ -18,10 +18,11 @@ struct StorageParameter {
         kName,
         kRetention,
         kLedger,
-        kAssigned,  // appears in dumps, but the server chooses a new value
-        kExpiry,    // validated by change_expiry()
-        kTimeZone,  // validated by change_incremental_options()
-        kDate,      // validated by save_ledger_retention()
+        kAssigned,    // appears in dumps, but the server chooses a new value
+        kExpiry,      // validated by change_expiry()
+        kTimeZone,    // validated by change_incremental_options()
+        kTimePolicy,  // validated by check_time_options()
+        kDate,        // validated by save_ledger_retention()
         kOther
     };
     std::string_view name;

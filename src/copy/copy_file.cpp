@@ -1,5 +1,6 @@
 #include "copy/copy_file.h"
 
+#include "backup/object_store.h"
 #include "catalog/authority.h"
 #include "copy/server_file.h"
 #include "ddl/sharding/operator_statement.h"
@@ -38,7 +39,11 @@ Result<std::unique_ptr<CopyFile>> CopyFile::open(std::string_view path, bool for
                                                  StatementContext& session) {
     TRY(check_role(for_reading, session));
     TRY(check_host_command("COPY", session));
-    return open_unchecked(path, for_reading);
+    if (!path.starts_with("s3://")) return open_unchecked(path, for_reading);
+    std::unique_ptr<File> file = TRY(open_s3_file(path, for_reading, session.cancel_token()));
+    std::unique_ptr<CopyFile> object(new CopyFile(std::move(file)));
+    object->is_object_ = true;
+    return object;
 }
 
 Result<std::unique_ptr<CopyFile>> CopyFile::open_unchecked(std::string_view path,
@@ -63,6 +68,11 @@ Result<std::optional<std::string_view>> CopyFile::read_copy_data() {
 Status CopyFile::send_copy_data(std::string_view data) {
     buffer_ += data;
     return buffer_.size() < kPiece ? Status() : flush();
+}
+
+Status CopyFile::end_copy_out() {
+    TRY(flush());
+    return is_object_ ? file_->sync_data() : Status();
 }
 
 Status CopyFile::flush() {

@@ -7,7 +7,7 @@ namespace aerolith {
 
 class StatementContext;
 
-/// A Client that reads or writes the COPY data stream in a file on the server.
+/// A Client that reads or writes the COPY data stream in a file on the server, or in an S3 object.
 class CopyFile final : public Client {
   public:
     /// Checks the role's privileges and the path, and opens the file. Writing replaces an existing file.
@@ -23,7 +23,7 @@ class CopyFile final : public Client {
     Result<std::optional<std::string_view>> read_copy_data() override;
     Status begin_copy_out(bool, std::size_t) override { return {}; }
     Status send_copy_data(std::string_view data) override;
-    Status end_copy_out() override { return flush(); }
+    Status end_copy_out() override;
 
     // COPY sends data only.
     Status describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) override {
@@ -42,6 +42,7 @@ class CopyFile final : public Client {
     Status flush();
 
     std::unique_ptr<File> file_;
+    bool is_object_ = false;
     std::uint64_t offset_ = 0;
     std::string buffer_;
 };

@@ -90,7 +90,6 @@ Status check_default_marker(const CopyOptions& options, bool is_from) {
 
 Status check_storage_options(const CopyOptions& options, const ast::CopyStatement& statement,
                              bool has_encoding) {
-    if (statement.file.starts_with("s3://")) return not_supported("an S3 URL as a file name");
     if (options.stream_compression() > FileCompression::kZstd)
         return error(SqlState::kInvalidParameterValue,
                      "COPY COMPRESSION must be none, gzip or zstd in {} mode", mode_of(options));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "catalog/cold_rows.h"
 #include "common/assert.h"
 #include "ddl/access/check_access.h"
 
@@ -38,11 +39,22 @@ Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>(
 
 Result<BoundStatement> prepare_query(const std::function<Result<BoundStatement>()>& bind,
                                      StatementContext& context) {
-    BoundStatement bound = TRY(bind_and_lock(bind, context));
-    TRY(check_access(bound, context));
-    TRY(check_readable(bound.tables));
-    TRY(context.transaction().begin_statement());
-    return bound;
+    for (;;) {
+        BoundStatement bound = TRY(bind_and_lock(bind, context));
+        TRY(check_access(bound, context));
+        TRY(check_readable(bound.tables));
+        const std::uint64_t version = context.catalog().version();
+        TRY(context.transaction().begin_statement());
+        if (!can_change_while_locked(bound.tables)) return bound;
+        TRY(context.refresh_catalog());
+        if (context.catalog().version() == version) return bound;
+    }
+}
+
+bool can_change_while_locked(std::span<const TableUse> tables) {
+    return std::ranges::any_of(tables, [](const TableUse& use) {
+        return use.table->partition_key || is_cold(*use.table);
+    });
 }
 
 Status check_readable(const std::vector<TableUse>& tables) {

@@ -19,6 +19,10 @@ Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>(
 Result<BoundStatement> prepare_query(const std::function<Result<BoundStatement>()>& bind,
                                      StatementContext& context);
 
+/// Returns whether one of the tables can gain a partition or be thawed although it is locked. A plan for it is valid only if the
+/// catalog has not changed until its snapshot.
+bool can_change_while_locked(std::span<const TableUse> tables);
+
 /// Checks that the tables can be read. Fails with 40001 if a table was rewritten after the transaction's snapshot,
 /// which would see only some of its rows, and with 55000 if a materialized view is not populated.
 Status check_readable(const std::vector<TableUse>& tables);

@@ -130,6 +130,8 @@ class StatementContext : public CatalogView {
     virtual Status run_script(std::string_view sql) = 0;
     /// Returns the state of the running extension script, or null. The installer assigns to the returned reference.
     ExtensionScript*& extension_script() { return extension_script_; }
+    /// Returns the table to which an insert is adding a partition, or kInvalidOid. The caller assigns to the reference.
+    Oid& growing_table() { return growing_table_; }
     /// The tables that a statement would rewrite, each with its pg_event_trigger_table_rewrite_reason().
     using PlannedRewrites = std::vector<std::pair<Oid, int>>;
     /// Returns null, except in a dry run in which ALTER TABLE lists its rewrites here and leaves the rows alone.
@@ -170,6 +172,7 @@ class StatementContext : public CatalogView {
   private:
     ExtensionScript* extension_script_ = nullptr;
     PlannedRewrites* planned_rewrites_ = nullptr;
+    Oid growing_table_ = kInvalidOid;
 };
 
 /// Executes a utility statement and returns its command tag.

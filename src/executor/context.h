@@ -66,6 +66,7 @@ class ClusterNode;
 class CountTable;
 class FragmentService;
 class HashJoinTable;
+class LateRoutes;
 class PartitionSource;
 class PendingListMerger;
 class RuntimeFilter;
@@ -147,6 +148,7 @@ struct StatementState {
     /// The variables of the routine that runs the statement. If set, they replace `parameters`.
     const std::vector<Value>* variables = nullptr;
     RowSource* copy_source = nullptr;
+    LateRoutes* late_routes = nullptr;  // null: rows can reach only the partitions of the plan
     /// Set for the inserts of a pipeline or a loop, of which the first takes the locks of all.
     LaterRuns* pipeline = nullptr;
     /// In a plan fragment: the encoded build-side rows that the coordinator sent with it.

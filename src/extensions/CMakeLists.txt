@@ -1,4 +1,4 @@
-aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt pkg_zlib OpenSSL::Crypto
+aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt pkg_murmurhash pkg_zlib OpenSSL::Crypto
   PCH functions
   SEPARATE vector/code_distances.cpp)
 aerolith_multiversioned(vector/code_distances.cpp)

@@ -106,6 +106,7 @@ Families all_families() {
         ordered_set_aggregates(), regression_aggregates(),
         bit_string_aggregates(),  range_aggregates(),
         xml_aggregates(),         hypothetical_set_aggregates(),
+        approximate_aggregates(),
     };
     families.sets = {
         json_set_functions(),

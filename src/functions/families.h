@@ -115,6 +115,7 @@ std::span<const SetFunctionSpec> json_path_set_functions();
 std::span<const SetFunctionSpec> json_record_set_functions();
 std::span<const AggregateSpec> json_aggregates();
 std::span<const AggregateSpec> sum_aggregates();
+std::span<const AggregateSpec> approximate_aggregates();
 std::span<const AggregateSpec> regression_aggregates();
 std::span<const AggregateSpec> extreme_aggregates();
 std::span<const AggregateSpec> ordered_set_aggregates();

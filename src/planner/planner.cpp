@@ -1,5 +1,6 @@
 #include "planner/planner.h"
 
+#include "catalog/cold_rows.h"
 #include "common/stack_depth.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/cost/estimate.h"
@@ -61,12 +62,14 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     for (const TableUse& use : tables) {
         context.has_barrier_view |= !use.table->option("security_barrier").empty();
         context.hides_rows |= context.has_barrier_view || use.table->row_security;
+        context.has_cold_tables |= is_cold(*use.table);
     }
     std::vector<ColumnId> wanted = output_columns(*plan);
     apply_rules(plan, context);
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
     Status constants = check_constants(*plan, eval);
     ship_to_foreign_servers(plan, context);
+    read_cold_partitions(plan, context);
     const bool in_turn = needs_row_at_a_time(*plan);
     const SnapshotUse snapshot_use = find_snapshot_use(*plan);
     const bool has_repeatable_joins = !has_effects_below_join(*plan);
@@ -88,6 +91,11 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
         add_parallelism(built.root, settings);
     }
     built.snapshot_use = snapshot_use;
+    for (const auto& [table, probe] : context.cold_writes) {
+        built.cold_writes.push_back(
+            {table, probe ? plan_query(probe->clone(), tables, eval) : nullptr});
+        built.snapshot_use.is_unknown = true;
+    }
     built.in_turn = in_turn;
     built.has_risky_estimate |= estimator.has_ignored_skew();
     built.depends_on_setting = estimator.has_read_setting();

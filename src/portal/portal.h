@@ -24,6 +24,8 @@ struct GeneratedFor {
     EmbeddedExpressions embedded = {};
 };
 
+struct ViewPlan;  // session/run/view_plan.h
+
 /// A parsed statement. For a query it also holds the result columns, the cached plan, and the catalog version and
 /// settings that the plan depends on.
 struct Prepared {
@@ -47,6 +49,10 @@ struct Prepared {
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;                       // the generic plan
     std::shared_ptr<CustomPlans> custom_plans;  // null if parameter values cannot change the plan
+    std::shared_ptr<const ViewPlan> view_plan;  // set if an incremental view may have the result
+    /// Plans that route rows to one more partition, by its OID; see LateRoutes.
+    std::map<Oid, std::shared_ptr<Prepared>> arrival_plans;
+    std::set<Oid> arrivals;  // in such a plan: the partition, with its ancestors and descendants
     ParameterOrigin parameter_origin = ParameterOrigin::kPrepared;
     /// True if the QueryCache may reuse the plan for other query messages with the same text. Replanning clears this.
     bool is_reusable = false;

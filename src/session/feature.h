@@ -73,6 +73,8 @@ struct Feature {
     /// Implements foreign_scan_routine().
     Result<std::unique_ptr<SetSource>> (*scan_foreign_table)(
         Backend& session, std::span<const Value> arguments) = nullptr;
+    /// Implements cold_scan_routine().
+    decltype(scan_foreign_table) scan_cold_table = nullptr;
 };
 
 /// Adds a feature to this process. REQUIRES: no other thread is running, and no SQL function has been looked up.

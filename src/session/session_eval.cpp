@@ -4,6 +4,7 @@
 
 #include <openssl/rand.h>
 
+#include "catalog/cold_rows.h"
 #include "catalog/foreign_tables.h"
 #include "catalog/native_code.h"
 #include "catalog/object_lookup.h"
@@ -329,9 +330,11 @@ Status SessionEval::call_routine(const Routine& routine, std::span<const Vector>
 }
 Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& routine,
                                                              std::span<const Value> arguments) {
-    if (&routine == &foreign_scan_routine()) {
-        const auto scan = find_feature_part(&Feature::scan_foreign_table);
-        if (!scan) return not_supported("access to foreign data");
+    if (const bool is_foreign = &routine == &foreign_scan_routine();
+        is_foreign || &routine == &cold_scan_routine()) {
+        const auto scan = find_feature_part(is_foreign ? &Feature::scan_foreign_table
+                                                       : &Feature::scan_cold_table);
+        if (!scan) return not_supported(is_foreign ? "access to foreign data" : "the cold tier");
         return scan(session_, arguments);
     }
     return session_.routines().open(routine, arguments);

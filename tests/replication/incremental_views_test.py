@@ -22,8 +22,10 @@ VALUES = dict(k="0|1|2|3|4", n="1|1.50|-2.125|1e40|7|0.0|-3|NaN|Infinity", f="0.
 GROUPS = ["@.k", "@.k % 2", "@.s", "@.n", "@.j->>'a'", "date_trunc('hour', @.at)", "@.at::date",
           "date_bin('30 min', @.at, '2026-01-01Z')"]
 AGGREGATES = ["count(*)", "count(@.s)", "sum(@.k) FILTER (WHERE @.f > 0)", "max(@.k) - min(@.id)", "min(@.s)",
-              "max(@.s)", "max(@.at)", *(f"{f}(@.{c})" for f in ("sum", "avg", "min", "max") for c in "knfi")]
+              "max(@.s)", "max(@.at)", "count(DISTINCT @.s)", "sum(DISTINCT @.k)", "bool_and(@.k > 0)", "bit_or(@.k)",
+              "approx_count_distinct(@.id)", *(f"{f}(@.{c})" for f in ("sum", "avg", "min", "max") for c in "knfi")]
 FILTERS = ["true", "true", "@.k > 1", "@.s IS NOT NULL", "@.n BETWEEN -3 AND 5 OR @.k IN (0, 4)"]
+JOINS = ["INNER", "INNER", "LEFT", "RIGHT", "FULL"]
 TABLES = ["keyed", "keyless", "parted"]
 
 
@@ -43,7 +45,7 @@ def random_query(dice):
 
     source = f"{dice.choice([*TABLES, 'united'])} a"
     for left, right in zip(aliases, aliases[1:]):
-        source += f" JOIN {dice.choice([*TABLES, 'united'])} {right} ON {right}.id = {left}.{dice.choice(['k', 'id'])}"
+        source += f" {dice.choice(JOINS)} JOIN {dice.choice([*TABLES, 'united'])} {right} ON {right}.id = {left}.{dice.choice(['k', 'id'])}"
     source += f" WHERE {some(FILTERS, 1, 1)[0]}"
     if dice.random() < 0.25:
         items = some([*GROUPS, "@.j", "@.f"], 1, 3)
@@ -124,6 +126,72 @@ def test_generated_queries_and_crash(node):
     with database(node, "generated") as db:
         create_tables(db)
         check_generated(db, random.Random(SEED), 8, ROUNDS, lambda: (node.kill(), node.start()))
+
+
+def test_views_over_views(node):
+    with database(node, "nested") as db:
+        dice = random.Random(SEED)
+        create_tables(db)
+        inner = "SELECT k, count(*) AS n, max(id) AS id FROM parted GROUP BY k"
+        outer = "SELECT DISTINCT i.n, s FROM {} i LEFT JOIN keyed USING (id)".format
+        create(db, "below", inner)
+        create(db, "above", outer("below"))
+        for change in ["SELECT", "SELECT", "REFRESH MATERIALIZED VIEW below", "SELECT"]:
+            db.sql(change, *(random_write(dice) for _ in range(10)), "SELECT aerolith.await_view('above')")
+            equal(db.sql("TABLE above ORDER BY 1, 2"), db.sql(outer(f"({inner})") + " ORDER BY 1, 2"))
+        with database(node, "restored") as restored:
+            run(PG_BIN / "psql", "-XvON_ERROR_STOP=1", restored.conninfo, input=run(PG_BIN / "pg_dump", db.conninfo))
+            equal(restored.sql("TRUNCATE parted", "SELECT aerolith.await_view('above')", "TABLE above"), [])
+        db.sql("REFRESH MATERIALIZED VIEW below WITH NO DATA")
+        db.wait_for(status("error LIKE '%has not been populated%'", "above"))
+
+
+def test_queries_are_answered_from_views(node):
+    """Compares each query with itself in one snapshot, with and without the use of views."""
+    with database(node, "rewritten") as db, contextlib.closing(db.connect()) as connection:
+        dice, cursor, used = random.Random(SEED), connection.cursor(), 0
+        create_tables(db)
+        db.sql(*(random_write(dice) for _ in range(60)))
+        for number in range(3 * ROUNDS):
+            source = dice.choice([f"{dice.choice(TABLES)} a", "keyed a JOIN parted b ON b.id = a.k"])
+            groups, aggregates, conditions = ([each.replace("@", "a") for each in dice.sample(choices, count)]
+                                              for choices, count in [(GROUPS[:3] + GROUPS[4:], 2), (AGGREGATES, 4), (FILTERS, 2)])
+
+            def query(groups, aggregates, condition):
+                items = ", ".join(f"{item} AS c{n}" for n, item in enumerate(groups + aggregates))
+                return f"SELECT {items} FROM {source} WHERE {condition}" + f" GROUP BY {', '.join(groups)}" * bool(groups)
+
+            create(db, "v", query(groups, aggregates, conditions[0]))
+            for own_write in ["SELECT"] * 5 + [random_write(dice)]:
+                db.sql(random_write(dice), *["SELECT aerolith.await_view('v')"] * (dice.random() < 0.7))
+                condition = dice.choice([conditions[0], conditions[1], f"({conditions[0]}) AND {groups[0]} IS NOT NULL"])
+                text = query(groups[:dice.randint(0, 2)], dice.sample(aggregates, dice.randint(1, 2)), condition)
+                cursor.execute(f"BEGIN ISOLATION LEVEL REPEATABLE READ; {own_write}; EXPLAIN {text}")
+                used += " on v" in str(cursor.fetchall())
+                cursor.execute(text)
+                actual = collections.Counter(map(str, cursor.fetchall()))
+                cursor.execute(f"SET LOCAL aerolith.view_staleness = -1; {text}")
+                assert actual == collections.Counter(map(str, cursor.fetchall())), f"seed {SEED}: {text}"
+                cursor.execute("ROLLBACK")
+            db.sql("DROP MATERIALIZED VIEW v")
+        print(used, "queries used a view")
+        assert used > 0
+
+
+def test_staleness_and_privileges_of_rewritten_queries(node):
+    with database(node, "stale") as db:
+        query, stale = "SELECT k, count(*) FROM t GROUP BY k", "SET aerolith.view_staleness = '1h'"
+        db.sql("CREATE TABLE t AS SELECT 1 AS k FROM generate_series(1, 5000)", "ANALYZE", "CREATE ROLE reader")
+        create(db, "v", query)
+        catch_up(db)
+        job = db.value(status("job", "v"))
+        db.sql(f"PAUSE JOB {job}")
+        db.wait_for(f"SELECT state FROM aerolith.jobs WHERE job = {job}", "paused")
+        db.sql("INSERT INTO t VALUES (1)")
+        equal((db.sql(query), db.sql(stale, query)), ([(1, 5001)], [(1, 5000)]))
+        equal(db.sql(stale, "BEGIN; INSERT INTO t VALUES (1)", query), [(1, 5002)])
+        db.fails("42501", stale, "GRANT SELECT ON v TO reader", "SET ROLE reader", query)
+        equal(db.sql(stale, "GRANT SELECT ON t TO reader; ALTER TABLE t ENABLE ROW LEVEL SECURITY", "SET ROLE reader", query), [])
 
 
 def test_work_follows_the_changes(node):

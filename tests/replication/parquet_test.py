@@ -76,7 +76,6 @@ def test_values_that_do_not_fit(node):
                          ("22008", "SELECT timestamp '294276-01-01'")]:
         node.fails(state, f"COPY ({query}) TO '{WORK}/unfit' (FORMAT parquet)")
     node.fails("22023", "COPY typed TO STDOUT (COMPRESSION snappy)")
-    node.fails("0A000", "COPY typed TO 's3://bucket/key' (FORMAT parquet)")
     node.fails("22023", "COPY typed FROM STDIN (FORMAT parquet, COMPRESSION gzip)")
     node.fails("42601", "COPY typed TO STDOUT (FORMAT parquet, ENCODING latin1)")
 

@@ -7,6 +7,7 @@
 #include "common/stop_point.h"
 #include "copy/parquet/encodings.h"
 #include "planner/logical/comparisons.h"
+#include "types/array/array.h"
 
 namespace aerolith::parquet {
 namespace {
@@ -45,6 +46,29 @@ std::optional<Datum> statistic_of(const Field& leaf, const Thrift& stored, Arena
 }
 
 }  // namespace
+
+std::vector<Value> non_null_elements(const Value& list) {
+    std::vector<Value> values;
+    if (list.is_null()) return values;
+    const ArrayView array(list.as<std::string_view>());
+    for (auto element = array.elements(); element.next();)
+        if (!element.is_null())
+            values.push_back(nullable_value({array.element_type()}, false, element.datum()));
+    return values;
+}
+
+std::vector<ColumnBound> read_column_bounds(std::span<const Value> arguments) {
+    std::vector<ColumnBound> bounds;
+    for (; !arguments.empty(); arguments = arguments.subspan(3)) {
+        const Value& operand = arguments[2];
+        bounds.push_back({std::string(arguments[0].as<std::string_view>()),
+                          static_cast<OperatorSpec::Kind>(arguments[1].as<std::int32_t>()),
+                          operand.is_null() || type_info(operand.type().oid).is_array()
+                              ? non_null_elements(operand)
+                              : std::vector{operand}});
+    }
+    return bounds;
+}
 
 bool ColumnBound::admits(Oid type, const Datum* min, const Datum* max) const {
     using enum OperatorSpec::Kind;

@@ -18,6 +18,11 @@ struct ColumnBound {
     bool admits(Oid type, const Datum* min, const Datum* max) const;
 };
 
+/// Returns the elements of an array that are not NULL, and none if it is NULL.
+std::vector<Value> non_null_elements(const Value& list);
+/// Decodes the comparisons among the arguments of a ForeignCall.
+std::vector<ColumnBound> read_column_bounds(std::span<const Value> arguments);
+
 /// Reads some top-level fields of a Parquet file. Not thread-safe.
 class FileReader {
   public:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "catalog/cold_rows.h"
 #include "catalog/descriptor_codec.h"
 #include "catalog/endorsed_tables.h"
 #include "catalog/ledger_options.h"
@@ -141,7 +142,7 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
             std::ranges::count(command.options, kEndorsedOption, &ast::Option::name) > 0)
             return false;
     return context.is_sole_statement() && !context.planned_rewrites() &&
-           is_lone_table(table, context.catalog()) &&
+           is_lone_table(table, context.catalog()) && !is_cold(table) &&
            std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
                               &ast::AlterTableCommand::kind) == 0 &&
            context.transaction().isolation() == IsolationLevel::kReadCommitted &&

@@ -1,7 +1,10 @@
 #include "ddl/alter_table/table_rewrite.h"
 
+#include "catalog/cold_rows.h"
+#include "catalog/descriptor_codec.h"
 #include "catalog/incremental_view.h"
 #include "catalog/key_forms.h"
+#include "catalog/routine.h"
 #include "ddl/access/disclose.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/bulk/table_job.h"
@@ -29,6 +32,23 @@ Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const S
     return {};
 }
 
+static Status scan_cold_rows(const RelationDescriptor& table, EvalContext& eval,
+                             const RowVisitor& each) {
+    const Value described =
+        Value::of<std::string_view>({type_oid::kBytea}, encode_descriptor(table));
+    const std::unique_ptr<SetSource> source =
+        TRY(open_set(cold_scan_routine().set, eval, {&described, 1}));
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped) source->define_column(column.name, column.type);
+    const std::vector<std::string_view> keys(kVectorSize);
+    for (;;) {
+        Chunk rows;
+        TRY(source->next(eval, rows));
+        if (rows.size == 0) return {};
+        TRY(each(rows, keys.data()));
+    }
+}
+
 Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each) {
     return scan_rows(table, KeySpan::of_prefix(index_prefix(table->storage)), context, each);
 }
@@ -42,6 +62,8 @@ Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& conte
 
 Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
                  Transaction& transaction, EvalContext& eval, const RowVisitor& each) {
+    if (is_cold(*table) && span.start == index_prefix(table->storage))
+        return scan_cold_rows(*table, eval, each);
     const TableFormat format(table);
     auto cursor = TRY(transaction.scan(snapshot, std::move(span)));
     KeyValueBatch batch;
@@ -147,6 +169,7 @@ Status allocate_new_storage(RelationDescriptor& table, StatementContext& context
     TRY(ensure_overflow_storage(table, context));
     if (view_state_storage(table) != 0)
         set_view_state_storage(table, TRY(new_storage_id(table, context)));
+    set_cold_rows(table, nullptr);
     table.copy.reset();
     table.was_copied = false;
     return shard_rewritten_table(table, old, context);

@@ -40,7 +40,8 @@ Status scan_rows(const RelationPtr& table, StatementContext& context, const RowV
 /// the overload without `span`.
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
                  const RowVisitor& each);
-/// Calls `each` with batches of the rows that are visible at `snapshot` and whose storage keys are in `span`.
+/// Calls `each` with batches of the rows that are visible at `snapshot` and whose storage keys are in `span`. The rows of a cold
+/// partition have empty keys, and belong to every span that begins with the table.
 Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
                  Transaction& transaction, EvalContext& eval, const RowVisitor& each);
 /// Copies the rows of `from` into the separate storage of `to`. `convert` computes the new rows' live columns from the
@@ -54,7 +55,7 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
 /// Allocates the table's storage for large out-of-line values (like a TOAST table). Returns false if the table needs
 /// none or already has it. REQUIRES: no other transaction uses the table.
 Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext& context);
-/// Allocates new, empty storage for a table and its indexes, and creates its shards.
+/// Allocates new, empty storage for a table and its indexes, and creates its shards. The table is then not cold.
 Status allocate_new_storage(RelationDescriptor& table, StatementContext& context);
 
 /// Removes the statistics of a column whose values are being converted.

@@ -3,6 +3,7 @@
 #include "catalog/incremental_view.h"
 
 #include <algorithm>
+#include "catalog/cold_rows.h"
 
 namespace aerolith {
 namespace {
@@ -37,11 +38,16 @@ RelationPtr with_marks(const RelationDescriptor& newest, const RelationDescripto
 
 /// Rows in the old storage have the column types and key order that the table had at that time.
 RelationPtr as_it_was(const RelationDescriptor& newest, const RelationDescriptor* then) {
-    if (!then || newest.storage == then->storage) return with_marks(newest, then);
+    // A table that has since been partitioned has children that it lacked.
+    if (!then || newest.storage == then->storage ||
+        bool(newest.partition_key) != bool(then->partition_key))
+        return with_marks(newest, then);
     auto past = std::make_shared<RelationDescriptor>(newest);
     past->storage = then->storage;
     past->overflow = then->overflow;
     if (view_state_storage(newest) != 0) set_view_state_storage(*past, view_state_storage(*then));
+    if (const Result<ColdRows> rows = cold_rows(*then); rows.ok())
+        set_cold_rows(*past, is_cold(*then) ? &*rows : nullptr);
     past->too_new = false;
     past->key_columns = then->key_columns;
     past->sharding = then->sharding;

@@ -21,4 +21,7 @@ inline constexpr SequenceId kTimelineSequence{3, 0};
 // Sequence 4 is reserved for the history floor; see txn/cleanup/history_floor.h.
 // Sequence 5 allocates transaction IDs; see txn/commit/xid_registry.h.
 
+/// The sequence that stores the name of the cluster's folder in the cold tier.
+inline constexpr SequenceId kColdFolderSequence{6, 0};
+
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <boost/algorithm/string/replace.hpp>
 #include <cstring>
 
+#include "catalog/internal_aggregates.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/dependency_lock.h"
@@ -40,6 +41,7 @@ Result<FunctionDescriptor> describe_native(const NativeFunction& source,
     };
     const NativeDeclaration declared(source.declaration);
     auto function = native_member<FunctionDescriptor>(source.name(), schema, context);
+    if (source.aggregate) function.make_aggregate().plain.state = kInternalStateType;
     function.language = kNativeLanguage;
     function.body = source.declaration;
     for (const auto& each : declared.parameters) {
@@ -55,7 +57,7 @@ Result<FunctionDescriptor> describe_native(const NativeFunction& source,
     function.result = type_named(declared.result);
     function.returns_set = declared.returns_set;
     function.rows = declared.returns_set ? 1000 : 0;
-    function.strict = !(source.traits & NativeFunction::kCalledOnNull);
+    function.strict = !source.aggregate && !(source.traits & NativeFunction::kCalledOnNull);
     if (!(source.traits & NativeFunction::kVolatile))
         function.volatility = source.traits & NativeFunction::kStable ? 's' : 'i';
     function.parallel = 's';

@@ -232,6 +232,7 @@ class ConcurrentBuild {
 
 Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor& index,
                                 StatementContext& context, Oid replaced) {
+    TRY(check_indexable(*table, index));
     const BuildTask task{table->oid, index.oid, replaced};
     DurableJob job(context.storage(), std::string(kIndexBuildJob), index.name, context.job_origin(),
                    task);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/cold_rows.h"
 #include "catalog/index_methods.h"
 #include "catalog/key_equality.h"
 #include "ddl/access/disclose.h"
@@ -195,8 +196,14 @@ Error as_index_build_error(Error failure, const RelationDescriptor& table,
         .constraint(index);
 }
 
+Status check_indexable(const RelationDescriptor& table, const IndexDescriptor& index) {
+    if (!is_cold(table) || (!index.unique && !index.constraint)) return {};
+    return needs_warm_rows("build a unique or exclusion index on", table);
+}
+
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
+    TRY(check_indexable(*table, index));
     TRY(place_table_replicas(*table, context));
     assign_storage(index, *table, context.transaction());
     TRY(expose_rows(table, index_row_expressions(index), context));

@@ -47,5 +47,7 @@ Error as_index_build_error(Error failure, const RelationDescriptor& table,
 /// stale index entry. Fails with 42501 unless the current role owns all affected tables, and with any error of an index
 /// build.
 Status rebuild_indexes_that_call(Oid function, StatementContext& context);
+/// Fails with 55000 if the index would have to check the rows of a cold partition. Any other index of one stays empty.
+Status check_indexable(const RelationDescriptor& table, const IndexDescriptor& index);
 
 }  // namespace aerolith

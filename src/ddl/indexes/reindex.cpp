@@ -1,3 +1,4 @@
+#include "catalog/cold_rows.h"
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
@@ -266,7 +267,9 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     CommandProgress progress(ProgressView::kCreateIndex, "REINDEX", table, "building index",
                              context);
     progress.set("index_relid", index);
-    return build_index(context.catalog().relation(table), built, context);
+    const RelationPtr indexed = context.catalog().relation(table);
+    // The index of a cold partition is empty.
+    return is_cold(*indexed) ? Status() : build_index(indexed, built, context);
 }
 
 Result<std::string> execute_reindex(const ast::ReindexStatement& statement,

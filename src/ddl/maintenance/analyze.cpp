@@ -1,5 +1,6 @@
 #include "ddl/maintenance/analyze.h"
 
+#include "catalog/cold_rows.h"
 #include "catalog/statistics_descriptor.h"
 #include "catalog/statistics_expressions.h"
 #include "ddl/access/disclose.h"
@@ -33,6 +34,10 @@ Status check_sampled_table(const RelationDescriptor& table, const Catalog& catal
 /// Samples a table, or all partitions of a partitioned table. `progress` may be nullptr.
 Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job,
                               CommandProgress* progress) {
+    // The rows of a cold partition have not changed since it was last analyzed.
+    if (const TableStatisticsPtr known = context.catalog().statistics(table->oid);
+        known && is_cold(*table))
+        return *known;
     std::vector<RelationPtr> members{table};
     if (table->partition_key)
         members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));

@@ -1,5 +1,6 @@
 // CLUSTER and ALTER TABLE ... CLUSTER ON. A table normally stores its rows under the primary key. To store them in the
 // order of another index, CLUSTER gives them ascending row IDs, and the primary key becomes a separate index.
+#include "catalog/cold_rows.h"
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
@@ -67,6 +68,7 @@ Status choose_row_key(RelationDescriptor& table, const IndexDescriptor& order,
 Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index, bool verbose,
                     StatementContext& context) {
     TRY(require_unused(*table, "CLUSTER", context));
+    if (is_cold(*table)) return needs_warm_rows("cluster", *table);
     if (table->sharding.is_hashed()) return not_supported("CLUSTER of a hashed table");
     const bool is_in_order = index.storage == table->storage;
     RelationDescriptor changed = marked_for_cluster(*table, index.oid);

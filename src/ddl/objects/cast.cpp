@@ -78,7 +78,8 @@ Status check_without_function(const CastSpec& cast, StatementContext& context) {
 FoundObject find_cast_object(const ObjectLookup& lookup) {
     const auto& [kind, reference, context] = lookup;
     const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
-    if (const auto own = context.catalog().casts().find(kInvalidOid, cast_name(types[0], types[1])))
+    if (const auto own = context.catalog().objects<CastDescriptor>().find(
+            kInvalidOid, cast_name(types[0], types[1])))
         return std::optional(object_of(*own, context));
     if (context.catalog().cast(types[0], types[1]))
         return not_supported("changing a built-in cast");

@@ -181,7 +181,7 @@ Result<RoutinePtr> find_routine(const ast::ObjectReference& reference, ObjectTyp
 
 Status require_owner_of(const ObjectHead& object, std::string_view kind,
                         StatementContext& context) {
-    if (const auto cast = context.catalog().casts().find(object.oid))
+    if (const auto cast = context.catalog().objects<CastDescriptor>().find(object.oid))
         return require_owner_of_cast(cast->spec, context);
     if (const auto transform = context.catalog().objects<TransformDescriptor>().find(object.oid))
         return require_owner_of_transform(*transform, context);

@@ -7,6 +7,7 @@
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/incremental_options.h"
 #include "ddl/tables/storage_clauses.h"
+#include "ddl/tables/time_partitioning.h"
 #include "executor/rows/table_format.h"
 #include "txn/byzantine/fault_tolerance.h"
 #include "txn/node/cluster_node.h"
@@ -171,6 +172,7 @@ Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
                           std::back_inserter(changed.options));
     TRY(change_expiry(parameters, resets, changed, context_));
     TRY(change_incremental_options(parameters, changed, context_));
+    TRY(check_time_options(changed));
     if (changed.storages() != table_->storages()) TRY(place_table_replicas(changed, context_));
     if (parameters.size() == command.options.size()) return save(changed);
     if (table_->temporary)

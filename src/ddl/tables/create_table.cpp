@@ -21,6 +21,7 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/table_like.h"
+#include "ddl/tables/time_partitioning.h"
 #include "ddl/tables/typed_table.h"
 #include "planner/bind/collation/keys.h"
 #include "planner/bind/stored/define.h"
@@ -91,7 +92,9 @@ Status make_materialized_view(RelationDescriptor& table,
     table.kind = RelationKind::kMaterializedView;
     table.query =
         TRY(define_query(statement.query->as<ast::SelectStatement>(), context.bind_environment()));
-    table.populated = statement.into->with_data;
+    // In TimescaleDB, a continuous aggregate WITH NO DATA can be read, and is filled later.
+    table.populated = statement.into->with_data ||
+                      std::ranges::any_of(statement.into->options, is_continuous_option);
     return {};
 }
 
@@ -135,6 +138,8 @@ Result<std::string> execute_create_table(const ast::CreateTableStatement& statem
     ChildTableBuilder child(table, context);
     for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
     if (statement.bound) TRY(child.become_partition(statement.partition_of, *statement.bound));
+    if (statement.bound && table.parents[0] == context.growing_table())
+        adopt_parent_storage(table, *context.catalog().relation(table.parents[0]));
     if (statement.bound && statement.tablespace.empty())
         table.tablespace = context.catalog().relation(table.parents[0])->tablespace;
     if (!is_foreign && !table.tablespace)
@@ -176,6 +181,7 @@ Result<std::string> execute_create_table(const ast::CreateTableStatement& statem
     if (is_foreign) TRY(make_foreign_table(table, statement, context));
     TRY(change_expiry(statement.options, false, table, context));
     TRY(change_incremental_options(statement.options, table, context));
+    TRY(check_time_options(table));
     TRY(ensure_overflow_storage(table, context));
     TRY(context.save(table));
     for (TableLike& model : models) TRY(model.add_statistics());
@@ -232,6 +238,7 @@ Result<std::string> execute_create_table_as(const ast::CreateTableAsStatement& s
     TRY(adopt_colocation(table, context));
     TRY(change_expiry(into.options, false, table, context));
     TRY(change_incremental_options(into.options, table, context));
+    TRY(check_time_options(table));
     TRY(ensure_overflow_storage(table, context));
     TRY(context.save(table));
     TRY(create_table_shards(table, context.catalog(), context));

@@ -1,4 +1,6 @@
+#include "catalog/cold_rows.h"
 #include "catalog/column_masks.h"
+#include "catalog/inheritance.h"
 #include "catalog/key_equality.h"
 #include "catalog/object_lookup.h"
 #include "catalog/system_columns.h"
@@ -251,6 +253,10 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
         return Error(SqlState::kFeatureNotSupported, "MATCH PARTIAL not yet implemented")
             .at(syntax.location);
     RelationPtr referenced = TRY(referenced_table(syntax));
+    std::vector<RelationPtr> holders = descendants_of(referenced->oid, context_.catalog());
+    holders.push_back(referenced);
+    for (const RelationPtr& holder : holders)
+        if (is_cold(*holder)) return needs_warm_rows("reference", *holder);
     ConstraintDescriptor constraint;
     constraint.oid = TRY(context_.new_oid());
     constraint.kind = 'f';

@@ -29,7 +29,8 @@ Status check_incremental_view(RelationDescriptor& view, StatementContext& contex
 Status change_incremental_options(ast::List<ast::Option> changed, RelationDescriptor& relation,
                                   StatementContext& context) {
     const auto named = std::ranges::find_if(changed, [](const ast::Option& option) {
-        return option.name == "incremental" || option.name == kViewTimeZoneOption;
+        return option.name == "incremental" || option.name == "keep_dropped" ||
+               is_continuous_option(option) || option.name == kViewTimeZoneOption;
     });
     if (named == changed.end()) return {};
     if (relation.kind != RelationKind::kMaterializedView)
@@ -45,6 +46,7 @@ Status change_incremental_options(ast::List<ast::Option> changed, RelationDescri
     TRY(context.transaction().lock_relation(relation.oid, RelationLockMode::kAccessExclusive));
     if (const IndexId old = view_state_storage(relation))
         context.transaction().drop_index_on_commit(old);
+    if (!is_incremental) set_kept_rows(relation, std::nullopt);
     set_view_state_storage(relation, is_incremental ? TRY(new_storage_id(context)) : 0);
     return {};
 }
@@ -53,6 +55,17 @@ Status use_view_time_zone(const RelationDescriptor& view, StatementContext& cont
     if (const std::string_view zone = view.option(kViewTimeZoneOption); !zone.empty())
         TRY(context.eval().set_setting("timezone", zone, true));
     return {};
+}
+
+Status check_has_no_kept_rows(const RelationDescriptor& view) {
+    if (!kept_rows(view)) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState, "cannot refresh materialized view \"{}\"",
+                 view.name)
+        .detail(
+            "It summarizes partitions that have been dropped, and a refresh would lose those rows.")
+        .hint(
+            "The view is maintained without REFRESH. To refresh it anyway, run ALTER MATERIALIZED "
+            "VIEW ... RESET (incremental, timezone) first.");
 }
 
 Status invalidate_view_state(const RelationDescriptor& view, StatementContext& context) {

@@ -1,5 +1,6 @@
 #include "ddl/tables/ledger_rows.h"
 
+#include "catalog/cold_rows.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/bulk/table_job.h"
 #include "executor/rows/ledger_capture.h"
@@ -48,6 +49,7 @@ Result<std::array<std::uint64_t, 2>> hash_ledger_rows(const RelationPtr& table, 
 }  // namespace
 
 Status record_ledger_baseline(const RelationPtr& table, StatementContext& context) {
+    if (is_cold(*table)) return needs_warm_rows("start a ledger for", *table);
     const std::unique_ptr<ExecContext> exec = context.make_exec_context();
     const LedgerTableId id = ledger_table_id(*table);
     std::string fields;

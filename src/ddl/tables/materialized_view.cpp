@@ -111,6 +111,7 @@ Result<std::string> execute_refresh(const ast::RefreshMaterializedViewStatement&
         statement.concurrently ? RelationLockMode::kExclusive : RelationLockMode::kAccessExclusive,
         context));
     TRY(require_unused(*view, "REFRESH MATERIALIZED VIEW", context));
+    TRY(check_has_no_kept_rows(*view));
     if (statement.concurrently) {
         TRY(refresh_concurrently(view, statement.with_data, context));
         return std::string("REFRESH MATERIALIZED VIEW");

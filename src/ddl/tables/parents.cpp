@@ -275,12 +275,14 @@ Status ChildTableBuilder::add_parent(const ast::RelationName& name) {
 
 Status ChildTableBuilder::become_partition(const ast::RelationName& name,
                                            const ast::PartitionBound& bound) {
-    TRY(require_owner(*TRY(find_relation(name, context_)), context_));
-    const RelationPtr parent = TRY(lock_table(name, RelationLockMode::kAccessExclusive, context_));
+    RelationPtr parent = TRY(find_relation(name, context_));
+    TRY(require_owner(*parent, context_));
+    const bool is_automatic = parent->oid == context_.growing_table();
+    if (!is_automatic) parent = TRY(lock_table(name, RelationLockMode::kAccessExclusive, context_));
     if (!parent->partition_key)
         return error(SqlState::kInvalidObjectDefinition, "\"{}\" is not partitioned", parent->name);
     TRY(check_same_persistence(table_, *parent, "create"));
-    TRY(require_unused(*parent, "CREATE TABLE .. PARTITION OF", context_));
+    if (!is_automatic) TRY(require_unused(*parent, "CREATE TABLE .. PARTITION OF", context_));
     table_.partition_bound = TRY(validate_partition_bound(bound, table_.name, *parent, context_));
     // A function in the bound may have run DDL.
     if (!context_.catalog().schema(table_.schema))

@@ -7,10 +7,12 @@
 #include "catalog/conflict_resolution.h"
 #include "catalog/incremental_view.h"
 #include "catalog/index_methods.h"
+#include "catalog/time_partitions.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/access_method.h"
 #include "ddl/objects/tablespace.h"
+#include "ddl/tables/incremental_options.h"
 #include "types/boolean/boolean.h"
 #include "types/text/qualified_name.h"
 #include "types/type_info.h"
@@ -57,7 +59,11 @@ constexpr Parameter kTableParameters[] = {
     {"ledger_retain_until", Parameter::Kind::kDate},
     {"endorsed", Parameter::Kind::kBoolean, 0, 1, 0, true},
     {"incremental", Parameter::Kind::kBoolean, 0, 1, 0, true},
+    {"keep_dropped", Parameter::Kind::kBoolean, 0, 1, 0, true},
     {"timezone", Parameter::Kind::kTimeZone},
+    {kPartitionIntervalOption, Parameter::Kind::kTimePolicy},
+    {kDropAfterOption, Parameter::Kind::kTimePolicy},
+    {kColdAfterOption, Parameter::Kind::kTimePolicy},
     {"ttl", Parameter::Kind::kExpiry},
     {"ttl_expiration_expression", Parameter::Kind::kExpiry},
     {"ttl_expire_after", Parameter::Kind::kExpiry},
@@ -70,6 +76,30 @@ constexpr Parameter kTableParameters[] = {
     {"autovacuum_multixact_freeze_max_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_table_age", Parameter::Kind::kOther},
 };
+
+/// Translates an option of a continuous aggregate.
+Status add_timescale_option(ast::Option option, std::vector<ast::Option>& parameters) {
+    const bool is_on = parse_boolean_word(option_text(option)).value_or(false);
+    if (option.name == "create_group_indexes" ||
+        (is_on && (option.name == "finalized" || option.name == "materialized_only")))
+        return {};
+    if (option.name == "materialized_only")
+        return not_supported("real-time aggregation")
+            .hint(
+                "The view follows its table within a second. A query on the table itself is always "
+                "current, and uses the view if it can.");
+    if (!is_continuous_option(option))
+        return not_supported(fmt::format("the option timescaledb.{}", option.name))
+            .hint(
+                "Use create_hypertable(). Rows are always compressed, and the option cold_after "
+                "moves old ones to Parquet.");
+    option.name_space = {};
+    for (const std::string_view name : {"incremental", "keep_dropped"}) {
+        option.name = name;
+        parameters.push_back(option);
+    }
+    return {};
+}
 
 template <class Number>
 Result<Number> number_value(const Parameter& parameter, const std::string& text) {
@@ -127,10 +157,12 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
         case Parameter::Kind::kTimeZone:
             return true;
         case Parameter::Kind::kDate:
+        case Parameter::Kind::kTimePolicy:
             // A stored empty value would count as a missing option.
             if (!text.empty()) return true;
-            return error(SqlState::kInvalidParameterValue, "option \"{}\" requires a date",
-                         parameter.name);
+            return error(SqlState::kInvalidParameterValue, "option \"{}\" requires {}",
+                         parameter.name,
+                         parameter.kind == Parameter::Kind::kDate ? "a date" : "an interval");
         case Parameter::Kind::kOther:
             return false;
     }
@@ -193,6 +225,7 @@ std::string option_text(const ast::Option& option) {
 }
 
 std::string stored_option_key(const ast::Option& option) {
+    if (is_continuous_option(option)) return "incremental=";
     return fmt::format("{}{}{}=", option.name_space, option.name_space.empty() ? "" : ".",
                        option.name);
 }
@@ -222,7 +255,8 @@ Status check_reset(ast::List<ast::Option> options) {
     for (const ast::Option& option : options) {
         if (option.type != ast::Option::Type::kNone)
             return Error(SqlState::kSyntaxError, "RESET must not include values for parameters");
-        if (const std::string key = stored_option_key(option); key.starts_with(kViewStateOption))
+        if (const std::string key = stored_option_key(option);
+            key.starts_with("incremental.") || key.starts_with("cold."))
             return error(SqlState::kInvalidParameterValue,
                          "unrecognized parameter namespace \"{}\"", key.substr(0, key.find('.')));
     }
@@ -237,7 +271,9 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
     if (!clauses.tablespace.empty()) TRY(usable_tablespace(clauses.tablespace, context));
     std::vector<ast::Option> parameters;
     for (const ast::Option& option : clauses.parameters) {
-        if (option.name != "oids")
+        if (option.name_space == "timescaledb")
+            TRY(add_timescale_option(option, parameters));
+        else if (option.name != "oids")
             parameters.push_back(option);
         else if (parse_boolean_word(option_text(option)).value_or(true))
             return Error(SqlState::kFeatureNotSupported,

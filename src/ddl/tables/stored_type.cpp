@@ -1,5 +1,6 @@
 #include "ddl/tables/stored_type.h"
 
+#include "catalog/cold_rows.h"
 #include "catalog/index_names.h"
 #include "catalog/ledger_options.h"
 #include "ddl/access/authorize.h"
@@ -139,6 +140,7 @@ class RowReshaper {
 Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
                      StatementContext& context) {
     if (ledger_table_id(*table)) return ledger_forbids("change a type that is stored in", *table);
+    if (is_cold(*table)) return needs_warm_rows("change a type that is stored in", *table);
     TRY(require_unused(*table, "ALTER TABLE", context));
     RelationDescriptor changed = *table;
     TRY(allocate_new_storage(changed, context));

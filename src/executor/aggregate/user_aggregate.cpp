@@ -1,6 +1,7 @@
 #include "executor/aggregate/user_aggregate.h"
 
 #include "catalog/internal_aggregates.h"
+#include "catalog/native_code.h"
 #include "functions/aggregate/hypothetical.h"
 #include "planner/bind/aggregate_types.h"
 #include "planner/bind/coerce.h"
@@ -81,7 +82,8 @@ const AggregateSpec UserAggregate::kSpec = [] {
 std::shared_ptr<const UserAggregate> UserAggregate::of(const AggregateFunction& function,
                                                        const Expr& call, const ExecContext& context,
                                                        bool prefers_moving) {
-    if (function.spec->oid < kFirstUserOid) return nullptr;
+    if (function.spec->oid < kFirstUserOid || find_native_aggregate(function.spec->signature))
+        return nullptr;
     if (function.spec->update &&
         fits_equivalent_aggregate(function.spec->oid, call, *context.session.catalog))
         return nullptr;

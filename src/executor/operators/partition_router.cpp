@@ -2,8 +2,12 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/cold_rows.h"
 #include "catalog/partition_index.h"
 #include "catalog/partitions.h"
+#include "catalog/time_partitions.h"
+#include "common/scoped_value.h"
+#include "executor/operators/late_routes.h"
 #include "executor/operators/row_inserter.h"
 #include "executor/rows/error_places.h"
 #include "planner/deparse/print_tree.h"
@@ -45,6 +49,9 @@ struct PartitionRouter::Stop {
     const PhysicalRoute& route;
     const Predicate condition;
     std::vector<std::unique_ptr<Stop>> next;
+    std::vector<std::unique_ptr<Stop>> late;  // the most recently found one first
+    /// Set if the route belongs to another plan, which numbers its correlation parameters independently.
+    std::optional<std::uint32_t> correlation_count;
     std::vector<EvaluatorPtr> key_expressions;
     /// For a table with many partitions.
     std::shared_ptr<const PartitionIndex> index;
@@ -107,6 +114,7 @@ Status PartitionRouter::find(Stop& stop, const Chunk& rows, Selection some,
     const auto offer = [&](std::size_t i, Selection& candidates) -> Status {
         std::unique_ptr<Stop>& next = stop.next[i];
         if (!next) next = std::make_unique<Stop>(stop.route.partitions[i], context_);
+        next->correlation_count = stop.correlation_count;
         return find(*next, rows, TRY(next->take(rows, candidates)), found);
     };
     constexpr std::size_t kMinIndexedPartitions = 8;
@@ -119,7 +127,37 @@ Status PartitionRouter::find(Stop& stop, const Chunk& rows, Selection some,
         std::ranges::sort(some);
     }
     for (std::size_t i = 0; i < stop.next.size() && !some.empty(); ++i) TRY(offer(i, some));
-    return some.empty() ? Status() : no_partition(stop, rows, some.front());
+    return some.empty() ? Status() : find_late(stop, rows, std::move(some), found);
+}
+
+Status PartitionRouter::find_late(Stop& stop, const Chunk& rows, Selection some,
+                                  std::vector<Stop*>& found) {
+    const RelationDescriptor& table = *stop.route.table;
+    LateRoutes* const routes = context_.statement.late_routes;
+    if (is_cold(table) && !routes) return needs_warm_rows("insert into", table);
+    if (!is_cold(table) && (!routes || !has_partition_interval(table)))
+        return no_partition(stop, rows, some.front());
+    for (std::size_t i = 0; i < stop.late.size() && !some.empty(); ++i) {
+        TRY(context_.eval.check_interrupts());
+        TRY(find(*stop.late[i], rows, TRY(stop.late[i]->take(rows, some)), found));
+    }
+    while (!some.empty()) {
+        const std::uint32_t first = some.front();
+        std::optional<Value> key;
+        if (table.partition_key)
+            key = TRY(make_evaluator(*stop.route.key[0], context_)->evaluate(row_at(rows, first)))
+                      .value(0);
+        if (key && key->is_null()) return no_partition(stop, rows, first);
+        const LateRoutes::Found arrived =
+            TRY(routes->find(first_->route, table, key ? &*key : nullptr));
+        if (!arrived.route) return no_partition(stop, rows, first);
+        Stop& next =
+            **stop.late.insert(stop.late.begin(), std::make_unique<Stop>(*arrived.route, context_));
+        next.correlation_count = arrived.correlation_count;
+        TRY(find(next, rows, TRY(next.take(rows, some)), found));
+        if (!some.empty() && some.front() == first) return no_partition(stop, rows, first);
+    }
+    return {};
 }
 
 Result<std::map<std::size_t, Selection>> PartitionRouter::guess_partitions(Stop& stop,
@@ -175,6 +213,10 @@ Error PartitionRouter::no_partition(const Stop& stop, const Chunk& rows, std::si
 }
 
 Status PartitionRouter::write(Stop& stop, const Chunk& rows, PushTarget& target) {
+    std::optional<ScopedValue<std::vector<Value>>> own_correlations;
+    if (std::vector<Value>& values = context_.worker.correlations; stop.correlation_count > 0u)
+        own_correlations.emplace(values, std::vector<Value>(std::max<std::size_t>(
+                                             *stop.correlation_count, values.size())));
     if (!stop.inserter) {
         stop.order.emplace(table_, *stop.route.table);
         stop.inserter = std::make_unique<RowInserter>(*stop.route.insert, context_, &origin_);

@@ -27,6 +27,8 @@ class PartitionRouter {
 
     /// Sets found[row] to the leaf partition, at or below `stop`, of each row whose position is in `some`.
     Status find(Stop& stop, const Chunk& rows, Selection some, std::vector<Stop*>& found);
+    /// Like find(), for the rows that the routes of the plan do not take; see LateRoutes.
+    Status find_late(Stop& stop, const Chunk& rows, Selection some, std::vector<Stop*>& found);
     /// Groups the rows by the position of their likely partition, or under SIZE_MAX if there is none.
     Result<std::map<std::size_t, Selection>> guess_partitions(Stop& stop, const Chunk& rows,
                                                               const Selection& some);

@@ -1,6 +1,7 @@
 #include "executor/rows/change_capture.h"
 
 #include "catalog/descriptor_codec.h"
+#include "catalog/incremental_view.h"
 #include "catalog/inheritance.h"
 #include "catalog/publications.h"
 #include "executor/expression/slices.h"
@@ -172,6 +173,11 @@ Status keep_references(const TableFormat& format, RowWithReferences& before,
 }
 
 }  // namespace
+
+bool is_streamed(const RelationDescriptor& table) {
+    return (table.kind == RelationKind::kTable && !table.temporary) ||
+           view_state_storage(table) != 0;
+}
 
 Result<bool> captures_rows(const RelationDescriptor& table, ExecContext& context) {
     Transaction& transaction = context.transaction;

@@ -34,9 +34,7 @@ enum class ChangeRecordKind : char {
 inline constexpr std::uint32_t kTruncateCascades = 1, kTruncateRestartsIdentity = 2;
 
 /// Returns whether the changes of a relation belong in the change stream.
-inline bool is_streamed(const RelationDescriptor& table) {
-    return table.kind == RelationKind::kTable && !table.temporary;
-}
+bool is_streamed(const RelationDescriptor& table);
 
 /// Returns whether changes of the rows of `table` must be recorded. REQUIRES: it is locked for writing, or is new.
 Result<bool> captures_rows(const RelationDescriptor& table, ExecContext& context);

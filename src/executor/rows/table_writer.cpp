@@ -1,5 +1,6 @@
 #include "executor/rows/table_writer.h"
 
+#include "catalog/cold_rows.h"
 #include "catalog/endorsed_tables.h"
 #include "catalog/key_equality.h"
 #include "common/clip_text.h"
@@ -428,6 +429,7 @@ void TableWriter::lock_reserved_keys(const Chunk& rows, std::string_view key) {
 }
 
 Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* inserted) {
+    if (is_cold(format_->table())) return needs_warm_rows("insert into", format_->table());
     Transaction& transaction = context_.transaction;
     std::vector<std::string_view> keys = TRY(new_keys(rows));
     if (rows.size == 1) lock_reserved_keys(rows, keys[0]);

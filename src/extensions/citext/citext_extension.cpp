@@ -124,9 +124,13 @@ BuiltInExtension citext_extension() {
         CREATE CAST (citext AS varchar) WITHOUT FUNCTION AS IMPLICIT;
         CREATE CAST (citext AS bpchar) WITHOUT FUNCTION AS ASSIGNMENT;
         CREATE CAST (text AS citext) WITHOUT FUNCTION AS ASSIGNMENT;
-        CREATE CAST (varchar AS citext) WITHOUT FUNCTION AS ASSIGNMENT;
-        CREATE AGGREGATE min(citext) (SFUNC = citext_smaller, STYPE = citext);
-        CREATE AGGREGATE max(citext) (SFUNC = citext_larger, STYPE = citext);)";
+        CREATE CAST (varchar AS citext) WITHOUT FUNCTION AS ASSIGNMENT;)";
+    // The aggregates of enums use the ordering of any type that they are given.
+    constexpr Oid kMinOfEnums = 3527, kMaxOfEnums = 3526;
+    extension.functions.push_back({.declaration = "min(citext) -> citext",
+                                   .aggregate = Registry::instance().aggregate(kMinOfEnums)->spec});
+    extension.functions.push_back({.declaration = "max(citext) -> citext",
+                                   .aggregate = Registry::instance().aggregate(kMaxOfEnums)->spec});
     for (std::string_view source : {"bpchar", "bool", "inet"}) {
         const Oid to_text =
             Registry::instance().find_cast(built_in_type_named(source), type_oid::kText)->function;

@@ -2,6 +2,7 @@
 // order-independent checksums of the stored and the expected entries, and so needs neither a sort nor memory.
 #include <fmt/ranges.h>
 
+#include "catalog/cold_rows.h"
 #include "catalog/system_columns.h"
 #include "catalog/toast_tables.h"
 #include "ddl/access/disclose.h"
@@ -72,8 +73,8 @@ Status verify_ordered_index(const RelationPtr& table, const IndexDescriptor& ind
         return error(SqlState::kFeatureNotSupported, "cannot check index \"{}\"", index.name)
             .detail("Index is not valid.");
     const ScopedRoleSwitch owner(table->owner, session);
-    // An index that stores the rows has no entries to compare, so the rows are only decoded.
-    if (index.storage == table->storage)
+    // An index that stores the rows, or of a cold partition, has no entries to compare, so the rows are only decoded.
+    if (index.storage == table->storage || is_cold(*table))
         return scan_rows(table, session,
                          [](const Chunk&, const std::string_view*) { return Status(); });
     const LatestRowsSnapshot newest(session);

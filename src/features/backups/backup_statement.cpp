@@ -1,6 +1,7 @@
 #include <fmt/ranges.h>
 
 #include "backup/backup.h"
+#include "backup/cold_store.h"
 #include "backup/incomplete_rows.h"
 #include "backup/point_catalog.h"
 #include "ddl/access/authorize.h"
@@ -92,6 +93,7 @@ Status StagedTables::read(ast::List<ast::TableAs> names, BackupRun& run,
     }
     TRY(check_complete(run, point, {past_.tables}));
     TRY(check_types_still_compatible(past_, session_.catalog()));
+    TRY(restore_cold_objects(run, past_.tables));
     for (const RelationPtr& relation : past_.sequences()) {
         const SequenceDescriptor& sequence = *relation->sequence;
         const auto state = TRY(catalog.sequence({relation->oid, sequence.generation}));

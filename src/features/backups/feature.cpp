@@ -25,7 +25,8 @@ BackupPlan backup_plan(const SettingFiles& settings) {
             std::chrono::seconds(settings.integer("aerolith.backup_interval")),
             static_cast<std::size_t>(settings.integer("aerolith.backup_keep")),
             std::chrono::milliseconds(settings.integer("aerolith.archive_interval")),
-            static_cast<double>(settings.integer("aerolith.backup_busy_share")) / 100};
+            static_cast<double>(settings.integer("aerolith.backup_busy_share")) / 100,
+            settings.value("aerolith.cold_location")};
 }
 
 /// Returns the seconds since the start of the newest successful BACKUP job on record, for any destination, or nullopt

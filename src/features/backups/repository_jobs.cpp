@@ -39,17 +39,8 @@ RepositoryWork::RepositoryWork(SessionContext& session, std::string place, Repos
       worker_group_(WorkerGroup::for_maintenance(session.workers(), *session.make_exec_context())) {
 }
 
-Status RepositoryWork::off_fiber(const std::function<Status()>& work) {
-    Status done;
-    run_blocking(nullptr, [&](std::atomic<bool>&) {
-        bool threw = false;
-        done = guarded(threw, work);
-    });
-    return done;
-}
-
 Status RepositoryWork::look(const std::function<Status(const Repository&)>& work) {
-    return off_fiber([&]() -> Status {
+    return run_off_fiber([&]() -> Status {
         return work(TRY(Repository::open(place_, keys_, false, session_.cancel_token())));
     });
 }
@@ -61,6 +52,7 @@ Status RepositoryWork::run_with(const Repository& repository, Job& job, bool res
     BackupRun run{repository,    session_.storage(),
                   worker_group_, session_.cancel_token(),
                   job,           static_cast<double>(percent) / 100};
+    run.cold_location = session_.parts().setting_files->value("aerolith.cold_location");
     TRY(work(run));
     warnings_ = std::move(run.warnings);
     return {};
@@ -90,7 +82,7 @@ Result<RestorePoint> RepositoryWork::run_job(
     };
     TRY(job.run(cancel, [&]() -> Status {
         TRY(lock_repository(session_.transaction(), place_, writes));
-        return off_fiber(with_repository);
+        return run_off_fiber(with_repository);
     }));
     return point;
 }

@@ -25,7 +25,6 @@ class RepositoryWork {
     void send_warnings();
 
   private:
-    Status off_fiber(const std::function<Status()>& work);
     Status run_with(const Repository& repository, Job& job, bool rests,
                     const std::function<Status(BackupRun&)>& work);
     Result<RestorePoint> run_job(DurableJob& job, bool writes,

@@ -1,6 +1,7 @@
 #include "features/backups/restore_database.h"
 
 #include "backup/cluster_contents.h"
+#include "backup/cold_store.h"
 #include "backup/incomplete_rows.h"
 #include "backup/point_catalog.h"
 #include "catalog/incremental_view.h"
@@ -173,17 +174,18 @@ Result<RestorePoint> restore_databases(const RestoreTask& task, const std::strin
         point = TRY(find_restore_point(run.repository, task.backup, task.until));
         point.accepts_incomplete = task.accepts_incomplete;
         catalog = TRY(PointCatalog::read(run, point));
-        if (point.incomplete.empty()) return {};
+        TRY(check_restorable(*catalog, session.storage()));
         for (const std::string& name : task.databases) {
-            const Oid database = TRY(catalog->find_database(name)).oid;
+            const Oid database = TRY(find_whole_database(point, *catalog, name)).oid;
             const CatalogPtr contents = TRY(catalog->of_database(database));
-            TRY(check_complete(run, point,
-                               {RestoredObjects::of_databases({contents}).tables, {database}}));
+            const std::vector<RelationPtr> tables =
+                RestoredObjects::of_databases({contents}).tables;
+            if (!point.incomplete.empty()) TRY(check_complete(run, point, {tables, {database}}));
+            TRY(restore_cold_objects(run, tables));
         }
         return {};
     }));
     work.send_warnings();
-    TRY(check_restorable(*catalog, session.storage()));
     std::vector<DatabaseDescriptor> databases;
     databases.reserve(task.databases.size());
     for (const std::string& name : task.databases)

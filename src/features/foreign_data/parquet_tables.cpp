@@ -13,7 +13,6 @@
 #include "functions/json/populate.h"
 #include "functions/set/value_rows.h"
 #include "functions/text/text_functions.h"
-#include "types/array/array.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -225,34 +224,15 @@ Result<std::string> parquet_column_definitions(std::span<const ParquetPath> file
     return fmt::format("{}", fmt::join(definitions, ", "));
 }
 
-std::vector<Value> non_null_elements(const Value& list) {
-    std::vector<Value> values;
-    if (list.is_null()) return values;
-    const ArrayView array(list.as<std::string_view>());
-    for (auto element = array.elements(); element.next();)
-        if (!element.is_null())
-            values.push_back(nullable_value({array.element_type()}, false, element.datum()));
-    return values;
-}
-
 }  // namespace
 
 Result<std::unique_ptr<SetSource>> scan_parquet_table(const std::string& path,
                                                       std::span<const Value> request) {
     std::set<std::string, std::less<>> wanted;
-    for (const Value& name : non_null_elements(request[0]))
+    for (const Value& name : parquet::non_null_elements(request[0]))
         wanted.emplace(name.as<std::string_view>());
-    std::vector<parquet::ColumnBound> bounds;
-    for (request = request.subspan(1); !request.empty(); request = request.subspan(3)) {
-        const Value& operand = request[2];
-        bounds.push_back({std::string(request[0].as<std::string_view>()),
-                          static_cast<OperatorSpec::Kind>(request[1].as<std::int32_t>()),
-                          operand.is_null() || type_info(operand.type().oid).is_array()
-                              ? non_null_elements(operand)
-                              : std::vector{operand}});
-    }
-    return std::unique_ptr<SetSource>(
-        std::make_unique<ParquetRows>(path, std::move(wanted), std::move(bounds)));
+    return std::unique_ptr<SetSource>(std::make_unique<ParquetRows>(
+        path, std::move(wanted), parquet::read_column_bounds(request.subspan(1))));
 }
 
 Result<std::unique_ptr<SetSource>> list_parquet_tables(const std::string& folder,
@@ -261,7 +241,7 @@ Result<std::unique_ptr<SetSource>> list_parquet_tables(const std::string& folder
     if (!entries.ok())
         return error(entries.error().state(), "could not open directory \"{}\": {}", folder,
                      system_reason(entries.error()));
-    const std::vector<Value> listed = non_null_elements(names);
+    const std::vector<Value> listed = parquet::non_null_elements(names);
     PendingRows rows;
     for (const std::string& entry : *entries) {
         const bool is_named_as_file = entry.ends_with(kParquetExtension);

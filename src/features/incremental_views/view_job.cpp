@@ -1,9 +1,10 @@
 #include "features/incremental_views/view_job.h"
 
-#include "catalog/descriptor_codec.h"
 #include "catalog/incremental_view.h"
+#include "catalog/inheritance.h"
 #include "ddl/access/check_access.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/inner_query.h"
 #include "ddl/tables/incremental_options.h"
 #include "features/support/stream_jobs.h"
 #include "planner/bind/stored/stored_trees.h"
@@ -16,7 +17,6 @@
 #include "replication/views/view_groups.h"
 #include "replication/views/view_header.h"
 #include "replication/views/view_rows.h"
-#include "security/digest.h"
 #include "session/run/statement_run.h"
 #include "session/run/statement_runner.h"
 #include "session/state/session_context.h"
@@ -34,8 +34,9 @@ class ViewUpdate {
                SessionContext& session, StatementRunner& runner);
 
     /// Applies the changes that `reader` has not returned yet, and returns their number. Returns nullopt, without
-    /// writing, if the view needs rebuild() instead.
-    Result<std::optional<std::uint64_t>> apply_changes(ChangeReader& reader);
+    /// writing, if the view needs rebuild() instead. The view lacks all rows of the `added` sources.
+    Result<std::optional<std::uint64_t>> apply_changes(ChangeReader& reader,
+                                                       const std::set<Oid>& added);
     /// Replaces all rows and the state. Other transactions read the old rows until the commit.
     Status rebuild();
 
@@ -63,8 +64,9 @@ ViewUpdate::ViewUpdate(RelationPtr view, const IncrementalQuery& query,
       runner_(runner),
       context_(session.make_exec_context()) {}
 
-Result<std::optional<std::uint64_t>> ViewUpdate::apply_changes(ChangeReader& reader) {
-    SourceChanges changes(query_, *context_);
+Result<std::optional<std::uint64_t>> ViewUpdate::apply_changes(ChangeReader& reader,
+                                                               const std::set<Oid>& added) {
+    SourceChanges changes(query_, added, *context_);
     if (!TRY(changes.read(reader))) return std::optional<std::uint64_t>();
     std::map<Oid, std::uint64_t> sizes;
     Inputs inputs;
@@ -73,10 +75,11 @@ Result<std::optional<std::uint64_t>> ViewUpdate::apply_changes(ChangeReader& rea
         total += sizes[table] = changed.rows();
         inputs[table] = &changed;
     }
-    if (total > 0) {
-        ViewRows rows(view_, *context_);
-        TRY(apply(make_delta_plans(query_, sizes), inputs, rows));
-    }
+    if (total == 0 && added.empty()) return std::optional(total);
+    std::optional<std::vector<LogicalPtr>> plans = make_delta_plans(query_, sizes, added);
+    if (!plans) return std::optional<std::uint64_t>();
+    ViewRows rows(view_, *context_);
+    TRY(apply(std::move(*plans), inputs, rows));
     return std::optional(total);
 }
 
@@ -113,41 +116,15 @@ Status ViewUpdate::run(const PhysicalPlanPtr& plan, const Inputs& inputs,
     return statement.run(target);
 }
 
-/// Writes the table of each scan, because INHERIT can add a second scan of a table that is a source already.
-void write_scanned_tables(const LogicalOp& op, FieldWriter& writer) {
-    if (op.kind == LogicalKind::kScan) writer(static_cast<const LogicalScan&>(op).table->oid);
-    for (const LogicalPtr& child : op.children) write_scanned_tables(*child, writer);
-}
-
-/// Writes the virtual generated columns, whose expressions change without a rewrite.
-void write_virtual_columns(const RelationDescriptor& table, FieldWriter& writer) {
-    RelationDescriptor definition;
-    for (const ColumnDescriptor& column : table.columns)
-        if (column.generated == 'v' && !column.dropped) definition.columns.push_back(column);
-    if (!definition.columns.empty()) writer(encode_descriptor(definition));
-}
-
-/// Covers the changes that the stream has no rows for: rewrites, attached partitions, replaced views and functions.
-std::string view_fingerprint(std::uint64_t job, const BoundStatement& bound,
-                             const IncrementalQuery& query, const Catalog& catalog) {
-    FieldWriter writer;
-    writer(kViewStateVersion, job);
-    for (const auto& [oid, source] : query.sources) {
-        writer(source.table->storage, source.columns);
-        write_virtual_columns(*source.table, writer);
-    }
-    write_scanned_tables(*query.input, writer);
-    for (const TableUse& use : bound.tables) {
-        if (!use.table->query) continue;
-        RelationDescriptor definition;
-        definition.query = use.table->query;
-        writer(encode_descriptor(definition));
-    }
-    for (const ObjectAccess& access : bound.objects)
-        if (const ScalarFunction* function = catalog.function(access.object);
-            function && function->routine)
-            writer(encode_descriptor(function->routine->descriptor));
-    return std::string(bytes_of(digest_of(writer.take())));
+/// Returns the sources that `now` has gained, or nullopt if it differs from `before` in another way.
+std::optional<std::set<Oid>> added_sources(const ViewDefinition& before,
+                                           const ViewDefinition& now) {
+    if (before.digest != now.digest || !std::ranges::includes(now.sources, before.sources))
+        return std::nullopt;
+    std::set<Oid> added;
+    for (const ViewDefinition::Source& source : now.sources)
+        if (!before.sources.contains(source)) added.insert(source.table);
+    return added;
 }
 
 /// Each round commits the view's rows together with the timestamp at which they are exact. The slot is confirmed only
@@ -307,28 +284,53 @@ class ViewMaintenance {
         return transaction.put(header_key, encode_stored_fields(header), PutKind::kReplace);
     }
 
-    Status update_rows(const RelationPtr& view, BoundStatement& bound, ViewHeader& header) {
-        const IncrementalQuery query = TRY(analyze_incremental_query(bound));
-        // The partitions are named, so that they are also recorded while they are detached between two steps.
-        RecordedTables sources{std::set<Oid>()};
-        for (const auto& [oid, source] : query.sources) sources.named->insert(oid);
-        if (!slot_ || slot_->state().definition.tables.named != sources.named) {
-            unrecorded_ = std::move(sources);
-            return {};
+    /// Returns false, and sets `unrecorded_`, if the slot must be replaced. The partitions are named too, so that they are also
+    /// recorded while they are detached between two steps.
+    Result<bool> records_tables(const BoundStatement& bound) {
+        const Catalog& catalog = session_.catalog();
+        const std::set<Oid> named =
+            slot_ ? *slot_->state().definition.tables.named : std::set<Oid>();
+        std::set<Oid> wanted, added, dropped;
+        bool suffices = slot_ != nullptr;
+        for (const TableUse& use : bound.tables) {
+            if (!use.table->has_rows()) continue;
+            wanted.insert(use.table->oid);
+            if (named.contains(use.table->oid)) continue;
+            added.insert(use.table->oid);
+            suffices &= std::ranges::any_of(
+                all_ancestors(*use.table, catalog),
+                [&](const RelationPtr& each) { return named.contains(each->oid); });
         }
-        const std::string fingerprint =
-            view_fingerprint(job_.stored().record.number, bound, query, session_.catalog());
+        for (const Oid table : named) {
+            if (wanted.contains(table)) continue;
+            dropped.insert(table);
+            suffices &= !catalog.relation(table);
+        }
+        if (!suffices) unrecorded_ = RecordedTables{std::move(wanted)};
+        if (suffices && added.size() + dropped.size() > 0) TRY(slot_->name_tables(added, dropped));
+        return suffices;
+    }
+
+    Status update_rows(const RelationPtr& view, BoundStatement& bound, ViewHeader& header) {
+        TRY(check_readable(bound.tables));
+        const IncrementalQuery query = TRY(analyze_incremental_query(bound));
+        if (!TRY(records_tables(bound))) return {};
+        const ViewDefinition before = std::exchange(
+            header.definition, view_definition(*view, bound, query, session_.catalog()));
+        const std::optional<std::set<Oid>> added = added_sources(before, header.definition);
+        const std::uint64_t job = job_.stored().record.number;
+        if (before != header.definition) next_heartbeat_ = Deadline::after(Millis());
         ViewUpdate rows(view, query, bound.tables, session_, runner_);
-        if (!needs_rebuild_ && header.fingerprint == fingerprint &&
+        if (std::exchange(header.job, job) == job && !needs_rebuild_ && added &&
             slot_->state().confirmed <= end_lsn(header.exact_at)) {
             if (!reader_ || exact_at_ != header.exact_at) TRY(read_from(header.exact_at));
-            if (const std::optional<std::uint64_t> changes = TRY(rows.apply_changes(*reader_))) {
+            if (const std::optional<std::uint64_t> changes =
+                    TRY(rows.apply_changes(*reader_, *added))) {
                 job_.shown().advance(*changes);
                 return {};
             }
         }
         TRY(read_from(session_.transaction().snapshot().timestamp));
-        header.fingerprint = fingerprint;
         ++header.rebuilds;
         next_heartbeat_ = Deadline::after(Millis());
         return rows.rebuild();

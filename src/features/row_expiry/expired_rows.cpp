@@ -1,5 +1,6 @@
 #include "features/row_expiry/expired_rows.h"
 
+#include "catalog/cold_rows.h"
 #include "ddl/access/disclose.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operator.h"
@@ -116,6 +117,7 @@ bool is_row_failure(const Error& failure) {
 Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, const RelationPtr& leaf,
                                            const std::string& start, std::size_t max_rows,
                                            SessionContext& session, StatementRunner& runner) {
+    if (is_cold(*leaf)) return needs_warm_rows("expire the rows of", *leaf);
     const TablesInUse::Hold scanned(runner.tables_in_use(), leaf->oid);
     ExpiryFilter filter(leaf, session);
     const StoredTree expiry = renumbered(table.expiry, table, *leaf);

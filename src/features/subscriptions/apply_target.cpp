@@ -167,6 +167,8 @@ Result<ApplyTarget::Outcome> ApplyTarget::run(const std::string& sql,
     StatementRun statement = TRY(StatementRun::begin(*prepared, runner_));
     Snapshot snapshot = session_.transaction().advance_command();
     snapshot.timestamp = session_.transaction().visible();
+    if (TRY(statement.thaw_changed_partitions(snapshot, parameters)))
+        return run(sql, std::move(parameters));
     ExecContext& context = statement.open_at(snapshot, parameters);
     context.statement.parameters = std::move(parameters);
     CollectTarget returned;

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 SlotDefinition job_slot(std::uint64_t job, Oid database) {
-    return {fmt::format("aerolith_job_{}", job), std::string(kJobSlotPlugin), database};
+    return {job_slot_name(job), std::string(kJobSlotPlugin), database};
 }
 
 void drop_job_slot(std::uint64_t job, SessionContext& session) {

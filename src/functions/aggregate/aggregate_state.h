@@ -144,6 +144,18 @@ struct AggregateFunctions {
 template <class State>
 constexpr AggregateCode kAggregateCode = detail::AggregateFunctions<State>::code();
 
+/// Like kAggregateCode, for a State that has no add(). `update` handles NULL arguments itself.
+template <class State>
+constexpr AggregateCode mergeable_code(decltype(AggregateSpec::update) update) {
+    using Functions = detail::AggregateFunctions<State>;
+    AggregateCode code = sequential_code<State>(update, Functions::finish);
+    code.skips_nulls = false;
+    code.combine = Functions::combine;
+    code.encode = Functions::encode;
+    code.decode = Functions::decode;
+    return code;
+}
+
 /// Defines an aggregate that skips rows with a NULL argument.
 constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const AggregateCode& code,
                                   std::string_view summary, FunctionSpec::Example example = {}) {

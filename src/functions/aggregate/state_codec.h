@@ -31,6 +31,7 @@ class StateReader : public BasicFieldReader<StateReader> {
         size = static_cast<std::uint32_t>(data.size());
         begin = size > 0 ? arena_.copy(data).data() : nullptr;
     }
+    Arena& arena() const { return arena_; }
     /// Fails with 08P01 if the input was truncated or has trailing bytes.
     Status finish() const {
         if (is_complete()) return {};

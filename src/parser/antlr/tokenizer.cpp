@@ -79,6 +79,17 @@ bool is_system_time_clause(std::string_view text, const SqlToken* words) {
             (words[1].type == sql::K_AS && words[2].type == sql::K_OF));
 }
 
+/// `asof` stays a name where the grammar needs one: as a table, after AS, or as an operand.
+bool begins_asof_join(std::string_view text, const SqlToken* words) {
+    const auto lower = [](unsigned char c) { return std::tolower(c); };
+    const std::uint32_t before = words[-1].type, next = words[1].type;
+    return (next == sql::K_JOIN || next == sql::K_LEFT || next == sql::K_INNER) &&
+           std::ranges::equal(text.substr(words[0].begin, words[0].length),
+                              std::string_view("asof"), {}, lower) &&
+           before != sql::K_AS && before != sql::DOT && before != sql::K_ONLY &&
+           before != sql::K_ON;
+}
+
 Error error_near(std::string_view what, std::string_view text, std::size_t begin, std::size_t end) {
     if (begin == text.size())
         return error(SqlState::kSyntaxError, "{} at end of input", what)
@@ -145,6 +156,7 @@ std::size_t Tokenizer::one_token(std::size_t at) {
         case sql::K_ISNULL:
         case sql::K_NOTNULL:
         case sql::K_WITHOUT:
+        case sql::K_JOIN:
         case sql::K_JSON:
             needs_look_ahead_ = true;
             break;
@@ -364,6 +376,9 @@ void Tokenizer::look_ahead() {
         std::uint32_t next = tokens_[i + 1].type;
         if ((begins_construct(token.type) && names_table(i)) || is_keyword_as_name(tokens_, i))
             token.type = sql::IDENT;
+        if (token.type == sql::IDENT && i > 0 && begins_asof_join(text_, &token) &&
+            !names_table(i) && !requires_operand(tokens_[i - 1].type))
+            token.type = sql::ASOF_LA;
         switch (token.type) {
             case sql::K_AS:
                 if (next == sql::K_OF && tokens_[i + 2].type == sql::K_SYSTEM)

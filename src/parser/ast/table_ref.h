@@ -82,7 +82,8 @@ struct FunctionRef : TableRefOf<TableRefKind::kFunction> {
     List<ColumnDefinitionItem> columns;  ///< The column definition list in AS t(a int, b text).
 };
 
-enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull };
+/// An ASOF join matches each left row with at most one right row, the nearest one by an inequality.
+enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull, kAsof, kAsofLeft };
 
 /// A JOIN. CROSS JOIN is represented as an inner join without a condition.
 struct JoinRef : TableRefOf<TableRefKind::kJoin> {

@@ -241,6 +241,10 @@ const ast::TableRef* join(BuildContext& b, Cursor c, const ast::TableRef* left) 
                      : type.is(sql::K_FULL)  ? ast::JoinKind::kFull
                                              : ast::JoinKind::kInner;
     }
+    if (c.accept(sql::ASOF_LA)) {
+        join->join = c.accept(sql::K_LEFT) ? ast::JoinKind::kAsofLeft : ast::JoinKind::kAsof;
+        if (!c.accept(sql::K_OUTER)) c.accept(sql::K_INNER);
+    }
     c.accept(sql::K_JOIN);
     join->right = cross || join->natural ? table_primary(b, c.enter()) : table_ref(b, c.enter());
     if (c.accept(sql::K_ON)) join->on = expr_next(b, c);

@@ -151,7 +151,8 @@ std::string dump_table(const TableRef* ref) {
         if (function->with_ordinality) out += " ordinality";
     } else {
         const auto& join = ref->as<JoinRef>();
-        constexpr std::string_view kNames[] = {"join", "left", "right", "full"};
+        constexpr std::string_view kNames[] = {"join", "left", "right",
+                                               "full", "asof", "asof left"};
         out = fmt::format(
             "({} {}{} {}{}{})", dump_table(join.left), join.natural ? "natural " : "",
             kNames[static_cast<int>(join.join)], dump_table(join.right),

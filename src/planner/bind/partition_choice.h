@@ -24,6 +24,9 @@ struct PartitionChoice {
     std::set<Use> deferred_scans, deferred_routes;
     /// The partitions that the second binding pass scans, and those to which it routes inserted rows.
     Partitions scanned, routed;
+    /// The partitions at which rows have arrived while the statement ran. Where a table has a partition interval, rows are
+    /// routed only to these and to those in `routed`; see LateRoutes.
+    std::set<Oid> arrivals;
 
     bool has_deferred() const { return !deferred_scans.empty() || !deferred_routes.empty(); }
 };

@@ -166,8 +166,8 @@ void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
 }
 
 void Deparser::put_join(const QueryRecord& query, const ast::JoinRef& ref) {
-    static constexpr std::string_view kNames[] = {" JOIN ", " LEFT JOIN ", " RIGHT JOIN ",
-                                                  " FULL JOIN "};
+    static constexpr std::string_view kNames[] = {" JOIN ",      " LEFT JOIN ", " RIGHT JOIN ",
+                                                  " FULL JOIN ", " ASOF JOIN ", " ASOF LEFT JOIN "};
     auto found = query.tables.find(&ref);
     const TableRecord* join = found == query.tables.end() ? nullptr : &found->second;
     bool conditional = join && (join->on || !join->merged.empty());

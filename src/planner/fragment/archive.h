@@ -40,7 +40,7 @@ class PlanWriter : public BasicFieldWriter<PlanWriter> {
     void write(const SortKey& key) { (*this)(key.expr, key.descending, key.nulls_first); }
     void write(const RelationPtr& relation);
     void write(const ScalarFunction* function);
-    void write(const AggregateFunction* function) { write(function->spec->oid); }
+    void write(const AggregateFunction* function);
     void write(const OperatorSpec* op) { write(op ? op->oid : kInvalidOid); }
 
     std::uint32_t joins_ = 0;

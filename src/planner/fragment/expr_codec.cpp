@@ -233,10 +233,20 @@ void PlanReader::read(const ScalarFunction*& function) {
     if (!function) fail();
 }
 
+void PlanWriter::write(const AggregateFunction* function) {
+    write(function->spec->oid);
+    if (function->spec->oid >= kFirstUserOid) write(function->spec->signature);
+}
+
 void PlanReader::read(const AggregateFunction*& function) {
     Oid oid = kInvalidOid;
     read(oid);
     function = Registry::instance().aggregate(oid);
+    if (oid >= kFirstUserOid) {
+        std::string declaration;
+        read(declaration);
+        function = find_native_aggregate(declaration);
+    }
     if (!function || !function->spec->decode) fail();
 }
 

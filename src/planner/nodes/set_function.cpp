@@ -1,5 +1,6 @@
 #include "planner/nodes/set_function.h"
 
+#include "catalog/cold_rows.h"
 #include "catalog/foreign_tables.h"
 #include "planner/nodes/explainer.h"
 #include "planner/physical/parallel_safety.h"
@@ -17,10 +18,12 @@ void PhysicalSetFunction::derive() {
 static SlotNames describe_foreign_scan(const PhysicalSetFunction& node, Explainer& explainer,
                                        ExplainedNode& out) {
     const SetFunctionItem& call = node.items[0];
-    name_node(out, "Foreign Scan");
+    const bool is_foreign = call.function == &foreign_scan_routine().set;
+    name_node(out, is_foreign ? "Foreign Scan" : "Cold Scan");
     name_target(out, "Relation Name", node.alias, node.alias);
     (void)explainer.printed(call.arguments, {});  // shows the subqueries among the parameters
-    const auto sql = call.arguments[ForeignCall::kSql]->value().as<std::string_view>();
+    const auto sql =
+        is_foreign ? call.arguments[ForeignCall::kSql]->value().as<std::string_view>() : "";
     if (explainer.is_verbose() && !sql.empty())
         out.details.emplace_back("Remote SQL", JsonTree::string(std::string(sql)));
     SlotNames names;
@@ -32,7 +35,8 @@ SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out
     SlotNames names = children.empty() ? SlotNames() : explainer.add(child(), out);
     const bool is_scan = kind == PlanKind::kSetFunction;
     const SetFunction* only = items.size() == 1 ? items[0].function : nullptr;
-    if (only == &foreign_scan_routine().set) return describe_foreign_scan(*this, explainer, out);
+    if (only == &foreign_scan_routine().set || only == &cold_scan_routine().set)
+        return describe_foreign_scan(*this, explainer, out);
     name_node(out, is_scan ? "Function Scan" : "ProjectSet");
     if (is_scan) name_target(out, "Function Name", only ? only->signature.name : alias, alias);
     std::vector<std::string> calls;

@@ -69,6 +69,13 @@ enum class CursorRewind : std::uint8_t {
     kStored,  ///< The rows are stored as they are fetched.
 };
 
+/// A cold partition whose rows a statement may lock or change. The plan treats it as empty.
+struct ColdWrite {
+    Oid table = kInvalidOid;
+    /// Returns rows if the partition must be thawed first. Null if it must be in any case.
+    PhysicalPlanPtr probe;
+};
+
 /// A planned statement, kept by the plan cache.
 struct PhysicalPlan {
     PhysicalPtr root;
@@ -83,6 +90,7 @@ struct PhysicalPlan {
     CursorRewind rewind = CursorRewind::kNone;  // for a cursor with neither SCROLL nor NO SCROLL
     bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses
+    std::vector<ColdWrite> cold_writes;
     SnapshotUse snapshot_use;
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and
     /// before its result columns are described to the client.

@@ -9,6 +9,7 @@ namespace {
 constexpr Rule kRules[] = {
     {"inline_ctes", inline_ctes, true},
     {"fold_constants", fold_constants, true},
+    {"merge_asof_joins", merge_asof_joins},
     {"narrow_comparisons", narrow_comparisons},
     {"simplify_sorts", simplify_sorts},
     {"postpone_targets", postpone_targets, true},
@@ -47,6 +48,7 @@ void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritt
             if (call.kind == SubqueryKind::kExists) plan = project_above(std::move(plan), {});
             apply_rules(plan, context);
             ship_to_foreign_servers(plan, context);
+            read_cold_partitions(plan, context);
             done = std::move(plan);
         }
         call.plan = done;

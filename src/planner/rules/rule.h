@@ -16,10 +16,14 @@ struct RuleContext {
     /// `has_barrier_view`: the statement reads a security barrier view. `hides_rows`: it reads such a view or a table
     /// with row-level security. The rules must then keep errors from revealing anything about hidden rows.
     bool has_barrier_view = false, hides_rows = false;
+    bool has_cold_tables = false;
     /// An estimator that knows the WITH queries enclosing the current plan.
     Estimator outer{eval};
     /// The next ID for a column or WITH query created by a rule. Starts above all IDs that the binder assigns.
     std::uint32_t next_id = 1u << 30;
+
+    /// The cold partitions that the statement may change, each with the logical plan of its ColdWrite::probe.
+    std::vector<std::pair<Oid, std::shared_ptr<LogicalOp>>> cold_writes = {};
 
     OutputColumn new_column(Type type, std::string name = {}) {
         return {next_id++, std::move(name), type};
@@ -48,6 +52,7 @@ Result<std::uint32_t> parse_rules(std::string_view names);
 
 void inline_ctes(LogicalPtr& root, RuleContext& context);
 void fold_constants(LogicalPtr& root, RuleContext& context);
+void merge_asof_joins(LogicalPtr& root, RuleContext& context);
 void narrow_comparisons(LogicalPtr& root, RuleContext& context);
 void simplify_sorts(LogicalPtr& root, RuleContext& context);
 void postpone_targets(LogicalPtr& root, RuleContext& context);

@@ -65,6 +65,8 @@ void add_node(const Expr& node, SnapshotUse& use) {
 
 void add_route(const Route& route, SnapshotUse& use) {
     if (route.insert) add_plan(*route.insert, use);
+    // A partition may be bound, created or thawed while the statement runs.
+    use.is_unknown |= !route.insert && route.partitions.empty();
     for (const Route& partition : route.partitions) add_route(partition, use);
 }
 

@@ -94,6 +94,14 @@ Result<std::unique_ptr<ChangeReader>> AcquiredSlot::read(Lsn start) {
     return open_slot_reader(host_.transactions, state_, progress_, cancel);
 }
 
+Status AcquiredSlot::name_tables(const std::set<Oid>& added, const std::set<Oid>& dropped) {
+    return update(lock_->session(), [&](SlotState& slot) {
+        std::set<Oid>& named = *slot.definition.tables.named;
+        named.insert(added.begin(), added.end());
+        for (const Oid table : dropped) named.erase(table);
+    });
+}
+
 Status AcquiredSlot::confirm(Lsn position, CancelToken* cancel) {
     TRY(check_slot_valid(state_));
     const bool has_reader = progress_.use_count() > 1;

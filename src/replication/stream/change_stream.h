@@ -92,6 +92,9 @@ class AcquiredSlot {
     /// progress of an open reader. Ignores a position below the confirmed one. Each call commits, so limit their rate.
     /// `cancel` replaces the user's token, for saving a position after the session has been cancelled.
     Status confirm(Lsn position, CancelToken* cancel = nullptr);
+    /// Durably adds to the slot's named tables, and removes `dropped` ones. Does not wait for writers.
+    /// REQUIRES: each of the `added` tables is locked, and is a descendant of a named one.
+    Status name_tables(const std::set<Oid>& added, const std::set<Oid>& dropped);
     /// Drops the slot. No other method may be called afterwards.
     Status drop();
 
@@ -169,6 +172,11 @@ class ChangeStream {
     std::map<TemporaryKey, std::shared_ptr<SlotLock>> temporary_;
     const std::unique_ptr<SlotMaintenance> maintenance_;
 };
+
+/// Returns the name of the slot of the durable job with this number.
+inline std::string job_slot_name(std::uint64_t job) {
+    return fmt::format("aerolith_job_{}", job);
+}
 
 /// Fails with 42602 or 42622 unless `name` is a valid name for a replication slot.
 Status check_new_slot_name(std::string_view name);

@@ -55,7 +55,8 @@ class SlotReader final : public ChangeReader {
     Status read_descriptor(ChangeRecordKind kind, Oid oid);
     Result<const ChangeRowDecoder*> decoder_of(Oid table);
     bool is_hidden(const RelationDescriptor& table) const {
-        return table.unlogged && !slot_.definition.is_internal();
+        return (table.unlogged || table.kind != RelationKind::kTable) &&
+               !slot_.definition.is_internal();
     }
     Error corrupt() const {
         return error(SqlState::kDataCorrupted, "changes of the transaction at {} are corrupt",

@@ -25,7 +25,7 @@ Result<bool> SourceChanges::read_transaction(ChangeReader& reader) {
             continue;
         }
         const auto source = query_.sources.find(change->table->oid);
-        if (source == query_.sources.end()) continue;
+        if (source == query_.sources.end() || ignored_.contains(source->first)) continue;
         if (change->kind != Kind::kInsert) add(source->second, change->old_row, -1);
         if (change->kind != Kind::kDelete) add(source->second, change->new_row, 1);
         if (bytes_ <= context_.settings.hash_mem_bytes) continue;

@@ -12,8 +12,9 @@ namespace aerolith {
 /// those of an update of unused columns, are dropped as far as memory allows.
 class SourceChanges {
   public:
-    SourceChanges(const IncrementalQuery& query, ExecContext& context)
-        : query_(query), context_(context) {}
+    /// The changes of the `ignored` tables are not collected.
+    SourceChanges(const IncrementalQuery& query, const std::set<Oid>& ignored, ExecContext& context)
+        : query_(query), ignored_(ignored), context_(context) {}
 
     /// Reads all transactions up to the context's snapshot. Returns false if a table has changed in a way that its rows
     /// do not describe, or if they exceed memory and IncrementalQuery::can_keep_rows. The view must then be rebuilt.
@@ -27,6 +28,7 @@ class SourceChanges {
     Status spool();
 
     const IncrementalQuery& query_;
+    const std::set<Oid>& ignored_;
     ExecContext& context_;
     std::map<Oid, std::unordered_map<std::string, std::int64_t>> weights_;  // by packed row
     std::size_t bytes_ = 0;

@@ -3,6 +3,7 @@
 #include "catalog/value_bytes.h"
 #include "executor/keys/key_columns.h"
 #include "executor/rows/table_format.h"
+#include "replication/views/folded_state.h"
 #include "security/digest.h"
 #include "storage/encoding/stored_fields.h"
 
@@ -21,11 +22,11 @@ struct StoredViewGroup {
     };
 
     std::vector<Spelling> spellings;
-    std::vector<std::string> tallies;  // by aggregate
+    std::vector<std::string> states;  // by aggregate: its Tallies or FoldedState
     std::int64_t links = 0;
     bool is_changed = false;  // true only until ViewGroups::finish()
 
-    void fields(auto& archive) { archive(spellings, tallies, links, is_changed); }
+    void fields(auto& archive) { archive(spellings, states, links, is_changed); }
 };
 
 std::string bounded_key_part(std::string_view bytes) {
@@ -80,13 +81,13 @@ Result<Record> ViewGroups::load(std::string_view key) {
 ViewGroups::PendingGroup& ViewGroups::pending_group(const std::string& key) {
     const auto [entry, is_new] = groups_.try_emplace(key);
     if (is_new) pending_bytes_ += kPendingEntryBytes * (1 + query_.aggregates.size());
-    entry->second.tallies.resize(query_.aggregates.size());
+    entry->second.aggregates.resize(query_.aggregates.size());
     return entry->second;
 }
 
 Status ViewGroups::add(const Chunk& rows) {
     const std::size_t width = query_.group_types.size();
-    const bool has_signs = rows.columns.size() > width + query_.aggregates.size();
+    const bool has_signs = rows.columns.size() > query_.input_width;
     std::vector<Vector> grouping = rows.columns;
     grouping.resize(width);
     std::vector<Value> values(width);
@@ -100,47 +101,109 @@ Status ViewGroups::add(const Chunk& rows) {
         const auto [counted, is_new] = group.spellings.try_emplace(std::move(spelling), 0);
         if (is_new) pending_bytes_ += kPendingEntryBytes + counted->first.size();
         counted->second += weight;
-        for (std::size_t i = 0; i < query_.aggregates.size(); ++i) {
-            const Vector& argument = rows.columns[width + i];
-            if (argument.is_null(row)) continue;
-            if (query_.aggregates[i].selects_value())
-                add_value(key, i, argument.value(row), weight);
-            else
-                TRY(group.tallies[i].add(query_.aggregates[i].kind, argument, row, weight));
-        }
+        for (std::size_t i = 0; i < query_.aggregates.size(); ++i)
+            TRY(add_argument(query_.aggregates[i], rows, row, weight, group.aggregates[i]));
         if (pending_bytes_ > context_.settings.hash_mem_bytes) TRY(store_pending());
     }
     return {};
 }
 
-void ViewGroups::add_value(const std::string& group, std::size_t aggregate, const Value& value,
-                           int weight) {
+Status ViewGroups::add_argument(const IncrementalAggregate& aggregate, const Chunk& rows,
+                                std::size_t row, int weight, PendingAggregate& pending) {
     using Kind = IncrementalAggregate::Kind;
-    const Kind kind = query_.aggregates[aggregate].kind;
-    std::string key = group_values_prefix(group, aggregate), bytes = value_bytes(value);
-    if (kind != Kind::kAnyValue)
-        append_key_column({.descending = kind == Kind::kMax}, value.type().oid, false,
-                          value.datum(), key);
-    key += bounded_key_part(bytes);
-    const auto [entry, is_new] = values_.try_emplace(key);
+    const Vector& argument = rows.columns[aggregate.column];
+    if (argument.is_null(row)) return {};
+    if (aggregate.kind < Kind::kMin && !aggregate.is_distinct)
+        return pending.tallies.add(aggregate.kind, argument, row, weight);
+    std::string key, bytes;
+    if (aggregate.kind == Kind::kFolded) {
+        for (std::size_t i = 1; i <= aggregate.arguments.size(); ++i) {
+            const Value value = rows.columns[aggregate.column + i].value(row);
+            bytes += pack_values({&value, 1});
+        }
+    } else {
+        const Value value = argument.value(row);
+        bytes = value_bytes(value);
+        if (aggregate.kind != Kind::kAnyValue)
+            append_key_column({.descending = aggregate.kind == Kind::kMax}, value.type().oid, false,
+                              value.datum(), key);
+    }
+    key = aggregate.is_distinct ? bounded_key_part(key) : key + bounded_key_part(bytes);
+    if (aggregate.kind == Kind::kCount) bytes.clear();
+    const auto [entry, is_new] = pending.values.try_emplace(key);
     if (is_new) pending_bytes_ += kPendingEntryBytes + key.size() + bytes.size();
     entry->second.count += weight;
     entry->second.value = std::move(bytes);
+    return {};
 }
 
 Status ViewGroups::store_pending() {
-    Transaction& transaction = context_.transaction;
-    snapshot_ = transaction.advance_command();
+    snapshot_ = context_.transaction.advance_command();
     pending_bytes_ = 0;
     for (auto& [key, change] : std::exchange(groups_, {})) TRY(store_group(key, change));
-    for (auto& [key, counted] : std::exchange(values_, {})) {
-        if (counted.count == 0) continue;
-        counted.count += TRY(load<CountedValue>(key)).count;
-        TRY(counted.count == 0
-                ? transaction.erase(key)
-                : transaction.put(key, encode_stored_fields(counted), PutKind::kReplace));
-    }
     return {};
+}
+
+Status ViewGroups::store_aggregate(const std::string& group, std::size_t number,
+                                   PendingAggregate& change, std::string& state) {
+    const IncrementalAggregate& aggregate = query_.aggregates[number];
+    const bool is_folded = aggregate.kind == IncrementalAggregate::Kind::kFolded;
+    std::optional<FoldedState> folded;
+    if (is_folded && !state.empty()) TRY(folded.emplace(aggregate, context_.eval).decode(state));
+    for (auto& [suffix, counted] : change.values) {
+        if (counted.count == 0) continue;
+        if (counted.count < 0) folded.reset();
+        if (folded) TRY(folded->add(counted.value, counted.count));
+        const std::string key = group_values_prefix(group, number) + suffix;
+        CountedValue stored = TRY(load<CountedValue>(key));
+        const bool was_absent = stored.count == 0;
+        // Of equal values such as 1.0 and 1.00, the tally must lose the one that it has gained.
+        if (was_absent) stored.value = std::move(counted.value);
+        stored.count += counted.count;
+        if (aggregate.is_distinct && (was_absent || stored.count == 0)) {
+            const Value value = stored.value.empty()
+                                    ? Value::boolean(true)
+                                    : value_from_bytes(aggregate.arguments[0], stored.value);
+            TRY(change.tallies.add(aggregate.kind, Vector::constant(value), 0,
+                                   was_absent ? 1 : -1));
+        }
+        TRY(stored.count == 0
+                ? context_.transaction.erase(key)
+                : context_.transaction.put(key, encode_stored_fields(stored), PutKind::kReplace));
+    }
+    if (is_folded) {
+        state = folded ? folded->encode() : std::string();
+        return {};
+    }
+    if (!state.empty()) TRY(change.tallies.merge(TRY(Tallies::decode(state))));
+    state = change.tallies.encode();
+    return {};
+}
+
+Result<Value> ViewGroups::aggregate_result(const std::string& group, std::size_t number,
+                                           std::string& state) {
+    const IncrementalAggregate& aggregate = query_.aggregates[number];
+    if (aggregate.selects_value()) return first_value(group, number);
+    if (aggregate.kind != IncrementalAggregate::Kind::kFolded)
+        return TRY(Tallies::decode(state)).result(aggregate, context_.eval);
+    FoldedState folded(aggregate, context_.eval);
+    if (!state.empty()) {
+        TRY(folded.decode(state));
+        return folded.result();
+    }
+    const auto cursor = TRY(context_.transaction.scan(
+        snapshot_, KeySpan::of_prefix(group_values_prefix(group, number))));
+    for (KeyValueBatch batch;;) {
+        TRY(cursor->next(batch, kVectorSize));
+        if (batch.empty()) break;
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            const auto counted = TRY(decode_stored_fields<CountedValue>(batch.value(i)));
+            if (counted.count < 0) return view_lacks_deleted_row();
+            TRY(folded.add(counted.value, counted.count));
+        }
+    }
+    state = folded.encode();
+    return folded.result();
 }
 
 Status ViewGroups::store_group(const std::string& key, PendingGroup& change) {
@@ -149,11 +212,9 @@ Status ViewGroups::store_group(const std::string& key, PendingGroup& change) {
         change.spellings[values] += count;
     for (const auto& [values, count] : change.spellings)
         if (count != 0) group.spellings.push_back({values, count});
-    group.tallies.resize(change.tallies.size(), Tallies().encode());
-    for (std::size_t i = 0; i < change.tallies.size(); ++i) {
-        TRY(change.tallies[i].merge(TRY(Tallies::decode(group.tallies[i]))));
-        group.tallies[i] = change.tallies[i].encode();
-    }
+    group.states.resize(change.aggregates.size());
+    for (std::size_t i = 0; i < change.aggregates.size(); ++i)
+        TRY(store_aggregate(key, i, change.aggregates[i], group.states[i]));
     const Value listed = Value::of<std::string_view>({type_oid::kBytea}, key);
     if (!std::exchange(group.is_changed, true)) TRY(changed_keys_.add({&listed, 1}));
     return context_.transaction.put(group_state_key(key), encode_stored_fields(group),
@@ -200,12 +261,8 @@ Status ViewGroups::finish_group(const std::string& key, std::set<std::string>& o
     std::vector<Value> row;
     if (!group.spellings.empty())
         row = TRY(unpack_values(group.spellings[0].values, query_.group_types));
-    for (std::size_t i = 0; i < query_.aggregates.size(); ++i) {
-        const IncrementalAggregate& aggregate = query_.aggregates[i];
-        const Tallies tallies = TRY(Tallies::decode(group.tallies[i]));
-        row.push_back(TRY(aggregate.selects_value() ? first_value(key, i)
-                                                    : tallies.result(aggregate, context_.eval)));
-    }
+    for (std::size_t i = 0; i < query_.aggregates.size(); ++i)
+        row.push_back(TRY(aggregate_result(key, i, group.states[i])));
     row.emplace_back();
     for (std::int64_t i = kept; i < links; ++i) {
         TRY(context_.eval.check_interrupts());

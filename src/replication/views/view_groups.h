@@ -8,12 +8,12 @@
 // new kViewStateVersion, which rebuilds existing views:
 //   'h'                                             ViewHeader
 //   'g' group 's'                                   StoredViewGroup
-//   'g' group 'v' aggregate(u32) sort key, value    the value and its count, for min and max
+//   'g' group 'v' aggregate(u32) sort key, value    the value and its count, unless a tally suffices
 //   'g' group 'r' number(u64)                       a row link: the storage key of one of the view's rows
 // `group` and `value` are a length byte and the bytes or, if these are long, their SHA-256 digest.
 namespace aerolith {
 
-inline constexpr std::uint32_t kViewStateVersion = 2;
+inline constexpr std::uint32_t kViewStateVersion = 3;
 
 /// Maintains the groups of a view with the counting algorithm (Gupta, Mumick and Subrahmanian, "Maintaining Views
 /// Incrementally", 1993). REQUIRES: the transaction has locked the view's header, which protects the whole state.
@@ -30,19 +30,29 @@ class ViewGroups {
     Status finish(const BatchHandler& handle);
 
   private:
-    struct PendingGroup {
-        std::map<std::string, std::int64_t> spellings;
-        std::vector<Tallies> tallies;
-    };
     struct CountedValue {
         std::int64_t count = 0;
         std::string value;
 
         void fields(auto& archive) { archive(count, value); }
     };
+    struct PendingAggregate {
+        Tallies tallies;
+        std::map<std::string, CountedValue> values;  // by the end of their keys
+    };
+    struct PendingGroup {
+        std::map<std::string, std::int64_t> spellings;
+        std::vector<PendingAggregate> aggregates;
+    };
 
     PendingGroup& pending_group(const std::string& key);
-    void add_value(const std::string& group, std::size_t aggregate, const Value& value, int weight);
+    Status add_argument(const IncrementalAggregate& aggregate, const Chunk& rows, std::size_t row,
+                        int weight, PendingAggregate& pending);
+    /// Applies `change` to the aggregate's stored values and to `state`, which is empty if it must be computed from them.
+    Status store_aggregate(const std::string& group, std::size_t aggregate,
+                           PendingAggregate& change, std::string& state);
+    Result<Value> aggregate_result(const std::string& group, std::size_t aggregate,
+                                   std::string& state);
     Status store_pending();
     Status store_group(const std::string& key, PendingGroup& change);
     Status finish_group(const std::string& key, std::set<std::string>& outdated,
@@ -57,7 +67,6 @@ class ViewGroups {
     const KeyEncoder group_encoder_;
     Snapshot snapshot_;  // includes the state written so far
     std::map<std::string, PendingGroup> groups_;
-    std::map<std::string, CountedValue> values_;
     std::size_t pending_bytes_ = 0;
     SpooledCte changed_keys_;
 };

@@ -1,6 +1,7 @@
 #include "replication/views/view_rows.h"
 
 #include "catalog/incremental_view.h"
+#include "catalog/time_partitions.h"
 
 namespace aerolith {
 namespace {
@@ -21,10 +22,18 @@ Chunk without_tag(Chunk rows) {
 
 ViewRows::ViewRows(const RelationPtr& view, ExecContext& context)
     : view_(view),
+      kept_(kept_rows(*view)),
       context_(context),
       writer_(view, context),
       added_(tagged_row_types(*view), context.temp, context.settings.work_mem_bytes) {
     writer_.count_in(context.session.changes);
+    writer_.begin_dml(all_read_);
+}
+
+bool ViewRows::is_kept(const Chunk& rows, std::size_t row) const {
+    if (!kept_) return false;
+    const Value bucket = rows.columns[static_cast<std::size_t>(kept_->column) - 1].value(row);
+    return !bucket.is_null() && time_of(bucket) < kept_->before;
 }
 
 Status ViewRows::clear() {
@@ -37,6 +46,7 @@ Status ViewRows::clear() {
                           locks.push_back({keys[row], RowLockMode::kUpdate});
                       transaction.lock_ahead(locks);
                       for (std::size_t row = 0; row < rows.size; ++row) {
+                          if (is_kept(rows, row)) continue;
                           TRY(transaction.lock_row(keys[row], RowLockMode::kUpdate));
                           TRY(writer_.erase(keys[row], rows, row));
                       }
@@ -71,6 +81,7 @@ Result<bool> ViewRows::change_linked(const std::string& link, const RowVisitor& 
 Status ViewRows::write(const Chunk& tagged, std::set<std::string>& outdated) {
     const auto added = std::make_shared<Selection>();
     for (std::uint32_t row = 0; row < tagged.size; ++row) {
+        if (is_kept(tagged, row)) continue;
         const std::string link(tagged.columns.back().at(row).as<std::string_view>());
         const auto update = [&](const Chunk& old, const std::string_view* key) {
             Chunk one = without_tag(tagged);

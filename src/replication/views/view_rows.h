@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/incremental_view.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "executor/rows/table_writer.h"
 #include "replication/views/spooled_cte.h"
@@ -12,7 +13,7 @@ class ViewRows {
   public:
     ViewRows(const RelationPtr& view, ExecContext& context);
 
-    /// Deletes all rows and the whole maintenance state.
+    /// Deletes all rows but the kept_rows(), and the whole maintenance state.
     Status clear();
     /// Writes rows of IncrementalQuery::output. A row whose link is in `outdated` replaces the linked row, and the link
     /// is removed from the set.
@@ -25,8 +26,11 @@ class ViewRows {
   private:
     /// Locks the linked row and passes it to `change`. Returns false if there is none, because of HAVING.
     Result<bool> change_linked(const std::string& link, const RowVisitor& change);
+    bool is_kept(const Chunk& rows, std::size_t row) const;
 
     const RelationPtr view_;
+    const std::optional<KeptRows> kept_;
+    const UnreadValues all_read_;
     ExecContext& context_;
     TableWriter writer_;
     RowSpool added_;

@@ -238,13 +238,14 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
         is_guarded ? std::make_unique<ScopedRoleSwitch>(session_.current_role(), session_)
                    : nullptr;
     if (restricted) TRY(restricted->use_safe_search_path());
-    PreparedPtr prepared =
-        TRY(runner_.planner().prepare_generated(sql, parameters, std::move(generated)));
+    PreparedPtr prepared = TRY(runner_.planner().prepare_generated(sql, parameters, generated));
     if (PreparedPtr narrow = runner_.planner().plan_for_values(*prepared, parameters))
         prepared = std::move(narrow);
     StatementRun run = TRY(StatementRun::begin(*prepared, runner_));
     Snapshot snapshot = session_.transaction().advance_command();
     snapshot.timestamp = timestamp ? *timestamp : TRY(session_.transaction().current_timestamp());
+    if (TRY(run.thaw_changed_partitions(snapshot, parameters)))
+        return run_at(timestamp, std::move(generated), sql, std::move(parameters), first_row);
     ExecContext& context = run.open_at(snapshot);
     context.statement.parameters = std::move(parameters);
     context.statement.trigger_state = trigger_state;

@@ -13,6 +13,7 @@
 #include "planner/choose_partitions.h"
 #include "planner/logical/parameters.h"
 #include "runtime/pacing.h"
+#include "session/run/view_plan.h"
 #include "session/state/concealment.h"
 #include "session/state/session_context.h"
 #include "session/state/session_statistics.h"
@@ -44,6 +45,24 @@ PreparedPtr unplanned_statement(const RawStatement& raw, std::string_view sql,
     prepared->is_query = is_query_kind(raw.kind);
     prepared->parameters = std::move(parameter_types);
     return prepared;
+}
+
+PreparedPtr unplanned_copy(const Prepared& prepared) {
+    return std::make_shared<Prepared>(Prepared{.text = prepared.text,
+                                               .raw = prepared.raw,
+                                               .stored = prepared.stored,
+                                               .is_query = true,
+                                               .fixed_result = true,
+                                               .parameters = prepared.parameters,
+                                               .more_parameters = prepared.more_parameters,
+                                               .fields = prepared.fields,
+                                               .kind = prepared.kind,
+                                               .parse_again_at = prepared.parse_again_at,
+                                               .known_values = prepared.known_values,
+                                               .generated = prepared.generated,
+                                               .as_of_mode = prepared.as_of_mode,
+                                               .variables = prepared.variables,
+                                               .wanted = prepared.wanted});
 }
 
 /// Converts the only column, or fails as an assignment would.
@@ -109,15 +128,16 @@ Status parse_again(Prepared& prepared, Parser& parser) {
     return {};
 }
 
+Result<BoundStatement> bind_prepared(const Prepared& prepared, BindEnvironment& environment) {
+    return prepared.stored ? bind_stored_statement(*prepared.stored, environment)
+                           : bind_statement(*prepared.raw->statement, environment,
+                                            prepared.parameters, prepared.more_parameters);
+}
+
 /// Binds the statement, and binds it again if that can leave out partitions.
 Result<BoundStatement> bind_pruned(const Prepared& prepared, BindEnvironment& environment,
                                    StatementContext& session) {
-    const auto bind = [&] {
-        return prepared.stored ? bind_stored_statement(*prepared.stored, environment)
-                               : bind_statement(*prepared.raw->statement, environment,
-                                                prepared.parameters, prepared.more_parameters);
-    };
-    BoundStatement first = TRY(bind());
+    BoundStatement first = TRY(bind_prepared(prepared, environment));
     PartitionChoice& choice = *environment.partitions;
     if (!choice.has_deferred()) return first;
     choice.is_first_pass = false;
@@ -125,7 +145,7 @@ Result<BoundStatement> bind_pruned(const Prepared& prepared, BindEnvironment& en
         check_privileges(first.accesses, first.objects, session).ok())
         choose_partitions(std::move(first.plan), prepared.known_values, environment.catalog,
                           environment.eval, choice);
-    return bind();
+    return bind_prepared(prepared, environment);
 }
 
 /// Constant folding calls such a function, and many of them depend on a table or setting despite their label.
@@ -245,8 +265,8 @@ Result<PreparedPtr> StatementPlanner::prepare_generated(std::string_view sql,
 
 void StatementPlanner::count_planning(const Prepared& prepared, std::int64_t begin) {
     if (!prepared.raw || prepared.text.empty() || prepared.denial ||
-        !prepared.known_values.empty() || !prepared.generated.tables.empty() ||
-        concealment_.is_silent())
+        !prepared.known_values.empty() || !prepared.arrivals.empty() ||
+        !prepared.generated.tables.empty() || concealment_.is_silent())
         return;
     // Neither the validation of a function's body nor a PL/pgSQL expression is counted as a statement.
     if (prepared.variables &&
@@ -263,20 +283,8 @@ PreparedPtr StatementPlanner::plan_for_values(Prepared& prepared,
     if (!prepared.prunes_by_values || values.empty() ||
         session_.settings().value("plan_cache_mode") == "force_generic_plan")
         return nullptr;
-    auto narrow = std::make_shared<Prepared>(Prepared{.text = prepared.text,
-                                                      .raw = prepared.raw,
-                                                      .stored = prepared.stored,
-                                                      .is_query = true,
-                                                      .fixed_result = true,
-                                                      .parameters = prepared.parameters,
-                                                      .more_parameters = prepared.more_parameters,
-                                                      .fields = prepared.fields,
-                                                      .kind = prepared.kind,
-                                                      .known_values = values,
-                                                      .generated = prepared.generated,
-                                                      .as_of_mode = prepared.as_of_mode,
-                                                      .variables = prepared.variables,
-                                                      .wanted = prepared.wanted});
+    const PreparedPtr narrow = unplanned_copy(prepared);
+    narrow->known_values = values;
     // The statement itself reports any error when it runs.
     if (!session_.catalog_state().load().ok() || !plan(*narrow).ok() ||
         narrow->plan->constant_error)
@@ -313,7 +321,8 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     environment.is_for_cursor = prepared.is_for_cursor;
     environment.as_of_mode = prepared.as_of_mode;
     environment.literals = literals;
-    PartitionChoice partitions;
+    PartitionChoice partitions{.is_first_pass = prepared.arrivals.empty(),
+                               .arrivals = prepared.arrivals};
     environment.partitions = &partitions;
     BoundStatement bound = TRY(bind_pruned(prepared, environment, session_));
     if (prepared.variables && prepared.raw && session_.settings().hot().counts_nested_statements)
@@ -351,13 +360,22 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     prepared.custom_plans =
         allowed.ok() && is_generic ? CustomPlans::make(bound, prepared.parameter_origin) : nullptr;
     if (!prepared.known_values.empty()) substitute_parameters(*bound.plan, prepared.known_values);
+    const bool may_use_view =
+        allowed.ok() && has_view_candidate(prepared, *bound.plan, session_.catalog());
     // Planning evaluates immutable functions, so a statement that is denied is not planned.
     prepared.plan = allowed.ok()
                         ? plan_statement(bound, session_.eval())
                         : plan_query(std::make_unique<LogicalEmpty>(), {}, session_.eval());
     prepared.denial.reset();
     if (!allowed.ok()) prepared.denial = allowed.take_error();
-    prepared.is_reusable = is_reusable && !prepared.denial && !prepared.plan->constant_error &&
+    prepared.arrival_plans.clear();
+    prepared.view_plan =
+        !may_use_view
+            ? nullptr
+            : plan_from_view(prepared, environment,
+                             std::bind_front(bind_prepared, std::cref(prepared)), session_);
+    prepared.is_reusable = is_reusable && !prepared.view_plan && !prepared.denial &&
+                           !prepared.plan->constant_error &&
                            (!prepared.plan->depends_on_setting || prepared.custom_plans);
     prepared.catalog_number = catalog_number;
     prepared.catalog_version = session_.catalog_state().has_own_changes() ? 0 : catalog_version;
@@ -366,6 +384,22 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     prepared.row_security = session_.settings().hot().row_security;
     if (is_counted) count_planning(prepared, begin);
     return {};
+}
+
+Result<PreparedPtr> StatementPlanner::plan_for_arrivals(Prepared& prepared, Oid partition,
+                                                        std::set<Oid> arrivals) {
+    constexpr std::size_t kMaxCached = 16;
+    const auto known = prepared.arrival_plans.find(partition);
+    if (known != prepared.arrival_plans.end() && !is_stale(*known->second)) return known->second;
+    const PreparedPtr made = unplanned_copy(prepared);
+    made->arrivals = std::move(arrivals);
+    TRY(plan(*made));
+    if (made->denial) return made->denial->clone();
+    if (prepared.arrival_plans.size() >= kMaxCached) prepared.arrival_plans.clear();
+    // The copy has the literals of this execution as constants.
+    if (prepared.parameter_origin != ParameterOrigin::kLiterals)
+        prepared.arrival_plans[partition] = made;
+    return made;
 }
 
 Status StatementPlanner::plan_for_past(Prepared& prepared, Timestamp moment) {

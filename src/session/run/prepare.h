@@ -42,6 +42,10 @@ class StatementPlanner {
     /// Returns a copy of the statement whose plan has only the table partitions that the parameter values `values`
     /// need, or null if that would save nothing.
     PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values);
+    /// Returns a copy of the statement that routes rows to `arrivals`; see PartitionChoice::arrivals. `partition` is the one
+    /// that needs them.
+    Result<PreparedPtr> plan_for_arrivals(Prepared& prepared, Oid partition,
+                                          std::set<Oid> arrivals);
     /// Replans the statement for reading as of `moment`, if the catalog has changed since then.
     Status plan_for_past(Prepared& prepared, Timestamp moment);
     /// Returns true if the catalog, search path, role or row_security setting has changed since planning.

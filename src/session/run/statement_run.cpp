@@ -1,8 +1,11 @@
 #include "session/run/statement_run.h"
 
+#include "catalog/cold_rows.h"
+#include "catalog/native_code.h"
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
 #include "ddl/inner_query.h"
+#include "ddl/tables/time_partitioning.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
 #include "planner/custom_plans.h"
@@ -11,6 +14,7 @@
 #include "session/run/local_reads.h"
 #include "session/run/provisional_run.h"
 #include "session/run/statement_runner.h"
+#include "session/run/view_plan.h"
 #include "session/state/concealment.h"
 #include "session/state/session_context.h"
 #include "session/state/session_hooks.h"
@@ -159,7 +163,8 @@ Status StatementRun::hold_tables() {
 StatementRun::SnapshotSource StatementRun::choose_snapshot_source() {
     const PhysicalPlan& plan = *prepared_->plan;
     if (start_ == Start::kLater || !session_.storage().cluster() || prepared_->as_of ||
-        !prepared_->routines.empty() || plan.snapshot_use.is_unknown || plan.constant_error)
+        !prepared_->routines.empty() || prepared_->view_plan || plan.snapshot_use.is_unknown ||
+        plan.constant_error)
         return SnapshotSource::kOracle;
     if (plan.snapshot_use.scans == 0) return SnapshotSource::kNone;
     point_ = as_point_statement(plan);
@@ -219,16 +224,56 @@ Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& paramete
     return moment;
 }
 
-Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parameters) {
-    SessionCatalog& catalog = session_.catalog_state();
-    Snapshot snapshot =
-        follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot_from_source(parameters));
-    // The snapshot may have waited for changes of the catalog: system tables show them, and a REVOKE
-    // at another node applies.
-    if (!follower_snapshot_ && !catalog.is_newest()) {
-        TRY(catalog.load());
-        TRY(check_privileges(prepared_->accesses, prepared_->objects, session_));
+Result<bool> StatementRun::thaw_changed_partitions(const Snapshot& snapshot,
+                                                   const std::vector<Value>& parameters) {
+    const PhysicalPlanPtr plan = prepared_->plan;
+    bool has_thawed = false;
+    for (const auto& [table, probe] : plan->cold_writes) {
+        bool is_changed = !probe;
+        if (probe) {
+            StatementRun run(probe, runner_);
+            run.open_at(snapshot).statement.variables = &parameters;
+            CallbackTarget first(
+                [&](Chunk& rows) -> Result<bool> { return !(is_changed |= rows.size > 0); });
+            TRY(run.run(first));
+        }
+        if (is_changed) TRY(thaw_partition(table, session_));
+        has_thawed |= is_changed;
     }
+    has_probed_ = true;
+    return has_thawed;
+}
+
+Result<Snapshot> StatementRun::take_snapshot_for_plan(const std::vector<Value>& parameters) {
+    SessionCatalog& catalog = session_.catalog_state();
+    for (;;) {
+        if (follower_snapshot_) return *follower_snapshot_;
+        const Snapshot snapshot = TRY(take_snapshot_from_source(parameters));
+        bool is_outdated = false;
+        // The snapshot may have waited for changes of the catalog: system tables show them, and a REVOKE
+        // at another node applies.
+        if (!catalog.is_newest()) {
+            TRY(catalog.load());
+            TRY(check_privileges(prepared_->accesses, prepared_->objects, session_));
+            is_outdated =
+                can_change_while_locked(prepared_->tables) && runner_.planner_.is_stale(*prepared_);
+        }
+        if (!is_outdated && (prepared_->plan->cold_writes.empty() ||
+                             !TRY(thaw_changed_partitions(snapshot, parameters))))
+            return snapshot;
+        TRY(plan_and_hold_tables());
+        if (prepared_->denial) return prepared_->denial->clone();
+    }
+}
+
+Status StatementRun::consider_view() {
+    if (!prepared_->view_plan || follower_snapshot_) return {};
+    TRY(prepare_snapshot({}));
+    return {};
+}
+
+Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parameters) {
+    Snapshot snapshot = TRY(take_snapshot_for_plan(parameters));
     if (prepared_->as_of)
         snapshot = TRY(session_.transaction().snapshot_as_of(TRY(choose_moment(parameters)),
                                                              HistoryScope::kRetainedTables));
@@ -237,6 +282,18 @@ Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parame
         (session_.transaction().fixed_snapshot() && prepared_->plan->read_only))
         TRY(runner_.planner_.plan_for_past(*prepared_, snapshot.timestamp));
     TRY(check_readable(prepared_->tables));
+    if (session_.transaction().isolation() == IsolationLevel::kSerializable) {
+        const auto selects = [](const RelationAccess& access) {
+            return (access.needed & privilege::kSelect) || !access.selected.empty();
+        };
+        TRY(declare_partition_access(prepared_->tables,
+                                     prepared_->kind != ast::StatementKind::kInsert ||
+                                         std::ranges::any_of(prepared_->accesses, selects),
+                                     snapshot, session_));
+    }
+    if (prepared_->view_plan && !follower_snapshot_ &&
+        TRY(is_view_fresh(*prepared_->view_plan, snapshot, session_)))
+        view_plan_ = prepared_->view_plan;
     return snapshot;
 }
 
@@ -266,8 +323,8 @@ Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
 
 void StatementRun::choose_plan(std::span<const Value> values) {
     // A statement that runs within this one may replace the plan of `prepared_`.
-    plan_ = prepared_->plan;
-    if (const std::shared_ptr<CustomPlans> plans = prepared_->custom_plans)
+    plan_ = view_plan_ ? view_plan_->plan : prepared_->plan;
+    if (const std::shared_ptr<CustomPlans> plans = prepared_->custom_plans; plans && !view_plan_)
         plan_ = plans->choose(plan_, values, session_.eval());
     ++(plan_ == prepared_->plan ? prepared_->generic_runs : prepared_->custom_runs);
 }
@@ -279,17 +336,36 @@ ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Val
     context.worker.correlations.resize(plan_->correlation_count);
     context.statement.in_turn = plan_->in_turn;
     runner_.tables_in_use_.add(context, plan_);
+    if (prepared_ && !plan_->read_only && can_change_while_locked(prepared_->tables))
+        route_late([&planner = runner_.planner_, prepared = prepared_](
+                       Oid partition, std::set<Oid> arrivals) -> Result<PhysicalPlanPtr> {
+            const PreparedPtr made =
+                TRY(planner.plan_for_arrivals(*prepared, partition, std::move(arrivals)));
+            // The statement keeps the routines of its plan alive.
+            return PhysicalPlanPtr(made, made->plan.get());
+        });
     return context;
+}
+
+void StatementRun::route_late(ArrivalPlanner planner) {
+    arrivals_ = std::make_unique<PartitionArrivals>(plan_, std::move(planner), session_);
+    context_->statement.late_routes = arrivals_.get();
 }
 
 void StatementRun::allow_workers() {
     // A routine may write, and no other thread may read the transaction's data while it does.
-    if (prepared_->routines.empty() &&
+    const auto is_pure = [](const RoutinePtr& routine) {
+        return routine->native && routine->native->is_pure();
+    };
+    if (std::ranges::all_of(prepared_->routines, is_pure) &&
         (session_.settings().hot().parallel || session_.storage().cluster()))
         context_->node.workers = session_.parts().workers.get();
 }
 
 Status StatementRun::run_once(PushTarget& target) {
+    if (!plan_->cold_writes.empty() && !has_probed_)
+        return needs_warm_rows("change or lock the rows of",
+                               *session_.catalog().relation(plan_->cold_writes[0].table));
     const TransientKeyScope keys;
     const OperatorPtr root = make_operator_tree(*plan_->root, *context_);
     return catch_bound_failure([&] { return root->run(target); });

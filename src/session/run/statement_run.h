@@ -7,6 +7,7 @@
 #include "executor/context.h"
 #include "executor/operator.h"
 #include "portal/portal.h"
+#include "session/run/partition_arrivals.h"
 #include "session/run/point_statement.h"
 
 namespace aerolith {
@@ -55,11 +56,18 @@ class StatementRun {
     /// Chooses between the generic plan and a custom plan for the parameter values `values`. Opening the run calls
     /// this.
     void choose_plan(std::span<const Value> values);
+    /// Makes choose_plan() prefer an incremental view, if opening the run would. For a plan that is only explained.
+    Status consider_view();
+    /// Lets the rows of a run without a Prepared reach partitions that its plan lacks. REQUIRES: the run is open.
+    void route_late(ArrivalPlanner planner);
     /// REQUIRES: the plan has been chosen.
     const PhysicalPlanPtr& plan() const { return plan_; }
     /// Allows parallel execution on worker threads and other nodes. Do not use it for a cursor, whose transaction may
     /// write while it is suspended.
     void allow_workers();
+    /// Thaws the cold partitions that the statement may change, as open() does. If it returns true, the plan is outdated.
+    Result<bool> thaw_changed_partitions(const Snapshot& snapshot,
+                                         const std::vector<Value>& parameters);
 
     /// Runs the plan into `target`, and then the statement's foreign key checks and AFTER triggers.
     Status run(PushTarget& target);
@@ -89,6 +97,8 @@ class StatementRun {
     /// Returns the snapshot to read. If it is a historical one (AS OF SYSTEM TIME), plans the statement for the catalog
     /// of that time.
     Result<Snapshot> prepare_snapshot(const std::vector<Value>& parameters);
+    /// Returns a snapshot for which the plan is valid. Thaws the partitions that the statement changes.
+    Result<Snapshot> take_snapshot_for_plan(const std::vector<Value>& parameters);
     /// Evaluates AS OF SYSTEM TIME. Fails with 42501 unless the current role may read historical data.
     Result<Timestamp> choose_moment(const std::vector<Value>& parameters);
 
@@ -104,7 +114,11 @@ class StatementRun {
     SnapshotSource source_ = SnapshotSource::kOracle;
     std::optional<PointStatement> point_;  // for kPointRead
     Start start_ = Start::kLater;
-    bool is_nested_ = false;                // whether the statement is inside a function
+    bool is_nested_ = false;  // whether the statement is inside a function
+    bool has_probed_ =
+        false;  // the partitions of PhysicalPlan::cold_writes that need it are thawed
+    std::shared_ptr<const ViewPlan> view_plan_;  // set if the run reads an incremental view
+    std::unique_ptr<PartitionArrivals> arrivals_;
     std::unique_ptr<ExecContext> context_;  // set when the run is opened
 };
 

@@ -1,5 +1,6 @@
 #include "parser/ast/copy.h"
 
+#include "catalog/cold_rows.h"
 #include "catalog/column_masks.h"
 #include "catalog/row_security.h"
 #include "copy/copy_file.h"
@@ -13,6 +14,8 @@
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
 #include "ddl/objects/built_in_objects.h"
+#include "ddl/tables/time_partitioning.h"
+#include "planner/bind/partition_choice.h"
 #include "planner/deparse/catalog_names.h"
 #include "portal/forwarding_client.h"
 #include "runtime/jobs.h"
@@ -151,13 +154,16 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
                      "cannot perform COPY FREEZE on a partitioned table");
     TRY(session.storage().disk_space().check_room(0));
     std::vector<std::int16_t> numbers;
+    PartitionChoice partitions{.is_first_pass = false};
     const auto bind = [&]() -> Result<BoundStatement> {
-        if (!replica) table = TRY(find_copy_target(statement, session));
+        if (!replica && partitions.arrivals.empty())
+            table = TRY(find_copy_target(statement, session));
         TRY(check_force_columns("FORCE_NULL", statement.columns, *table, options.force_null));
         TRY(check_force_columns("FORCE_NOT_NULL", statement.columns, *table,
                                 options.force_not_null));
         numbers = TRY(copy_columns(*table, statement.columns));
         BindEnvironment environment = session.bind_environment();
+        environment.partitions = &partitions;
         if (replica) environment.constrained_tables = {replica->oid};
         ParameterTypes parameters({}, false);
         Binder binder(environment, parameters);
@@ -181,6 +187,11 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(session.refresh_catalog());
     BoundStatement bound = TRY(bind_and_lock(bind, session));
     TRY(check_access(bound, session));
+    if (is_cold(*table)) {
+        TRY(thaw_partition(table->oid, session));
+        table = session.catalog().relation(table->oid);
+        bound = TRY(bind_and_lock(bind, session));
+    }
     if (replica) {
         const RelationAccess unchecked{.relation = replica->oid, .needed = privilege::kInsert};
         TRY(session.report_access({&unchecked, 1}, {}));
@@ -214,6 +225,12 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     StatementRun run(plan, runner);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.copy_source = &counted;
+    TRY(declare_partition_access(bound.tables, false, context.snapshot, session));
+    run.route_late([&](Oid, std::set<Oid> arrivals) -> Result<PhysicalPlanPtr> {
+        partitions.arrivals = std::move(arrivals);
+        BoundStatement late = TRY(bind());
+        return plan_query(std::move(late.plan), late.tables, session.eval());
+    });
     counted.report_inserts(context, *reader, client.progress(), statement.where != nullptr);
     reader->set_worker_group(WorkerGroup::for_maintenance(session.workers(), context));
     CollectTarget none;

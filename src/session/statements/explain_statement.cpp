@@ -212,6 +212,7 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
         TRY(run.run(nowhere));
         if (io) request.output.buffers = buffers_of(io->counts);
     } else if (!request.generic_plan) {
+        TRY(run.consider_view());
         run.choose_plan(from.values ? *from.values : parameters);
     }
     std::int64_t ended = system_clock().monotonic_nanos();

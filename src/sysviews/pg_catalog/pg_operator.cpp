@@ -74,7 +74,7 @@ Status produce_pg_cast(SystemViewContext& context, RowBuilder& row) {
     Oid number = 10000;
     for (const CastSpec& spec : Registry::instance().all_casts())
         TRY(emit_cast(row, ++number, spec));
-    for (const auto& [oid, cast] : context.session.catalog().casts())
+    for (const auto& [oid, cast] : context.session.catalog().objects<CastDescriptor>())
         TRY(emit_cast(row, oid, cast->spec));
     return {};
 }

@@ -1,6 +1,7 @@
 #include "features/support/databases/data_copier.h"
 
 #include "backup/cluster_contents.h"
+#include "catalog/cold_rows.h"
 #include "catalog/index_methods.h"
 #include "catalog/ledger_options.h"
 #include "catalog/value_bytes.h"
@@ -90,7 +91,11 @@ Status DataCopier::stage(const RelationDescriptor& old, const RelationPtr& table
     // Decoding fills these into the rows, which are translated afterwards.
     for (std::size_t i = 0; i < old.columns.size(); ++i)
         staged->columns[i].missing_value = old.columns[i].missing_value;
-    staged_.push_back({std::move(staged), table});
+    // The translated rows of a cold partition are stored in the copy.
+    const auto target = std::make_shared<RelationDescriptor>(*table);
+    set_cold_rows(*target, nullptr);
+    if (is_cold(*table)) TRY(session_.save(*target));
+    staged_.push_back({std::move(staged), target});
     return {};
 }
 

@@ -76,10 +76,12 @@ void keep_essentials(RelationDescriptor& relation) {
         relation.sequence->generation = 0;
         relation.sequence->restart.reset();
     }
-    // The options of a foreign table belong to its wrapper. A ledger table starts a new history.
+    // The options of a foreign table belong to its wrapper. A ledger table starts a new history, and a cold partition
+    // comes back warm.
     if (!relation.server)
         std::erase_if(relation.options, [](const std::string& option) {
-            return is_expiry_option(option) || option.starts_with("ledger_id=");
+            return is_expiry_option(option) || option.starts_with("ledger_id=") ||
+                   option.starts_with("cold.");
         });
 }
 

@@ -1,5 +1,7 @@
 // Statements whose target table is chosen per row at execution time: partition routing and MERGE.
+#include "catalog/cold_rows.h"
 #include "catalog/partitions.h"
+#include "catalog/time_partitions.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
@@ -21,6 +23,7 @@ Status InheritanceBinder::describe_member(LogicalModify& member, const RelationP
 Status InheritanceBinder::extend(Route& route, const std::vector<ScanColumn>& row,
                                  const ConflictClause& conflict) {
     const RelationDescriptor& table = *route.table;
+    if (is_cold(table)) return {};
     if (!table.partition_key) {
         auto insert = std::make_shared<LogicalInsert>();
         insert->conflict.arbiters = conflict.arbiters;
@@ -37,8 +40,12 @@ Status InheritanceBinder::extend(Route& route, const std::vector<ScanColumn>& ro
     context_.uses.use_table(route.table, TableAccess::kWrite);
     for (const IndexColumn& column : table.partition_key->columns)
         route.key.push_back(TRY(bind_partition_key(context_, column, table, row)));
+    const PartitionChoice* choice = context_.environment.partitions;
+    const std::set<Oid>* chosen = routed_;
+    if (!chosen && choice && has_partition_interval(table) && !default_partition(table, catalog))
+        chosen = &choice->arrivals;
     for (Oid oid : catalog.children(table.oid)) {
-        if (routed_ && !routed_->contains(oid)) continue;
+        if (chosen && !chosen->contains(oid)) continue;
         if (!is_included(*catalog.relation(oid), context_.environment.detaching)) continue;
         Route& next = route.partitions.emplace_back(Route{catalog.relation(oid)});
         if (const PartitionBound& bound = *next.table->partition_bound; !bound.is_default)

@@ -6,6 +6,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 
 namespace aerolith {
@@ -116,8 +117,9 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
         ExprPtr a = scope.visible[l].expr->clone(), b = scope.visible[r].expr->clone();
         context.note_columns(*a);
         context.note_columns(*b);
-        join.conditions.push_back(
-            TRY(make_operator("=", a->clone(), b->clone(), context.coercer, name.location)));
+        const bool is_nearest = ref.join >= ast::JoinKind::kAsof && &name == &names.back();
+        join.conditions.push_back(TRY(make_operator(is_nearest ? ">=" : "=", a->clone(), b->clone(),
+                                                    context.coercer, name.location)));
         if (QueryRecord* record = context.recorder.current()) {
             TableRecord::Merged& pair = record->tables[&ref].merged.emplace_back();
             pair.name = name.name;
@@ -125,8 +127,8 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
             collect_columns(*a, pair.columns);
             collect_columns(*b, pair.columns);
         }
-        ExprPtr value =
-            TRY(merged_value(context, join.join, std::move(a), std::move(b), name.name));
+        ExprPtr value = TRY(merged_value(context, is_nearest ? JoinKind::kLeft : join.join,
+                                         std::move(a), std::move(b), name.name));
         merged.push_back({std::string(name.name), std::move(value)});
         hidden.insert(l);
         hidden.insert(r);
@@ -187,6 +189,67 @@ Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t
     return {};
 }
 
+/// Returns a comparison of an ASOF join with the right side's operand first and both operands of one type, or null if
+/// `condition` does not compare the two sides.
+Result<ExprPtr> asof_comparison(BindContext& context, const Expr& condition,
+                                const std::set<ColumnId>& right) {
+    using Kind = OperatorSpec::Kind;
+    constexpr std::pair<Kind, std::string_view> kNames[] = {{Kind::kEqual, "="},
+                                                            {Kind::kLess, "<"},
+                                                            {Kind::kLessEqual, "<="},
+                                                            {Kind::kGreater, ">"},
+                                                            {Kind::kGreaterEqual, ">="}};
+    const OperatorSpec* op = called_operator(condition);
+    if (!op || op->oid >= kFirstUserOid || condition.children.size() != 2) return ExprPtr();
+    const std::size_t side = reads_any_of(*condition.children[1], right);
+    const Expr* operands[] = {condition.children[side].get(), condition.children[1 - side].get()};
+    const auto* name = std::ranges::find(kNames, side ? mirrored(op->kind) : op->kind,
+                                         [](const auto& each) { return each.first; });
+    if (name == std::end(kNames) || !reads_only(*operands[0], right) ||
+        reads_any_of(*operands[1], right) || reads_no_columns(*operands[1]))
+        return ExprPtr();
+    const Oid type = TRY(context.coercer.common_type(operands, "ASOF JOIN"));
+    return make_operator(
+        name->second,
+        TRY(context.coercer.coerce_to_common(operands[0]->clone(), type, "ASOF JOIN")),
+        TRY(context.coercer.coerce_to_common(operands[1]->clone(), type, "ASOF JOIN")),
+        context.coercer, condition.location);
+}
+
+/// Turns an ASOF join into a lateral join with `(right WHERE conditions ORDER BY nearest LIMIT 1)`. The rule merge_asof_joins
+/// may choose another algorithm.
+Status keep_nearest_row(BindContext& context, const ast::JoinRef& ref, LogicalJoin& join,
+                        std::span<ScopeTable> tables) {
+    using Kind = OperatorSpec::Kind;
+    const std::set<ColumnId> right = output_column_set(join.child(1));
+    std::vector<SortKey> keys;
+    for (ExprPtr& condition : join.conditions) {
+        ExprPtr comparison = TRY(asof_comparison(context, *condition, right));
+        if (!comparison) continue;
+        condition = std::move(comparison);
+        const Kind kind = condition->call().op->kind;
+        const bool descends = kind == Kind::kLess || kind == Kind::kLessEqual;
+        if (kind != Kind::kEqual)
+            keys.push_back({condition->children[0]->clone(), descends, descends});
+    }
+    if (keys.size() != 1)
+        return Error(SqlState::kSyntaxError,
+                     "ASOF JOIN requires exactly one inequality between its two sides")
+            .hint("Write a condition such as a.key = b.key AND a.time >= b.time.")
+            .at(ref.location);
+    LogicalPtr matching =
+        filter_above(std::move(join.children[1]), std::exchange(join.conditions, {}));
+    for (ScopeTable& table : tables)
+        if (table.place == &join.children[1]) table.place = &matching->children[0];
+    auto sorted = make_above<LogicalSort>(std::move(matching));
+    sorted->keys = std::move(keys);
+    auto first = make_above<LogicalLimit>(std::move(sorted));
+    first->limit = make_constant(Value::int8(1));
+    join.children[1] = std::move(first);
+    join.lateral = true;
+    return {};
+}
+
 }  // namespace
 
 LogicalPtr join_pair(JoinKind kind, LogicalPtr left, LogicalPtr right) {
@@ -200,8 +263,8 @@ LogicalPtr join_pair(JoinKind kind, LogicalPtr left, LogicalPtr right) {
 Result<LogicalPtr> bind_join(BindContext& context, const ast::JoinRef& ref, Scope& scope) {
     std::size_t left_tables = scope.tables.size();
     std::size_t left_begin = scope.visible.size();
-    static constexpr JoinKind kKinds[] = {JoinKind::kInner, JoinKind::kLeft, JoinKind::kRight,
-                                          JoinKind::kFull};
+    static constexpr JoinKind kKinds[] = {JoinKind::kInner, JoinKind::kLeft,  JoinKind::kRight,
+                                          JoinKind::kFull,  JoinKind::kInner, JoinKind::kLeft};
     JoinKind kind = kKinds[static_cast<int>(ref.join)];
     auto bind_side = [&](const ast::TableRef& side, bool nullable) {
         const auto recursion = context.ctes.restrict_recursion(
@@ -234,6 +297,11 @@ Result<LogicalPtr> bind_join(BindContext& context, const ast::JoinRef& ref, Scop
     if (ref.on)
         split_conjunction(TRY(bind_on(context, ref, left_tables, left_begin, scope)),
                           join.conditions);
+    if (ref.join >= ast::JoinKind::kAsof) {
+        if (!scope.locking.empty())
+            return not_supported("a locking clause with ASOF JOIN", ref.location);
+        TRY(keep_nearest_row(context, ref, join, std::span(scope.tables).subspan(right_tables)));
+    }
     for (std::size_t i = left_tables; i < scope.tables.size(); ++i) {
         const bool is_left = i < right_tables;
         if (kind == JoinKind::kFull || kind == (is_left ? JoinKind::kRight : JoinKind::kLeft))

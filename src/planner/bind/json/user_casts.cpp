@@ -140,7 +140,9 @@ Status keep_distinct_keys(Expr& call) {
 }  // namespace
 
 Status apply_json_casts(BindContext& context, Oid function, Expr& call) {
-    if (context.environment.catalog.casts().empty() || context.coercer.keeps_form()) return {};
+    if (context.environment.catalog.objects<CastDescriptor>().empty() ||
+        context.coercer.keeps_form())
+        return {};
     if (const RoutinePtr own = context.environment.catalog.routines().find(function);
         own && own->descriptor.aggregate)
         if (const AggregateFunction* built_in =

@@ -4,6 +4,7 @@
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/query/gap_fill.h"
 #include "planner/bind/query/grouping_sets.h"
 #include "planner/bind/query/order_limit.h"
 #include "planner/bind/query/project_sets.h"
@@ -321,7 +322,9 @@ Status plan_aggregates(BindContext& context, SelectLevel& level) {
     keys.reserve(level.groups.size());
     for (ProjectItem& group : level.groups) keys.push_back(&group.expr);
     plan_set_calls(context, keys, {}, level.plan);
-    if (!level.grouping_sets.empty()) {
+    const bool has_sets = !level.grouping_sets.empty();
+    if (has_sets) {
+        TRY(refuse_gap_fill(level));
         level.plan = plan_grouping_sets(context, level);
     } else {
         auto aggregate = make_above<LogicalAggregate>(std::move(level.plan));
@@ -330,7 +333,8 @@ Status plan_aggregates(BindContext& context, SelectLevel& level) {
         level.plan = std::move(aggregate);
     }
     if (level.having) level.plan = filter_by(std::move(level.plan), std::move(level.having));
-    return {};
+    // A recorded tree keeps the calls as they were written, without their defaults.
+    return has_sets || context.recorder.is_on() ? Status() : fill_gaps(context, level);
 }
 
 }  // namespace aerolith

@@ -35,35 +35,6 @@ bool can_change_directly(const LogicalModify& change) {
            std::ranges::none_of(change.table->triggers, &TriggerDescriptor::each_row);
 }
 
-/// Appends the arguments for `condition` (see ForeignCall), if it compares a scalar column with a value that is known
-/// before the scan.
-void add_file_bound(const Expr& condition, const LogicalScan& scan, std::vector<ExprPtr>& out) {
-    using Kind = OperatorSpec::Kind;
-    const auto* any = std::get_if<AnyAllCall>(&condition.payload);
-    const auto* plain = std::get_if<FunctionCall>(&condition.payload);
-    const OperatorSpec* op = any && !any->all ? any->op : plain ? plain->op : nullptr;
-    if (!op || op->oid >= kFirstUserOid || op->kind < Kind::kEqual ||
-        op->kind > Kind::kGreaterEqual || op->kind == Kind::kNotEqual)
-        return;
-    const std::size_t side =
-        plain && strip_relabels(*condition.children[0]).kind != ExprKind::kColumn;
-    const Expr &tested = strip_relabels(*condition.children[side]),
-               &value = *condition.children[1 - side];
-    if (tested.kind != ExprKind::kColumn || !reads_no_columns(value) || !is_repeatable(value))
-        return;
-    const auto column = std::ranges::find(scan.columns, tested.column(), &ScanColumn::id);
-    // A relabelled value can have another order, as an integer that is compared as an oid.
-    const Oid compared = condition.children[side]->type.oid;
-    if (column == scan.columns.end() || column->number <= 0 || type_info(compared).is_array() ||
-        (compared != column->type.oid &&
-         !(compared == type_oid::kText && column->type.oid == type_oid::kVarchar)))
-        return;
-    out.push_back(make_constant(Value::text(column->name)));
-    out.push_back(make_constant(
-        Value::int4(static_cast<std::int32_t>(side == 0 ? op->kind : mirrored(op->kind)))));
-    out.push_back(value.clone());
-}
-
 class ForeignShipper {
   public:
     /// The columns that the operators above read; nullopt means all.
@@ -271,6 +242,34 @@ class ForeignShipper {
 };
 
 }  // namespace
+
+bool add_file_bound(const Expr& condition, const LogicalScan& scan, std::vector<ExprPtr>& out) {
+    using Kind = OperatorSpec::Kind;
+    const auto* any = std::get_if<AnyAllCall>(&condition.payload);
+    const auto* plain = std::get_if<FunctionCall>(&condition.payload);
+    const OperatorSpec* op = any && !any->all ? any->op : plain ? plain->op : nullptr;
+    if (!op || op->oid >= kFirstUserOid || op->kind < Kind::kEqual ||
+        op->kind > Kind::kGreaterEqual || op->kind == Kind::kNotEqual)
+        return false;
+    const std::size_t side =
+        plain && strip_relabels(*condition.children[0]).kind != ExprKind::kColumn;
+    const Expr &tested = strip_relabels(*condition.children[side]),
+               &value = *condition.children[1 - side];
+    if (tested.kind != ExprKind::kColumn || !reads_no_columns(value) || !is_repeatable(value))
+        return false;
+    const auto column = std::ranges::find(scan.columns, tested.column(), &ScanColumn::id);
+    // A relabelled value can have another order, as an integer that is compared as an oid.
+    const Oid compared = condition.children[side]->type.oid;
+    if (column == scan.columns.end() || column->number <= 0 || type_info(compared).is_array() ||
+        (compared != column->type.oid &&
+         !(compared == type_oid::kText && column->type.oid == type_oid::kVarchar)))
+        return false;
+    out.push_back(make_constant(Value::text(column->name)));
+    out.push_back(make_constant(
+        Value::int4(static_cast<std::int32_t>(side == 0 ? op->kind : mirrored(op->kind)))));
+    out.push_back(value.clone());
+    return true;
+}
 
 void ship_to_foreign_servers(LogicalPtr& root, RuleContext& context) {
     ForeignShipper(context).ship(root, std::nullopt);
