@@ -48,3 +48,18 @@ for number in $(seq 22); do
     compare_three "Q$number" "$(< "$work/$number.sql")"
 done
 end_comparison
+
+printf '\n%-34s %9s %9s\n' 'milliseconds over a Parquet file' aerolith duckdb
+duckdb <<<"COPY lineitem TO '$work/lineitem.parquet';" > /dev/null
+sql ours -c 'CREATE EXTENSION file_fdw; CREATE SERVER files FOREIGN DATA WRAPPER file_fdw; CREATE SCHEMA parquet' \
+    -c "IMPORT FOREIGN SCHEMA \"$work\" LIMIT TO (lineitem) FROM SERVER files INTO parquet"
+while IFS=: read -r -u 3 name query; do
+    theirs=${query/parquet.lineitem/\'$work/lineitem.parquet\'}
+    [ "$(sql ours -c "$query" | rounded)" = "$(duckdb <<<"$theirs" | rounded)" ] || { echo "$name: DuckDB has other rows"; exit 1; }
+    awk -v name="$name" -v ours="$(timed ours "$query")" -v theirs="$(duckdb "$runs" <<<"$theirs" | least_time)" \
+        'BEGIN { printf "%-34s %9.1f %9.1f   x %5.2f\n", name, ours, theirs, theirs / ours }'
+done 3<<'TEXT'
+totals: SELECT sum(l_extendedprice), max(l_orderkey) FROM parquet.lineitem;
+decimals by strings: SELECT l_returnflag, l_linestatus, sum(l_quantity), sum(l_extendedprice * (1 - l_discount)) FROM parquet.lineitem GROUP BY 1, 2;
+with a condition: SELECT l_shipmode, count(*), avg(l_quantity) FROM parquet.lineitem WHERE l_shipdate < '1995-01-01' GROUP BY 1;
+TEXT

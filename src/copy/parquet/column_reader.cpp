@@ -4,6 +4,9 @@
 
 #include "common/stop_point.h"
 #include "copy/parquet/encodings.h"
+#include "types/number_loops.h"
+#include "types/numeric/small_numeric.h"
+#include "types/type_info.h"
 
 namespace aerolith::parquet {
 namespace {
@@ -51,6 +54,20 @@ Status decode_levels(std::string_view in, std::uint8_t max, std::size_t count,
                      std::vector<std::uint32_t>& out) {
     return max == 0 ? Status()
                     : decode_runs(in, static_cast<unsigned>(std::bit_width(max)), count, out);
+}
+
+/// Returns whether the levels begin with a run of `count` times `level`.
+bool is_one_run(std::string_view in, std::uint8_t level, std::size_t count) {
+    const Result<std::uint64_t> header = take_varint(in);
+    return header.ok() && *header % 2 == 0 && *header / 2 >= count &&
+           in.starts_with(static_cast<char>(level));
+}
+
+/// REQUIRES: `codes` is not empty.
+bool are_below(std::span<const std::uint32_t> codes, std::size_t limit) {
+    const auto [low, high] =
+        range_of(std::span(reinterpret_cast<const std::int32_t*>(codes.data()), codes.size()));
+    return low >= 0 && static_cast<std::size_t>(high) < limit;
 }
 
 Result<std::string_view> take_levels(std::string_view& in, std::uint8_t max, const Thrift& method) {
@@ -135,10 +152,8 @@ Status ColumnReader::decode_page(const Thrift& header, std::string_view stored) 
     TRY(decompress_block(compression_, stored, size, page_->bytes));
     std::string_view rest = page_->bytes;
     if (type == page_type::kDictionary) {
-        dictionary_page_ = page_;
-        const std::size_t count = TRY(count_in(header[page::kDictionary][data_page::kValues]));
-        TRY(decode_values(*leaf_, encoding::kPlain, rest, count, page_->arena, dictionary_));
-        return convert_stored(*leaf_, dictionary_, page_->arena);
+        return decode_dictionary(rest,
+                                 TRY(count_in(header[page::kDictionary][data_page::kValues])));
     }
     if (type != page_type::kData) return corrupt("a page has an unknown type");
     const Thrift& data = header[page::kData];
@@ -150,50 +165,136 @@ Status ColumnReader::decode_page(const Thrift& header, std::string_view stored) 
                           TRY(count_in(data[data_page::kValues])));
 }
 
+Status ColumnReader::decode_dictionary(std::string_view values, std::size_t count) {
+    dictionary_page_ = page_;
+    coded_.reset();
+    if (has_integers_)
+        return decode_integers(*leaf_, encoding::kPlain, values, count, integer_dictionary_);
+    TRY(decode_values(*leaf_, encoding::kPlain, values, count, page_->arena, dictionary_));
+    TRY(convert_stored(*leaf_, dictionary_, page_->arena));
+    if (!is_vectorized_ || count >= kVectorSize ||
+        physical_of_type(leaf_->type.oid) != Physical::kBytes)
+        return {};
+    Vector& entries = coded_.emplace(leaf_->type, count + 1);
+    entries.keep_alive(page_);
+    std::ranges::transform(dictionary_, entries.data<std::string_view>(),
+                           &Datum::as<std::string_view>);
+    entries.set_null(count);
+    entries.seal_as_dictionary(count + 1);
+    return {};
+}
+
 Status ColumnReader::decode_entries(std::int64_t method, std::string_view repetitions,
                                     std::string_view definitions, std::string_view values,
                                     std::size_t count) {
     entries_ = entry_ = value_ = 0;
     TRY(decode_levels(repetitions, leaf_->repetition, count, repetitions_));
-    TRY(decode_levels(definitions, leaf_->definition, count, definitions_));
+    definitions_.clear();
+    if (leaf_->definition > 0 && !is_one_run(definitions, leaf_->definition, count))
+        TRY(decode_levels(definitions, leaf_->definition, count, definitions_));
     const std::size_t present =
         definitions_.empty()
             ? count
             : static_cast<std::size_t>(std::ranges::count(definitions_, leaf_->definition));
-    if (method != encoding::kPlainDictionary && method != encoding::kRleDictionary) {
+    if (present == count) definitions_.clear();
+    codes_.clear();
+    if (method == encoding::kPlainDictionary || method == encoding::kRleDictionary) {
+        if (present > 0) {
+            const unsigned bits = static_cast<std::uint8_t>(TRY(take_bytes(values, 1))[0]);
+            TRY(decode_runs(values, bits, present, codes_));
+            if (!are_below(codes_, dictionary_.size() + integer_dictionary_.size()))
+                return corrupt("a value is not in its dictionary");
+            page_ = dictionary_page_;
+        }
+    } else if (has_integers_) {
+        TRY(decode_integers(*leaf_, method, values, present, integers_));
+    } else {
         TRY(decode_values(*leaf_, method, values, present, page_->arena, values_));
         TRY(convert_stored(*leaf_, values_, page_->arena));
-    } else if (present > 0) {
-        const unsigned bits = static_cast<std::uint8_t>(TRY(take_bytes(values, 1))[0]);
-        std::vector<std::uint32_t> codes;
-        TRY(decode_runs(values, bits, present, codes));
-        if (std::ranges::max(codes) >= dictionary_.size())
-            return corrupt("a value is not in its dictionary");
-        values_.resize(present);
-        std::ranges::transform(codes, values_.begin(),
-                               [&](std::uint32_t code) { return dictionary_[code]; });
-        page_ = dictionary_page_;
     }
     entries_ = count;
     unread_entries_ -= static_cast<std::int64_t>(count);
     return {};
 }
 
-Status ColumnReader::take_rows(std::size_t count, Vector& out) {
-    for (std::size_t row = 0; row < count;) {
-        if (!TRY(has_entry()))
-            return corrupt(fmt::format("field \"{}\" has too few values", leaf_->name));
-        if (out.physical() == Physical::kBytes) out.keep_alive(page_);
-        const std::size_t end = std::min(count, row + (entries_ - entry_));
-        dispatch_physical(out.physical(), [&]<class T>() {
-            for (T* const data = out.data<T>(); row < end; ++row) {
-                const Datum* const value = take();
-                data[row] = value ? value->as<T>() : T();
-                if (!value) out.set_null(row);
-            }
-        });
+void ColumnReader::read_as_vectors() {
+    is_vectorized_ = true;
+    has_integers_ = has_integer_form(*leaf_);
+}
+
+Status ColumnReader::need_entry() {
+    if (TRY(has_entry())) return {};
+    return corrupt(fmt::format("field \"{}\" has too few values", leaf_->name));
+}
+
+void ColumnReader::take_positions(std::size_t from, std::size_t to, auto set, auto set_null) {
+    const std::uint32_t* const codes = codes_.data();
+    std::size_t value = value_;
+    if (definitions_.empty() && codes_.empty())
+        for (std::size_t row = from; row < to; ++row) set(row, value++);
+    else if (definitions_.empty())
+        for (std::size_t row = from; row < to; ++row) set(row, codes[value++]);
+    else
+        for (std::size_t row = from; row < to; ++row) {
+            if (definitions_[entry_ + row - from] != leaf_->definition)
+                set_null(row);
+            else
+                set(row, codes_.empty() ? value++ : codes[value++]);
+        }
+    entry_ += to - from;
+    value_ = value;
+}
+
+void ColumnReader::copy_page_rows(std::size_t from, std::size_t to, Vector& out,
+                                  std::int64_t* decimals) {
+    const auto copy = [&]<class T>(T* data, auto value_at) {
+        take_positions(
+            from, to, [=](std::size_t row, std::size_t at) { data[row] = value_at(at); },
+            [&](std::size_t row) { data[row] = T(), out.set_null(row); });
+    };
+    const std::int64_t* const integers = (codes_.empty() ? integers_ : integer_dictionary_).data();
+    const Datum* const values = (codes_.empty() ? values_ : dictionary_).data();
+    if (decimals) return copy(decimals, [=](std::size_t at) { return integers[at]; });
+    if (out.physical() == Physical::kBytes) out.keep_alive(page_);
+    dispatch_physical(out.physical(), [&]<class T>() {
+        if constexpr (std::is_arithmetic_v<T>)
+            copy(out.data<T>(), [=](std::size_t at) {
+                return load_little<T>(reinterpret_cast<const char*>(integers + at));
+            });
+        else
+            copy(out.data<T>(), [=](std::size_t at) { return values[at].as<T>(); });
+    });
+}
+
+Result<Vector> ColumnReader::take_rows(std::size_t count, Type type) {
+    TRY(need_entry());
+    if (coded_ && !codes_.empty() && count <= entries_ - entry_) {
+        auto codes = std::make_shared<Selection>(count);
+        take_positions(
+            0, count,
+            [to = codes->data()](std::size_t row, std::size_t code) {
+                to[row] = static_cast<std::uint32_t>(code);
+            },
+            [&](std::size_t row) {
+                (*codes)[row] = static_cast<std::uint32_t>(dictionary_.size());
+            });
+        Vector values = coded_->slice(codes);
+        values.set_type(type);
+        return values;
     }
-    return {};
+    Vector out(type, count);
+    std::int64_t* const decimals = has_integers_ && out.physical() == Physical::kBytes
+                                       ? out.make_decimals(count, {})
+                                       : nullptr;
+    for (std::size_t row = 0; row < count;) {
+        TRY(need_entry());
+        const std::size_t end = std::min(count, row + (entries_ - entry_));
+        copy_page_rows(std::exchange(row, end), end, out, decimals);
+    }
+    if (!decimals) return out;
+    const auto [low, high] = range_of(std::span<const std::int64_t>(decimals, count));
+    out.make_decimals(count, {leaf_->scale, std::max(magnitude_bits(low), magnitude_bits(high))});
+    return out;
 }
 
 }  // namespace aerolith::parquet

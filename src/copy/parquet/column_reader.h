@@ -33,11 +33,14 @@ class ColumnReader {
     const Datum* take() {
         const bool has_value = definition() == leaf_->definition;
         ++entry_;
-        return has_value ? &values_[value_++] : nullptr;
+        if (!has_value) return nullptr;
+        return codes_.empty() ? &values_[value_++] : &dictionary_[codes_[value_++]];
     }
-    /// Consumes `count` entries into the first rows of `out`, which must have the physical type of the leaf. Fails if
-    /// the column has fewer entries.
-    Status take_rows(std::size_t count, Vector& out);
+    /// Makes take_rows() available instead of take(). Call before the first entry is read.
+    void read_as_vectors();
+    /// Consumes `count` entries and returns their values, as `type`, which must have the representation of the leaf.
+    /// Dictionaries and decimals are kept as such. Fails if the column has fewer entries.
+    Result<Vector> take_rows(std::size_t count, Type type);
 
   private:
     /// The memory to which the values of a page point.
@@ -53,6 +56,12 @@ class ColumnReader {
     Status decode_page(const Thrift& header, std::string_view stored);
     Status decode_entries(std::int64_t method, std::string_view repetitions,
                           std::string_view definitions, std::string_view values, std::size_t count);
+    Status decode_dictionary(std::string_view values, std::size_t count);
+    Status need_entry();
+    /// Consumes the entries for rows [from, to), and calls `set(row, position)` with the position of each value in the page's
+    /// values or in the dictionary, or `set_null(row)`. REQUIRES: the page has that many entries.
+    void take_positions(std::size_t from, std::size_t to, auto set, auto set_null);
+    void copy_page_rows(std::size_t from, std::size_t to, Vector& out, std::int64_t* decimals);
 
     const Field* leaf_;
     const Source* source_;
@@ -60,8 +69,13 @@ class ColumnReader {
     std::uint64_t offset_ = 0;         // of the next page
     std::int64_t unread_entries_ = 0;  // in the following pages
     std::shared_ptr<PageMemory> page_, dictionary_page_;
+    bool is_vectorized_ = false;
+    bool has_integers_ = false;  // the values are in the form of decode_integers()
     std::vector<Datum> dictionary_, values_;
-    std::vector<std::uint32_t> repetitions_, definitions_;  // empty if the level cannot vary
+    std::vector<std::int64_t> integer_dictionary_, integers_;
+    std::vector<std::uint32_t> codes_;  // empty unless the page uses the dictionary
+    std::optional<Vector> coded_;       // a small dictionary of strings, followed by NULL
+    std::vector<std::uint32_t> repetitions_, definitions_;  // empty if the level does not vary
     std::size_t entries_ = 0, entry_ = 0, value_ = 0;
 };
 

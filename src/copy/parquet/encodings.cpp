@@ -4,6 +4,9 @@
 
 #include "common/bytes.h"
 #include "common/stop_point.h"
+#include "types/number_loops.h"
+#include "types/numeric/numeric.h"
+#include "types/type_info.h"
 
 namespace aerolith::parquet {
 namespace {
@@ -129,7 +132,108 @@ Status decode_split(const Field& leaf, std::string_view in, std::size_t count, A
     return decode_plain(leaf, {joined, in.size()}, count, out);
 }
 
+void unpack_all(std::string_view packed, unsigned bits, std::span<std::uint32_t> out) {
+    // The values that a load of eight bytes can read.
+    const std::size_t inner =
+        bits == 0 || packed.size() < 8 ? 0 : std::min(out.size(), (packed.size() - 7) * 8 / bits);
+    const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
+    const auto word_at = [&](std::size_t i) {
+        return load_little<std::uint64_t>(packed.data() + i * bits / 8) >> i * bits % 8;
+    };
+    constexpr unsigned kMaxBitsOfFour = 14;
+    std::size_t done = 0;
+    for (; bits <= kMaxBitsOfFour && done + 4 <= inner; done += 4) {
+        const std::uint64_t word = word_at(done);
+        out[done] = static_cast<std::uint32_t>(word & mask);
+        out[done + 1] = static_cast<std::uint32_t>(word >> bits & mask);
+        out[done + 2] = static_cast<std::uint32_t>(word >> 2 * bits & mask);
+        out[done + 3] = static_cast<std::uint32_t>(word >> 3 * bits & mask);
+    }
+    for (; done < inner; ++done) out[done] = static_cast<std::uint32_t>(word_at(done) & mask);
+    for (std::size_t i = inner; i < out.size(); ++i)
+        out[i] = static_cast<std::uint32_t>(unpacked(packed, bits, i));
+}
+
+std::int64_t bits_of_datum(Datum value, Oid type) {
+    return dispatch_physical(physical_of_type(type), [&]<class T>() -> std::int64_t {
+        if constexpr (std::is_same_v<T, std::string_view>)
+            return static_cast<std::int64_t>(WideNumeric::decode(value.as<T>())->value);
+        else if constexpr (std::is_integral_v<T>)
+            return value.as<T>();
+        else if constexpr (std::is_same_v<T, float>)
+            return std::bit_cast<std::int32_t>(value.as<T>());
+        else if constexpr (std::is_same_v<T, double>)
+            return std::bit_cast<std::int64_t>(value.as<T>());
+        else
+            UNREACHABLE();
+    });
+}
+
+/// Fills `out` from plain values. Returns false if they are not stored as numbers of at most eight bytes.
+Result<bool> load_plain_integers(const Field& leaf, std::string_view in,
+                                 std::span<std::int64_t> out) {
+    const std::size_t width = leaf.width;
+    const bool is_big_endian = leaf.storage == Storage::kFixedBytes;
+    if (width == 0 || width > 8 || (is_big_endian && leaf.type.oid != type_oid::kNumeric))
+        return false;
+    const char* at = TRY(take_bytes(in, out.size() * width)).data();
+    if (is_big_endian) {
+        for (std::int64_t& value : out) {
+            value = static_cast<std::int8_t>(*at++);
+            for (std::size_t i = 1; i < width; ++i)
+                value = value * 256 + static_cast<std::uint8_t>(*at++);
+        }
+    } else if (width == 8) {
+        std::memcpy(out.data(), at, out.size_bytes());
+    } else {
+        for (std::size_t i = 0; i < out.size(); ++i) out[i] = load_little<std::int32_t>(at + 4 * i);
+    }
+    return true;
+}
+
+/// Converts stored integers, if that adds the same amount to the lowest and the highest, and therefore to all.
+Result<bool> shift_integers(const Field& leaf, std::span<std::int64_t> values) {
+    if (leaf.storage == Storage::kFloat || leaf.storage == Storage::kDouble) return true;
+    Field as_integer = leaf;
+    as_integer.storage = Storage::kInt64;
+    const auto [low, high] = range_of(values);
+    // These may stand for infinities, which are not shifted.
+    const std::int64_t max = leaf.width == 4 ? INT32_MAX : INT64_MAX;
+    if (low <= -max || high >= max) return false;
+    std::array ends{Datum::of(low), Datum::of(high)};
+    Arena arena(64);
+    TRY(convert_stored(as_integer, ends, arena));
+    const __int128 shift = __int128{bits_of_datum(ends[0], leaf.type.oid)} - low;
+    if (shift != __int128{bits_of_datum(ends[1], leaf.type.oid)} - high) return false;
+    if (shift != 0) scale_and_shift(values, 1, static_cast<std::int64_t>(shift), values.data());
+    return true;
+}
+
 }  // namespace
+
+bool has_integer_form(const Field& leaf) {
+    constexpr int kMaxDigits = 18;
+    if (leaf.type.oid == type_oid::kNumeric)
+        return NumericModifier(leaf.type.typmod).precision <= kMaxDigits;
+    const Physical physical = physical_of_type(leaf.type.oid);
+    return physical != Physical::kBytes && physical_width(physical) <= sizeof(std::int64_t);
+}
+
+Status decode_integers(const Field& leaf, std::int64_t method, std::string_view in,
+                       std::size_t count, std::vector<std::int64_t>& out) {
+    out.resize(count);
+    if (count > 0 && method == encoding::kPlain && TRY(load_plain_integers(leaf, in, out)) &&
+        TRY(shift_integers(leaf, out)))
+        return {};
+    Arena arena;
+    std::vector<Datum> values;
+    TRY(decode_values(leaf, method, in, count, arena, values));
+    TRY(convert_stored(leaf, values, arena));
+    WorkCounter work;
+    for (std::size_t i = 0; i < count; ++i)
+        work.add(), out[i] = bits_of_datum(values[i], leaf.type.oid);
+    return {};
+}
 
 Status decode_runs(std::string_view in, unsigned bits, std::size_t count,
                    std::vector<std::uint32_t>& out) {
@@ -146,8 +250,7 @@ Status decode_runs(std::string_view in, unsigned bits, std::size_t count,
             out.resize(std::min(start + 8 * length, count));
             const std::string_view packed =
                 TRY(take_bytes(in, ((out.size() - start) * bits + 7) / 8));
-            for (std::size_t i = start; i < out.size(); ++i)
-                out[i] = static_cast<std::uint32_t>(unpacked(packed, bits, i - start));
+            unpack_all(packed, bits, std::span(out).subspan(start));
         }
         work.add(out.size() - start + 1);
     }

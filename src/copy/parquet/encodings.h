@@ -18,4 +18,11 @@ Result<std::string_view> take_prefixed(std::string_view& in);
 Status decode_values(const Field& leaf, std::int64_t method, std::string_view in, std::size_t count,
                      Arena& arena, std::vector<Datum>& out);
 
+/// Returns whether decode_integers() can represent all values of `leaf`.
+bool has_integer_form(const Field& leaf);
+/// Like decode_values() and then convert_stored(), but stores the bits of each value, or a decimal's unscaled value.
+/// REQUIRES: has_integer_form().
+Status decode_integers(const Field& leaf, std::int64_t method, std::string_view in,
+                       std::size_t count, std::vector<std::int64_t>& out);
+
 }  // namespace aerolith::parquet

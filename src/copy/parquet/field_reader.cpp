@@ -42,14 +42,14 @@ FieldReader::FieldReader(const Field& field, std::vector<ColumnReader> columns, 
       columns_(std::move(columns)),
       type_(type),
       format_(format),
-      exact_format_(exact_format(format)) {}
+      exact_format_(exact_format(format)) {
+    if (is_plain()) columns_[0].read_as_vectors();
+}
 
 Result<Vector> FieldReader::read(std::size_t count) {
+    if (is_plain()) return columns_[0].take_rows(count, type_);
     Vector out(type_);
-    if (!field_.is_repeated && is_read_unchanged(field_, type_))
-        TRY(columns_[0].take_rows(count, out));
-    else
-        for (std::size_t row = 0; row < count; ++row) out.set_value(row, TRY(read_value()));
+    for (std::size_t row = 0; row < count; ++row) out.set_value(row, TRY(read_value()));
     return out;
 }
 

@@ -21,8 +21,10 @@ class FieldReader {
     FieldReader(const Field& field, std::vector<ColumnReader> columns, Type type,
                 const FormatSettings& format);
 
-    /// Returns the values of the next `count` rows. REQUIRES: count <= kVectorSize.
+    /// Returns the values of the next `count` rows. REQUIRES: 0 < count <= kVectorSize.
     Result<Vector> read(std::size_t count);
+    /// Returns whether read() converts nothing, and may therefore run on any thread.
+    bool is_plain() const { return !field_.is_repeated && is_read_unchanged(field_, type_); }
     /// Fails if a column has values beyond the rows that have been read.
     Status finish();
 

@@ -171,8 +171,8 @@ bool FileReader::may_match(const Thrift& group, const Field& field,
     return bound.admits(field.type.oid, min ? &*min : nullptr, max ? &*max : nullptr);
 }
 
-Status FileReader::open_group(const Thrift& group) {
-    rows_left_ = group[row_group::kRows].integer;
+Result<FileReader::OpenGroup> FileReader::open_group(const Thrift& group) const {
+    OpenGroup opened{.rows_left = static_cast<std::size_t>(group[row_group::kRows].integer)};
     std::uint64_t bytes = 0;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         std::vector<ColumnReader> leaves;
@@ -187,33 +187,68 @@ Status FileReader::open_group(const Thrift& group) {
             return {};
         };
         TRY(add(add, *selected_[i]));
-        readers_.emplace_back(*selected_[i], std::move(leaves), columns_[i].type, *format_);
+        opened.readers.emplace_back(*selected_[i], std::move(leaves), columns_[i].type, *format_);
     }
-    const std::uint64_t row_bytes =
-        bytes / std::max<std::uint64_t>(static_cast<std::uint64_t>(rows_left_), 1);
-    chunk_rows_ = std::clamp<std::size_t>(kVectorBytes / std::max<std::uint64_t>(row_bytes, 1), 1,
-                                          kVectorSize);
-    return {};
+    const std::uint64_t row_bytes = std::clamp<std::uint64_t>(
+        bytes / std::max<std::size_t>(opened.rows_left, 1), 1, kVectorBytes);
+    opened.chunk_rows = std::min<std::size_t>(kVectorBytes / row_bytes, kVectorSize);
+    // Encoded values can be much smaller than decoded ones.
+    opened.chunk_bytes = opened.chunk_rows * (row_bytes + columns_.size() * sizeof(std::int64_t));
+    return opened;
+}
+
+Status FileReader::decode_column(OpenGroup& group, std::size_t column) const {
+    FieldReader& reader = group.readers[column];
+    for (Chunk& chunk : group.decoded) {
+        stop_point();
+        Result<Vector> values = reader.read(chunk.size);
+        if (!values.ok())
+            return values.take_error().context(
+                fmt::format("Parquet column \"{}\"", columns_[column].name));
+        chunk.columns[column] = std::move(*values);
+    }
+    return group.rows_left == 0 ? reader.finish() : Status();
+}
+
+Status FileReader::decode_chunks() {
+    constexpr std::size_t kMaxChunks = 256, kMaxBytes = 4 * kVectorBytes;
+    for (std::size_t chunks = 0, bytes = 0; chunks < batch_chunks_ && bytes < kMaxBytes; ++chunks) {
+        if (open_.empty() || open_.back().rows_left == 0) {
+            if (groups_.empty() || open_.size() >= workers_.threads) break;
+            open_.push_back(TRY(open_group(*groups_.back())));
+            groups_.pop_back();
+        }
+        OpenGroup& group = open_.back();
+        const std::size_t rows = std::min(group.rows_left, group.chunk_rows);
+        if (rows > 0) group.decoded.push_back({std::vector<Vector>(columns_.size()), rows});
+        group.rows_left -= rows;
+        bytes += group.chunk_bytes;
+    }
+    std::vector<std::pair<OpenGroup*, std::size_t>> shared;
+    for (OpenGroup& group : open_)
+        for (std::size_t column = 0; column < columns_.size(); ++column) {
+            if (group.decoded.size() > 1 && group.readers[column].is_plain())
+                shared.emplace_back(&group, column);
+            else
+                TRY(decode_column(group, column));
+        }
+    if (workers_.threads > 1) batch_chunks_ = std::min(4 * batch_chunks_, kMaxChunks);
+    return workers_.run(shared.size(), [&](std::size_t i) {
+        return decode_column(*shared[i].first, shared[i].second);
+    });
 }
 
 Result<Chunk> FileReader::next() {
-    while (rows_left_ == 0) {
+    while (open_.empty() || open_.front().decoded.empty()) {
         stop_point();
-        for (FieldReader& reader : readers_) TRY(reader.finish());
-        readers_.clear();
-        if (groups_.empty()) return Chunk();
-        TRY(open_group(*groups_.back()));
-        groups_.pop_back();
+        if (open_.empty() && groups_.empty()) return Chunk();
+        if (!open_.empty() && open_.front().rows_left == 0)
+            open_.pop_front();
+        else
+            TRY(decode_chunks());
     }
-    Chunk out{{}, std::min(static_cast<std::size_t>(rows_left_), chunk_rows_)};
-    for (std::size_t i = 0; i < readers_.size(); ++i) {
-        Result<Vector> values = readers_[i].read(out.size);
-        if (!values.ok())
-            return values.take_error().context(
-                fmt::format("Parquet column \"{}\"", columns_[i].name));
-        out.columns.push_back(std::move(*values));
-    }
-    rows_left_ -= static_cast<std::int64_t>(out.size);
+    Chunk out = std::move(open_.front().decoded.front());
+    open_.front().decoded.pop_front();
     return out;
 }
 

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <deque>
+
 #include "copy/copy_column.h"
 #include "copy/parquet/field_reader.h"
+#include "executor/parallel/worker_group.h"
 #include "functions/function.h"
 
 namespace aerolith::parquet {
@@ -34,14 +37,28 @@ class FileReader {
     /// skipped. Fails with 42703 if the file lacks a column. `format` must outlive the reader.
     Status select(std::vector<CopyColumn> columns, std::span<const ColumnBound> bounds,
                   const FormatSettings& format);
+    /// Lets `workers` decode different columns and row groups at the same time. Source::read must then be thread-safe.
+    void set_worker_group(WorkerGroup workers) { workers_ = workers; }
     /// Returns the next rows. An empty chunk marks the end.
     Result<Chunk> next();
 
   private:
+    /// A row group that is being read.
+    struct OpenGroup {
+        std::vector<FieldReader> readers;
+        std::size_t rows_left = 0;  // that are not in `decoded` yet
+        std::size_t chunk_rows = 0;
+        std::size_t chunk_bytes = 0;  // an estimate
+        std::deque<Chunk> decoded;
+    };
+
     explicit FileReader(Source source) : source_(std::move(source)) {}
     Result<const Field*> find_field(std::string_view name) const;
     bool may_match(const Thrift& group, const Field& field, const ColumnBound& bound) const;
-    Status open_group(const Thrift& group);
+    Result<OpenGroup> open_group(const Thrift& group) const;
+    /// Decodes the next chunks. REQUIRES: no chunk is waiting.
+    Status decode_chunks();
+    Status decode_column(OpenGroup& group, std::size_t column) const;
 
     const Source source_;
     std::string footer_;
@@ -51,9 +68,10 @@ class FileReader {
     std::vector<const Field*> selected_;  // for each of columns_
     const FormatSettings* format_ = nullptr;
     std::vector<const Thrift*> groups_;  // those still to be read, the next one last
-    std::vector<FieldReader> readers_;
-    std::int64_t rows_left_ = 0;  // in the current group
-    std::size_t chunk_rows_ = kVectorSize;
+    std::deque<OpenGroup> open_;
+    WorkerGroup workers_;
+    /// The number of chunks to decode together grows from 1, because a query may need only the first rows.
+    std::size_t batch_chunks_ = 1;
 };
 
 }  // namespace aerolith::parquet

@@ -10,6 +10,7 @@
 #include "features/foreign_data/parquet_tables.h"
 #include "features/foreign_data/remote_links.h"
 #include "features/foreign_data/remote_transaction.h"
+#include "features/support/query_workers.h"
 #include "functions/json/populate.h"
 #include "session/state/session_context.h"
 #include "session/state/session_transaction.h"
@@ -146,7 +147,8 @@ class ForeignFileRows final : public SetSource {
 
 /// The validator has checked that the role which named the file may read it.
 Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& table,
-                                                     std::span<const Value> request) {
+                                                     std::span<const Value> request,
+                                                     SessionContext& session) {
     ForeignOptions stored = split_foreign_options(table.options);
     if (stored.contains("program")) return not_supported("the option \"program\" of file_fdw");
     CopyOptions options = TRY(file_copy_options(stored));
@@ -160,7 +162,8 @@ Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& t
             (is_null ? options.force_null : options.force_not_null).insert(column.name);
         }
     }
-    if (options.format == &kParquetFormat) return scan_parquet_table(stored["filename"], request);
+    if (options.format == &kParquetFormat)
+        return scan_parquet_table(stored["filename"], request, query_workers(session));
     auto file = TRY(CopyFile::open_unchecked(stored["filename"], true));
     return std::unique_ptr<SetSource>(
         std::make_unique<ForeignFileRows>(std::move(file), std::move(options), table.name));
@@ -208,7 +211,8 @@ Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> argu
         case ForeignHandler::kFile:
             TRY(check_host_access("read a table of file_fdw", session));
             if (!table) return list_importable_files(arguments, session);
-            return scan_foreign_file(*table, arguments.subspan(ForeignCall::kFirstParameter));
+            return scan_foreign_file(*table, arguments.subspan(ForeignCall::kFirstParameter),
+                                     session);
         case ForeignHandler::kNone:
             break;
     }

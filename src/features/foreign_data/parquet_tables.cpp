@@ -100,8 +100,11 @@ Result<std::unique_ptr<parquet::FileReader>> open_parquet_file(const std::string
 class ParquetRows final : public SetSource {
   public:
     ParquetRows(std::string path, std::set<std::string, std::less<>> wanted,
-                std::vector<parquet::ColumnBound> bounds)
-        : path_(std::move(path)), wanted_(std::move(wanted)), bounds_(std::move(bounds)) {}
+                std::vector<parquet::ColumnBound> bounds, WorkerGroup workers)
+        : path_(std::move(path)),
+          wanted_(std::move(wanted)),
+          bounds_(std::move(bounds)),
+          workers_(workers) {}
 
     void define_column(std::string_view name, Type type) override {
         columns_.push_back({std::string(name), type});
@@ -158,6 +161,7 @@ class ParquetRows final : public SetSource {
             if (!constants_.back()) stored.push_back(column);
         }
         reader_ = TRY(open_parquet_file(file.path));
+        reader_->set_worker_group(workers_);
         return reader_->select(std::move(stored), bounds_, format);
     }
 
@@ -180,6 +184,7 @@ class ParquetRows final : public SetSource {
     const std::string path_;
     const std::set<std::string, std::less<>> wanted_;
     const std::vector<parquet::ColumnBound> bounds_;
+    const WorkerGroup workers_;
     std::vector<CopyColumn> columns_;
     std::optional<std::vector<ParquetPath>> files_;
     std::size_t next_file_ = 0;
@@ -227,12 +232,13 @@ Result<std::string> parquet_column_definitions(std::span<const ParquetPath> file
 }  // namespace
 
 Result<std::unique_ptr<SetSource>> scan_parquet_table(const std::string& path,
-                                                      std::span<const Value> request) {
+                                                      std::span<const Value> request,
+                                                      WorkerGroup workers) {
     std::set<std::string, std::less<>> wanted;
     for (const Value& name : parquet::non_null_elements(request[0]))
         wanted.emplace(name.as<std::string_view>());
     return std::unique_ptr<SetSource>(std::make_unique<ParquetRows>(
-        path, std::move(wanted), parquet::read_column_bounds(request.subspan(1))));
+        path, std::move(wanted), parquet::read_column_bounds(request.subspan(1)), workers));
 }
 
 Result<std::unique_ptr<SetSource>> list_parquet_tables(const std::string& folder,

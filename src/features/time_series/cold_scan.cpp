@@ -3,6 +3,7 @@
 #include "catalog/value_bytes.h"
 #include "common/tenant_registry.h"
 #include "copy/parquet/file_reader.h"
+#include "features/support/query_workers.h"
 #include "features/time_series/cold_tier.h"
 #include "security/file_cipher.h"
 #include "session/instance_parts.h"
@@ -73,6 +74,7 @@ class ColdScan final : public SetSource {
             return out.assign(*bytes, offset, count), Status();
         };
         reader_ = TRY(parquet::FileReader::open({bytes->size(), read}));
+        reader_->set_worker_group(query_workers(session_));
         std::vector<CopyColumn> selected;
         std::vector<parquet::ColumnBound> bounds;
         for (const auto& [name, absent, stored] : columns_) {
