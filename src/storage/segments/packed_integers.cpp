@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/prefetch.h"
 #include "common/vectorised.h"
 #include "types/number_loops.h"
 
@@ -168,6 +169,11 @@ PackedIntegers::PackedIntegers(std::string_view& bytes)
 }
 
 void PackedIntegers::unpack(BlockRows rows, std::size_t width, void* out) const {
+    // A scan reads the next block, which follows this one, only after other work has ended the hardware's prefetching.
+    constexpr std::size_t kLineBytes = 64, kMinRows = 256;
+    const std::uintptr_t next = reinterpret_cast<std::uintptr_t>(bytes_) + head_.bytes;
+    for (std::size_t at = 0; rows.count >= kMinRows && at < head_.bytes; at += kLineBytes)
+        prefetch_memory(reinterpret_cast<const void*>(next + at));
     unpack_integers(head_, bytes_, rows, width, static_cast<char*>(out));
 }
 

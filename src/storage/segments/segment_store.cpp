@@ -353,8 +353,10 @@ KeySpan SegmentStore::next_span(const BuildRequest& pending_build, bool& replace
     auto next = cache_.first_ending_after(span.start);
     for (; next != end && next->first <= span.start && is_good(next->second); ++next)
         span.start = next->second.segment->span.end;
-    replaces = next != end && next->first <= span.start;
-    if (replaces) span.start = next++->first;
+    const bool exists = next != end && next->first <= span.start;
+    // Adding columns is a job, like the first build.
+    replaces = exists && serves(*next->second.segment, pending_build.request);
+    if (exists) span.start = next++->first;
     if (next != end) span.end = std::min(span.end, next->first);
     return span;
 }
