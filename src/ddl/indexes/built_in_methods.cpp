@@ -38,6 +38,22 @@ constexpr IndexKind kVectorKind{.accept_column = accept_vector_column,
                                 .nearest_path = vector_path,
                                 .nearest_scan = make_vector_scan};
 
+class ZoneMapWriter final : public IndexWriter {
+  public:
+    Status change(const IndexedRow*, const IndexedRow*) override { return {}; }
+};
+
+/// No entries. A scan that has a condition on a column builds its zone maps; see executor/operators/zone_bounds.h.
+constexpr IndexKind kZoneMapKind{
+    .accept_column = accept_ordered_column,
+    .make_writer = [](const IndexedTable&, const IndexDescriptor&) -> std::unique_ptr<IndexWriter> {
+        return std::make_unique<ZoneMapWriter>();
+    },
+    .build = [](const RelationPtr&, const IndexDescriptor&, StatementContext&,
+                Job&) { return Status(); },
+    .build_step = [](const RelationPtr&, const IndexDescriptor&, IndexBuildProgress&,
+                     StatementContext&, DurableJob&) -> Result<bool> { return true; }};
+
 std::vector<StorageParameter> bloom_parameters() {
     static auto* const columns = new std::array<std::string, 32>;
     std::vector<StorageParameter> all{{"length", StorageParameter::Kind::kInteger, 1, 4096, 80}};
@@ -69,6 +85,7 @@ std::vector<IndexMethod> built_in_index_methods() {
          .parameters = {{"fillfactor", kInteger, 10, 100, 75}}},
         {.name = "brin",
          .kind = &kOrderedKind,
+         .kind_for_zone_maps = &kZoneMapKind,
          .can_multi_column = true,
          .parameters = {{"pages_per_range", kInteger, 1, 131072, 128},
                         {"autosummarize", kBoolean, 0, 1, 0}}},

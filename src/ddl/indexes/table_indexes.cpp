@@ -294,7 +294,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
         TRY(index_storage({syntax.with_options, syntax.tablespace, index.method}, context_));
     index.tablespace =
         TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
-    if (!kind_of(index).is_ordered)
+    if (!kind_of(index).is_ordered || index.method == "brin")
         return error(SqlState::kFeatureNotSupported,
                      "access method \"{}\" does not support exclusion constraints", index.method);
     index.oid = TRY(context_.new_oid());

@@ -5,9 +5,34 @@
 #include "executor/operators/row_scan.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/parallel/morsels.h"
+#include "functions/misc/sample.h"
 
 namespace aerolith {
 namespace {
+
+/// The filter of a scan, split into the condition of TABLESAMPLE SYSTEM and the others.
+struct SampledFilter {
+    /// Returns null if the scan has no such condition.
+    static std::unique_ptr<SampledFilter> of(const PhysicalScan& scan, ExecContext& context) {
+        const auto is_sample = [](const ExprPtr& condition) {
+            return condition->kind == ExprKind::kFunction &&
+                   condition->call().function->spec->oid == kBlockSampleFunction;
+        };
+        // The runtime constants of a parallel plan are not replaced in a copy.
+        if (std::ranges::none_of(scan.filter, is_sample) ||
+            (context.worker.scope && !context.worker.scope->constants.empty()))
+            return nullptr;
+        auto split = std::make_unique<SampledFilter>();
+        for (const ExprPtr& each : scan.filter)
+            (is_sample(each) ? split->samples : split->others).push_back(each->clone());
+        split->sample.emplace(split->samples, context);
+        split->filter.emplace(split->others, context);
+        return split;
+    }
+
+    std::vector<ExprPtr> samples, others;
+    std::optional<Predicate> sample, filter;
+};
 
 /// Reads each piece of its key spans from a columnar segment if one exists, and otherwise from the row store.
 class ScanOperator final : public Operator {
@@ -29,8 +54,11 @@ class ScanOperator final : public Operator {
             if (!key.empty()) TRY(rows_->look_up(std::move(key), target));
             return {};
         }
-        if (!of_segments_ && !context_.is_dry_run())
+        if (!of_segments_ && !context_.is_dry_run()) {
             of_segments_ = segment_request(node_, context_);
+            if (!brin_ && !node_.filter.empty()) find_brin_bounds();
+        }
+        if (brin_) brin_->renew();
         if (const ParallelScope* scope = context_.worker.scope; scope && scope->is_divided(node_)) {
             const KeySpan& range = *context_.worker.scan_range;
             TRY(run_span(scope->source == &node_ ? range : same_slots(range, *node_.table),
@@ -61,18 +89,52 @@ class ScanOperator final : public Operator {
 
     ScanRequest request() { return {node_, node_.filter, filter_, *counter_, context_}; }
 
+    void find_brin_bounds() {
+        const ColumnMask columns = brin_columns(node_, context_);
+        if (columns.meets(ColumnMask::all()) &&
+            brin_.emplace(node_, node_.filter, columns, context_).empty())
+            brin_.reset();
+    }
+
     /// Returns false if the target needs no more rows.
     Result<bool> run_span(KeySpan span, PushTarget& target) {
-        if (!of_segments_ || span.end.empty()) return rows_->run(std::move(span), target);
+        if ((!of_segments_ && !brin_) || span.end.empty())
+            return rows_->run(std::move(span), target);
         if (node_.expected_rows > 0 && node_.expected_rows < kRowsBeforeSegments &&
             !TRY(rows_->run_first(span, kRowsBeforeSegments, target)))
             return false;
+        return brin_ ? run_admitted(std::move(span), target) : run_pieces(std::move(span), target);
+    }
+
+    /// Reads only the blocks that the zone maps of a BRIN index admit, and first builds those that are missing.
+    Result<bool> run_admitted(KeySpan span, PushTarget& target) {
+        SegmentRequest zones = segment_request(node_.table);
+        zones.columns = brin_->columns();
+        if (zones.use == SegmentUse::kAuto) zones.use = SegmentUse::kOn;
+        while (span.start < span.end) {
+            SegmentPiece piece = context_.transaction.first_piece(context_.snapshot, zones, span);
+            for (KeySpan& admitted : TRY(brin_->admitted_spans(piece)))
+                if (!TRY(run_pieces(std::move(admitted), target))) return false;
+            span.start = std::move(piece.span.end);
+        }
+        return true;
+    }
+
+    SegmentScan& segments() {
+        if (segments_) return *segments_;
+        if (!(sampled_ = SampledFilter::of(node_, context_))) return segments_.emplace(request());
+        return segments_.emplace(
+            ScanRequest{node_, sampled_->others, *sampled_->filter, *counter_, context_},
+            &*sampled_->sample);
+    }
+
+    Result<bool> run_pieces(KeySpan span, PushTarget& target) {
+        if (!of_segments_) return rows_->run(std::move(span), target);
         Transaction& transaction = context_.transaction;
         while (span.start < span.end) {
             SegmentPiece piece = transaction.first_piece(context_.snapshot, *of_segments_, span);
             if (piece.cursor) {
-                if (!segments_) segments_.emplace(request());
-                if (!TRY(segments_->run(*piece.cursor, target))) return false;
+                if (!TRY(segments().run(*piece.cursor, target))) return false;
             } else {
                 if (!TRY(rows_->run(piece.span, target))) return false;
                 if (!context_.statement.reads_once)
@@ -90,6 +152,8 @@ class ScanOperator final : public Operator {
     std::optional<ScanCounter> counter_;
     std::optional<RowScan> rows_;
     std::optional<SegmentRequest> of_segments_;
+    std::optional<ZoneBounds> brin_;
+    std::unique_ptr<SampledFilter> sampled_;
     std::optional<SegmentScan> segments_;
 };
 

@@ -2,32 +2,16 @@
 
 #include <numeric>
 
+#include "catalog/index_methods.h"
 #include "executor/rows/table_format.h"
-#include "planner/logical/comparisons.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
 namespace {
 
-using Comparison = OperatorSpec::Kind;
-
 /// A range with fewer rows is read faster than a segment can be located.
 constexpr double kMinRangeRows = 1024;
 constexpr std::size_t kFirstSlice = 64;
-
-/// Counts a block for EXPLAIN ANALYZE.
-void count_block(bool is_read, const PhysicalScan& scan, ExecContext& context) {
-    if (!context.worker.statistics) return;
-    PlanNodeStatistics& counted = (*context.worker.statistics)[&scan];
-    ++(is_read ? counted.blocks_read : counted.blocks_skipped);
-}
-
-std::int64_t integer_of(const Value& value) {
-    if (value.type().oid == type_oid::kInt2) return value.datum().as<std::int16_t>();
-    if (value.type().oid == type_oid::kInt4 || value.type().oid == type_oid::kDate)
-        return value.datum().as<std::int32_t>();
-    return value.datum().as<std::int64_t>();
-}
 
 std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) {
     std::vector<std::uint32_t> slots;
@@ -111,53 +95,31 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
     return request;
 }
 
-SegmentScan::SegmentScan(const ScanRequest& request)
+ColumnMask brin_columns(const PhysicalScan& scan, const ExecContext& context) {
+    ColumnMask columns;
+    if (scan.index || scan.reverse || scan.by_ctid || scan.range.skips_first ||
+        scan.scanned_rows < kMinRangeRows || context.statement.reads_once)
+        return columns;
+    for (const IndexDescriptor& index : scan.table->indexes)
+        if (index.valid && uses_zone_maps(index))
+            for (const IndexColumn& column : index.columns)
+                columns.add(ColumnMask::of(static_cast<std::size_t>(column.number) - 1));
+    return columns;
+}
+
+SegmentScan::SegmentScan(const ScanRequest& request, const Predicate* sample)
     : BatchSource(request),
       scan_(request.scan),
       filter_(request.filter),
       counter_(request.counter),
       context_(request.context),
+      sample_(sample),
+      bounds_(scan_, request.conditions, ColumnMask::all(), context_),
       runtime_filters_(scan_, context_) {
     for (const Type& type : scan_.types) undecoded_.push_back(Vector::constant(Value::null(type)));
     if (filter_.is_volatile()) return;
-    for (const ExprPtr& condition : request.conditions) {
+    for (const ExprPtr& condition : request.conditions)
         slots_.push_back(slots_read(*condition, scan_.output.size()));
-        if (const std::optional<Bound> bound = bound_of(*condition)) bounds_.push_back(*bound);
-    }
-}
-
-std::optional<SegmentScan::Bound> SegmentScan::bound_of(const Expr& condition) {
-    if (condition.kind != ExprKind::kFunction || condition.children.size() != 2) return {};
-    const FunctionCall& call = condition.call();
-    if (!call.op || call.function->routine) return {};
-    const Expr *column = condition.children[0].get(), *value = condition.children[1].get();
-    const bool is_mirrored = value->kind == ExprKind::kSlot;
-    if (is_mirrored) std::swap(column, value);
-    if (column->kind != ExprKind::kSlot ||
-        !compare_as_integers(column->type.oid, value->type.oid) ||
-        !(value->is_constant() || value->kind == ExprKind::kParameter))
-        return {};
-    return Bound{column->column(), is_mirrored ? mirrored(call.op->kind) : call.op->kind, value};
-}
-
-bool SegmentScan::may_match() {
-    for (const ScanFilters::Use& use : runtime_filters_.uses())
-        if (!batch_.may_have(column_of(use.slot), use.filter->least(), use.filter->greatest()))
-            return false;
-    return std::ranges::all_of(bounds_, [this](const Bound& bound) {
-        const Value& value = bound.value->is_constant()
-                                 ? bound.value->value()
-                                 : context_.parameter(bound.value->get<ParameterRef>().index);
-        if (value.is_null() || value.type().oid != bound.value->type.oid) return true;
-        const bool is_equal = bound.kind == Comparison::kEqual;
-        const bool is_less =
-            bound.kind == Comparison::kLess || bound.kind == Comparison::kLessEqual;
-        const bool is_greater =
-            bound.kind == Comparison::kGreater || bound.kind == Comparison::kGreaterEqual;
-        return batch_.may_have(column_of(bound.slot),
-                               is_equal || is_greater ? integer_of(value) : INT64_MIN,
-                               is_equal || is_less ? integer_of(value) : INT64_MAX);
-    });
 }
 
 void SegmentScan::decode(std::uint32_t slot, Chunk& chunk) {
@@ -189,10 +151,16 @@ void SegmentScan::keep(const Selection& rows, Chunk& chunk) {
     chunk.size = batch_.size();
 }
 
-bool SegmentScan::reads_batch() {
-    const bool is_read = may_match();
+Result<bool> SegmentScan::admits_batch() {
+    bool is_read = bounds_.admits(batch_);
+    for (const ScanFilters::Use& use : runtime_filters_.uses())
+        is_read = is_read &&
+                  batch_.may_have(column_of(use.slot), use.filter->least(), use.filter->greatest());
+    if (is_read && sample_) {
+        batch_.select(*TRY(sample_->matching({{}, batch_.size()})));
+        is_read = batch_.size() > 0;
+    }
     count_block(is_read, scan_, context_);
-    if (is_read) counter_.read_columns(batch_.size());
     return is_read;
 }
 
@@ -214,7 +182,8 @@ Result<BatchSource::Batch> SegmentScan::next(Chunk& chunk) {
         TRY(context_.eval.check_interrupts());
         TRY(cursor_->next(batch_));
         if (batch_.size() == 0) return Batch::kEnd;
-        if (!reads_batch()) continue;
+        if (!TRY(admits_batch())) continue;
+        counter_.read_columns(batch_.size());
         const Batch batch = TRY(decode_batch(chunk));
         if (chunk.size > 0) return batch;
     }
@@ -222,14 +191,14 @@ Result<BatchSource::Batch> SegmentScan::next(Chunk& chunk) {
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
     if (!filter_.is_volatile()) runtime_filters_.renew();
+    bounds_.renew();
     cursor_ = &cursor;
     // A scan that is expected to stop early decodes its first block in growing slices.
     if (scan_.expected_rows > 0 && scan_.expected_rows < kVectorSize) {
         TRY(cursor.next(batch_));
         if (batch_.size() == 0) return true;
+        const bool is_read = TRY(admits_batch());
         const SegmentBatch block = batch_;
-        const bool is_read = may_match();
-        count_block(is_read, scan_, context_);
         for (std::size_t from = 0; is_read && from < block.size(); from = 2 * from + kFirstSlice) {
             Selection slice(std::min(from + kFirstSlice, block.size() - from));
             std::iota(slice.begin(), slice.end(), static_cast<std::uint32_t>(from));
@@ -246,6 +215,7 @@ Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, std::span<const std::string_view> keys,
                               PushTarget& target) {
+    bounds_.renew();
     PickedRows picked;
     const auto push_picked = [&]() -> Result<bool> {
         if (picked.empty()) return true;
@@ -254,7 +224,8 @@ Result<bool> SegmentScan::run(SegmentCursor& cursor, std::span<const std::string
     };
     while (!keys.empty()) {
         TRY(cursor.pick(keys, batch_));
-        if (batch_.size() == 0 || !reads_batch()) continue;
+        if (batch_.size() == 0 || !TRY(admits_batch())) continue;
+        counter_.read_columns(batch_.size());
         if (batch_.size() > PickedRows::kFewRows) {
             if (!TRY(push_picked())) return false;
             Chunk chunk;

@@ -2,7 +2,7 @@
 
 #include "executor/filters/join_filters.h"
 #include "executor/operators/batch_source.h"
-#include "storage/segments/segment_store.h"
+#include "executor/operators/zone_bounds.h"
 
 namespace aerolith {
 
@@ -11,11 +11,15 @@ SegmentRequest segment_request(const RelationPtr& table);
 /// Returns the request for the columnar segments that a scan needs, or nullopt if it must use the row store.
 std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const ExecContext& context);
 
+/// Returns the columns of the table's BRIN indexes that a scan can use to skip blocks.
+ColumnMask brin_columns(const PhysicalScan& scan, const ExecContext& context);
+
 /// Reads columnar segments for a scan. Skips the blocks that their zone maps rule out. In the other blocks, a column is
 /// decoded only when a condition or the output needs it, and only for the rows that have passed the conditions so far.
 class SegmentScan final : public BatchSource {
   public:
-    explicit SegmentScan(const ScanRequest& request);
+    /// `sample`, if set, is a further condition that reads no column. It is applied before anything is decoded.
+    explicit SegmentScan(const ScanRequest& request, const Predicate* sample = nullptr);
     /// Scans the cursor's rows. Returns false if `target` needs no more rows.
     Result<bool> run(SegmentCursor& cursor, PushTarget& target);
     /// Like run(), for the rows with the given keys only; see SegmentCursor::pick().
@@ -24,17 +28,9 @@ class SegmentScan final : public BatchSource {
     Result<Batch> next(Chunk& chunk) override;
 
   private:
-    /// A column that a condition compares with an integer that is the same for all rows.
-    struct Bound {
-        std::uint32_t slot;
-        OperatorSpec::Kind kind;
-        const Expr* value;
-    };
-
-    static std::optional<Bound> bound_of(const Expr& condition);
-    bool may_match();
-    /// Returns true unless zone maps rule the batch out, and counts it as read or skipped.
-    bool reads_batch();
+    /// Narrows the batch to the sample. Returns true unless that or the zone maps rule it out, and counts it as read or
+    /// skipped.
+    Result<bool> admits_batch();
     /// Decodes and filters the batch. `chunk` may end up empty.
     Result<Batch> decode_batch(Chunk& chunk);
     Status narrow(Chunk& chunk);
@@ -49,7 +45,8 @@ class SegmentScan final : public BatchSource {
     ScanCounter& counter_;
     ExecContext& context_;
     std::vector<std::vector<std::uint32_t>> slots_;  // the slots each condition reads
-    std::vector<Bound> bounds_;
+    const Predicate* const sample_;
+    ZoneBounds bounds_;
     ScanFilters runtime_filters_;
     std::vector<Vector> undecoded_;  // per output slot: a constant NULL as a placeholder
     SegmentBatch batch_;

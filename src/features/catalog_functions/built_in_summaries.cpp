@@ -57,8 +57,10 @@ constexpr NamedSummary kTypeSummaries[] = {
 };
 
 constexpr std::pair<Oid, const char*> kMethodSummaries[] = {
-    {2, "Stores the rows of a table in key order."},           // heap
-    {3580, "Stored as an ordered index."},                     // brin
+    {2, "Stores the rows of a table in key order."},  // heap
+    {3580,
+     "Uses the zone maps of column segments for integers, dates and times. Otherwise stored as an "
+     "ordered index."},                                        // brin
     {403, "Ordered index for equality, ranges and sorting."},  // btree
     {2742, "Inverted index for arrays, documents and text."},  // gin
     {783, "Index for ranges, networks, shapes and text."},     // gist

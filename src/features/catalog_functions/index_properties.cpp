@@ -17,7 +17,7 @@ Value no_answer() {
 
 /// Returns true if the index's declared access method does not have `property`.
 bool lacks(const IndexDescriptor& index, std::string_view property) {
-    if (const IndexKind& kind = kind_of(index); !kind.is_ordered)
+    if (const IndexKind& kind = kind_of(index); !kind.is_ordered && !uses_zone_maps(index))
         return !(property == "bitmap_scan" && kind.search) &&
                !(property == "index_scan" && kind.nearest_scan);
     const bool is_hash = index.method == "hash", is_brin = index.method == "brin";

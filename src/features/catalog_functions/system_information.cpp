@@ -45,7 +45,7 @@ Result<Value> relation_of_filenode(CatalogView& session, const std::vector<Value
     return oid_value(found, type_oid::kRegclass);
 }
 
-/// A BRIN index is stored as an ordered index, so it never has a range that is not summarized.
+/// A scan summarizes the ranges of a BRIN index that it needs, so none is ever left to this function.
 Result<Value> summarize_brin(CatalogView& session, const std::vector<Value>& arguments) {
     const Oid oid = oid_at(arguments, 0);
     const Catalog::IndexLocation place = session.catalog().index(oid);

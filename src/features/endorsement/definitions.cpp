@@ -30,7 +30,7 @@ Status check_endorsed_table(const RelationDescriptor& table, ast::StatementKind 
             .hint("Schedule a DELETE statement instead.");
     if (table.copy) return endorsed_cannot(table, "be rewritten online");
     for (const IndexDescriptor& index : table.indexes) {
-        if (!kind_of(index).encode_entry)
+        if (!kind_of(index).encode_entry && !uses_zone_maps(index))
             return endorsed_cannot(table, fmt::format("have an index of kind {}", index.method))
                 .detail(fmt::format("Index \"{}\" is maintained in the background. {}", index.name,
                                     kNoStatements));

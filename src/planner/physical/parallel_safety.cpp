@@ -1,6 +1,7 @@
 #include "planner/physical/parallel_safety.h"
 
 #include "catalog/routine.h"
+#include "functions/misc/sample.h"
 #include "planner/logical/operator_order.h"
 #include "planner/physical/runtime_constants.h"
 #include "types/full_text/languages.h"
@@ -54,7 +55,7 @@ bool node_runs_anywhere(const Expr& node) {
                 std::ranges::any_of(node.children, may_be_own_text_search))
                 return false;  // needs the session
             const FunctionSpec& spec = *node.call().function->spec;
-            return spec.volatility == Volatility::kImmutable ||
+            return spec.volatility == Volatility::kImmutable || spec.oid == kBlockSampleFunction ||
                    (spec.format_dependent && converts_anywhere(node));
         }
         case ExprKind::kAnyAll:

@@ -63,8 +63,8 @@ Result<LogicalPtr> bind_subquery_ref(BindContext& context, const ast::SubqueryRe
     return std::move(output.plan);
 }
 
-/// Applies TABLESAMPLE to the most recently added table. Both methods sample individual rows, because storage has no
-/// heap pages.
+/// Applies TABLESAMPLE to the most recently added table. With REPEATABLE, SYSTEM samples individual rows too, because
+/// the boundaries of blocks differ between nodes and change without a write.
 Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref, LogicalPtr scan,
                                Scope& scope) {
     const ast::TableSample& sample = *ref.sample;
@@ -102,12 +102,15 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
     if (context.recorder.is_on()) return scan;
     if (counts_rows)
         return sample_rows(context, std::move(scan), std::move(arguments[0]), sample.location);
-    arguments.push_back(
-        TRY(sample.repeatable
+    const bool by_blocks = method == "system" && !sample.repeatable;
+    if (!by_blocks)
+        arguments.push_back(TRY(
+            sample.repeatable
                 ? bind_system_column(context, table, system_column(kCtidColumn), sample.location)
                 : call_builtin(context, "random", {}, sample.location)));
     ExprPtr is_sampled =
-        TRY(call_builtin(context, "aerolith_is_sampled", std::move(arguments), sample.location));
+        TRY(call_builtin(context, by_blocks ? "aerolith_is_block_sampled" : "aerolith_is_sampled",
+                         std::move(arguments), sample.location));
     return filter_above(std::move(scan), expr_list(std::move(is_sampled)));
 }
 
