@@ -65,11 +65,11 @@ using RunningPlans =
 class ClusterNode;
 class CountTable;
 class FragmentService;
-class HashJoinTable;
 class LateRoutes;
 class PartitionSource;
 class PendingListMerger;
 class RuntimeFilter;
+class SharedHashJoin;
 class TransactionCounts;
 class VectorCache;
 class WorkerPool;
@@ -84,7 +84,7 @@ struct PublishedFilter {
 /// State shared by the workers that execute one plan subtree in parallel.
 struct ParallelScope {
     const PhysicalNode* source = nullptr;  // the scan or join that is divided among the workers
-    std::map<const PhysicalNode*, HashJoinTable*> joins;
+    std::map<const PhysicalNode*, SharedHashJoin*> joins;
     PartitionSource* partitions = nullptr;  // set if `source` is a partitioned join
     /// The sources of the right sides of colocated joins. They read the same hash slots as `source`.
     std::vector<const PhysicalNode*> colocated;

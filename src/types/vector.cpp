@@ -3,6 +3,7 @@
 #include <span>
 
 #include "common/short_bytes.h"
+#include "types/append_rows.h"
 #include "types/numeric/wide_numeric.h"
 #include "types/type_info.h"
 
@@ -164,12 +165,19 @@ void Vector::keep_alive(std::shared_ptr<const void> bytes) {
 void Vector::reserve(std::size_t capacity) {
     ASSERT(is_flat() && buffer_.use_count() == 1);
     if (capacity <= buffer_->capacity) return;
-    drop_decimals();
-    buffer_->decimals.reset();
+    std::unique_ptr<std::int64_t[]> decimals;
+    if (buffer_->decimal_form) {
+        decimals = std::make_unique_for_overwrite<std::int64_t[]>(capacity);
+        std::copy_n(buffer_->decimals.get(), buffer_->decimal_count, decimals.get());
+    } else {
+        drop_decimals();
+    }
+    buffer_->decimals = std::move(decimals);
     buffer_->wide_decimals.reset();
     std::size_t width = physical_width(physical_);
     auto bytes = std::make_unique_for_overwrite<char[]>(width * capacity);
-    std::memcpy(bytes.get(), buffer_->bytes.get(), width * buffer_->capacity);
+    if (!buffer_->needs_encoding.load(std::memory_order_relaxed))
+        std::memcpy(bytes.get(), buffer_->bytes.get(), width * buffer_->capacity);
     buffer_->bytes = std::move(bytes);
     if (buffer_->nulls) {
         auto nulls = std::make_unique<std::uint64_t[]>(null_words(capacity));
@@ -256,6 +264,20 @@ void copy_rows(const Vector& source, std::size_t from, std::size_t count, Vector
             if (rows.is_null(from + row)) target.set_null(at + row);
         if constexpr (std::is_same_v<T, std::string_view>) move_into({to, count}, target.heap());
     });
+}
+
+void append_rows(const Vector& source, std::size_t from, std::size_t count, Vector& target,
+                 std::size_t at) {
+    const std::optional<DecimalForm> form = source.decimal_form(),
+                                     kept = at == 0 ? form : target.decimal_form();
+    if (!form || !kept || form->scale != kept->scale)
+        return copy_rows(source, from, count, target, at);
+    const VectorView rows = source.decimals();
+    std::int64_t* const to =
+        target.make_decimals(at + count, {form->scale, std::max(form->bits, kept->bits)}) + at;
+    for (std::size_t row = 0; row < count; ++row) to[row] = rows.get<std::int64_t>(from + row);
+    for (std::size_t row = 0; rows.nulls && row < count; ++row)
+        if (rows.is_null(from + row)) target.set_null(at + row);
 }
 
 void Chunk::select(const SelectionPtr& selection) {

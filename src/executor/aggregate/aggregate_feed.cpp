@@ -29,11 +29,14 @@ struct AggregateFeed::Input {
 };
 
 Status AggregateFeed::add(const Chunk& rows, const std::vector<std::uint32_t>& groups,
+                          std::span<const RowsOfGroup> by_group,
                           const std::vector<std::byte*>& states) {
     if (!step_.filter && !step_.sorted() && !step_.call->distinct) {
         std::vector<Vector> arguments = TRY(evaluate_all(step_.arguments, rows));
         if (!step_.spec->skips_nulls || std::ranges::none_of(arguments, &Vector::has_nulls))
-            return update(arguments, groups, states);
+            return by_group.empty() || !step_.spec->update_one
+                       ? update(arguments, groups, states)
+                       : update_by_group(arguments, rows.size, by_group, states);
         Input input{rows, groups, std::move(arguments)};
         drop_nulls(input);
         return update(input.arguments, input.groups, states);
@@ -90,12 +93,13 @@ Status AggregateFeed::drop_duplicates(Input& input) {
             step_.argument_encoder.encode(input.arguments, row, key);
         keys.append(key, true);
     }
-    seen_->prefetch(keys.hashes());
+    std::size_t next_id = seen_->size();
+    std::vector<std::uint32_t> ids;
+    seen_->find_or_insert(keys, frozen_, ids);
     for (std::uint32_t row = 0; row < input.rows.size; ++row) {
-        if (!frozen_)
-            fresh[row] = seen_->insert(keys.key(row), keys.hash(row)).inserted;
-        else if (seen_->find(keys.key(row), keys.hash(row)) == KeyTable::kNone)
-            unknown.push_back(row);
+        if (ids[row] == KeyTable::kNone) unknown.push_back(row);
+        fresh[row] = ids[row] == next_id;
+        next_id += fresh[row];
     }
     if (!unknown.empty()) TRY(sort_later(input, unknown));
     input.select([&](std::uint32_t row) { return fresh[row]; });
@@ -135,6 +139,18 @@ Status AggregateFeed::update(const std::vector<Vector>& arguments,
             return of[group] + offset;
         });
         TRY(step_.spec->update(context_.eval, arguments, count, targets_.data(), arena_));
+    }
+    return check_state_memory(arena_.bytes_reserved());
+}
+
+Status AggregateFeed::update_by_group(const std::vector<Vector>& arguments, std::size_t count,
+                                      std::span<const RowsOfGroup> by_group,
+                                      const std::vector<std::byte*>& states) {
+    for (const auto& [group, rows] : by_group) {
+        Chunk own{arguments, count};
+        if (rows) own.select(rows);
+        TRY(step_.spec->update_one(own.columns, own.size, states[group] + step_.state_offset,
+                                   arena_));
     }
     return check_state_memory(arena_.bytes_reserved());
 }

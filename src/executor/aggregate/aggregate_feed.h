@@ -5,6 +5,12 @@
 
 namespace aerolith {
 
+/// The rows of a chunk that belong to one group.
+struct RowsOfGroup {
+    std::uint32_t group;
+    SelectionPtr rows;  ///< null: all rows
+};
+
 /// Feeds input rows to the states of one aggregate call, applying its FILTER, DISTINCT and ORDER BY.
 class AggregateFeed {
   public:
@@ -12,8 +18,9 @@ class AggregateFeed {
         : step_(step), arena_(arena), context_(context) {}
 
     /// Aggregates a chunk. Row i belongs to group groups[i], whose states are at states[groups[i]].
+    /// `by_group` is empty, or lists the rows of each group.
     Status add(const Chunk& rows, const std::vector<std::uint32_t>& groups,
-               const std::vector<std::byte*>& states);
+               std::span<const RowsOfGroup> by_group, const std::vector<std::byte*>& states);
     /// Aggregates the rows that were buffered for sorting. Call after the last add().
     Status finish(const std::vector<std::byte*>& states);
 
@@ -33,6 +40,9 @@ class AggregateFeed {
     Status sort_later(const Input& input, const Selection& rows);
     Status update(const std::vector<Vector>& arguments, const std::vector<std::uint32_t>& groups,
                   const std::vector<std::byte*>& states);
+    Status update_by_group(const std::vector<Vector>& arguments, std::size_t count,
+                           std::span<const RowsOfGroup> by_group,
+                           const std::vector<std::byte*>& states);
 
     const AggregateStep& step_;
     Arena& arena_;

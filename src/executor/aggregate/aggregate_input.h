@@ -15,15 +15,15 @@ class AggregateInput {
     std::unique_ptr<GroupTable> new_table(int level) const {
         return std::make_unique<GroupTable>(steps_, group_types_, value_slots_, level, context_);
     }
-    /// Returns the child's column types, followed by the types of the group keys that are not plain columns.
-    const std::vector<Type>& row_types() const { return row_types_; }
-    const KeyEncoder& encoder() const { return encoder_; }
-    std::size_t group_count() const { return groups_.size(); }
-    /// Evaluates and returns the group keys of the child's `rows`. Keys that are not plain columns are also appended to
-    /// `rows`, which then has row_types().
-    Result<std::vector<Vector>> group_values(Chunk& rows) const;
+    /// Returns the types of a table's input. Those of rows are the child's, followed by those of the group keys that are not
+    /// plain columns.
+    const std::vector<Type>& types(GroupInput kind) const {
+        return kind == GroupInput::kRows ? row_types_ : state_types_;
+    }
     /// Adds a chunk of the child's rows to `table`. `keys` is scratch space.
     Status add(Chunk& rows, GroupTable& table, KeyBatch& keys) const;
+    /// Like add(), for a chunk that has the types() of `kind`.
+    Status add_evaluated(Chunk& input, GroupInput kind, GroupTable& table, KeyBatch& keys) const;
     /// Returns a target that adds all rows to `table`.
     auto sink_into(GroupTable& table) const {
         return CallbackSink([this, &table, keys = KeyBatch()](Chunk& rows) mutable {
@@ -31,9 +31,10 @@ class AggregateInput {
         });
     }
     /// Pushes the groups of `table`, then aggregates and pushes the rows that it spilled. Returns false if `target` needs
-    /// no more rows.
+    /// no more rows. `complete`, if set, is called for each table before its groups are pushed.
     Result<bool> push_all_groups(std::unique_ptr<GroupTable> table, PushTarget& target,
-                                 HashUsage& usage) const;
+                                 HashUsage& usage,
+                                 const std::function<Status(GroupTable&)>& complete = {}) const;
 
   private:
     std::size_t child_width_;
@@ -42,7 +43,7 @@ class AggregateInput {
     std::vector<std::uint32_t> value_slots_;  // column of each group key
     KeyEncoder encoder_;
     AggregateSteps steps_;
-    std::vector<Type> row_types_;
+    std::vector<Type> row_types_, state_types_;
     ExecContext& context_;
 };
 

@@ -7,6 +7,22 @@
 
 namespace aerolith {
 
+/// What a chunk holds for a GroupTable.
+enum class GroupInput : std::uint8_t {
+    kRows,
+    kStates,  ///< partial aggregates, in the format of GroupTable::emit_states()
+};
+inline constexpr std::array kGroupInputs{GroupInput::kRows, GroupInput::kStates};
+
+/// Receives the input for which a full GroupTable has no group.
+class GroupOverflow {
+  public:
+    virtual ~GroupOverflow() = default;
+    /// `parts` lists the rows of `input` for each Partitions::part_of() of level 0.
+    virtual Status add(const Chunk& input, GroupInput kind,
+                       std::array<Selection, Partitions::kCount> parts) = 0;
+};
+
 /// The hash table of a hash aggregation: groups with their key values and aggregate states. Once it exceeds
 /// `hash_mem_bytes` it accepts no new groups, and spills their rows to partitions that are aggregated later.
 class GroupTable final : public KeyedTarget {
@@ -14,6 +30,9 @@ class GroupTable final : public KeyedTarget {
     /// `value_slots` are the input columns that hold the group keys. `level` is the recursion depth of spilling.
     GroupTable(const AggregateSteps& steps, const std::vector<Type>& group_types,
                const std::vector<std::uint32_t>& value_slots, int level, ExecContext& context);
+
+    /// Makes the table full at about `max_groups` groups, and pass input to `overflow` instead of spilling it.
+    void divert(std::size_t max_groups, GroupOverflow& overflow);
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
     /// Like push(), but takes the unencoded `values` of the group keys, and encodes them only for rows that miss the
@@ -25,10 +44,14 @@ class GroupTable final : public KeyedTarget {
     Result<bool> push_to_one_group(Chunk& rows);
     void add_empty_group();
     std::size_t size() const { return states_.size(); }
-    /// Merges another table of the same aggregation into this one. REQUIRES: every aggregate has a combine function.
-    Status combine(std::unique_ptr<GroupTable> other);
+    /// Returns the numbers of the groups for each Partitions::part_of() of level 0.
+    std::array<Selection, Partitions::kCount> groups_by_partition() const;
+    /// Merges the `groups` of another table of the same aggregation into this one, and removes them from the list. Those
+    /// that this table lacks stay in the list unless `adds_groups`. `other` must outlive this table. Several threads may
+    /// merge different groups of it. REQUIRES: every aggregate has a combine function.
+    Status combine(const GroupTable& other, Selection& groups, bool adds_groups);
     /// Merges partial aggregates from another node, in the format of emit_states().
-    Status combine_states(const Chunk& rows, const KeyBatch& keys);
+    Status combine_states(Chunk& rows, const KeyBatch& keys);
     /// Pushes one row per group: the key values, then each state serialized as bytea. REQUIRES: every aggregate's state
     /// can be serialized.
     Status emit_states(PushTarget& target);
@@ -37,11 +60,21 @@ class GroupTable final : public KeyedTarget {
     /// Pushes one result row per group. Returns false if `target` needs no more rows.
     Result<bool> emit(PushTarget& target);
 
-    Partitions& spilled() { return spilled_; }
+    Partitions& spilled(GroupInput kind) {
+        return kind == GroupInput::kRows ? spilled_ : spilled_states_;
+    }
     const MemoryBudget& budget() const { return budget_; }
 
   private:
+    /// In groups_, this plus a partition stands for a row that has no group.
+    static constexpr std::uint32_t kAbsent = UINT32_MAX - Partitions::kCount;
+
     std::size_t bytes() const;
+    /// Stores the group of each key in `groups`, and returns the positions of the keys for which it added one.
+    Selection find_groups(const KeyBatch& keys, std::vector<std::uint32_t>& groups);
+    /// Removes the rows without a group from `rows` and from groups_. `keys` is used only for spilling.
+    Status set_aside(Chunk& rows, GroupInput kind, const KeyBatch& keys);
+    std::vector<RowsOfGroup> rows_by_group() const;
     Status feed(const Chunk& rows);
     Result<Chunk> results_from(std::size_t begin);
     Chunk states_from(std::size_t begin) const;
@@ -56,12 +89,14 @@ class GroupTable final : public KeyedTarget {
     KeyTable keys_;
     GroupCache cache_;
     std::unique_ptr<Arena> arena_ = std::make_unique<Arena>();
-    std::vector<std::unique_ptr<Arena>> taken_over_;  // hold the states of merged tables
     std::vector<std::byte*> states_;
     RowStore values_;
     std::vector<AggregateFeed> feeds_;
     bool frozen_ = false;
-    Partitions spilled_;
+    std::size_t max_groups_ = SIZE_MAX;
+    GroupOverflow* overflow_ = nullptr;
+    std::size_t chunks_to_divert_ = 0;  // without a lookup, because most have failed
+    Partitions spilled_, spilled_states_;
     std::vector<std::uint32_t> groups_;  // group of each row in the current chunk
 };
 

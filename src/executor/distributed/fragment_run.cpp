@@ -197,12 +197,15 @@ std::unique_ptr<ExecContext> FragmentRun::make_context(EvalContext& eval) {
     return context;
 }
 
-/// Memory is not limited here: the coordinator has already fit these rows into a hash table.
+/// The coordinator has already fit these rows into a hash table, so only memory pressure on this node makes one spill.
 Status FragmentRun::build_joins(const PhysicalNode& node, ExecContext& context) {
     context.settings.hash_mem_bytes = SIZE_MAX / 4;
     for (const PhysicalHashJoin* join : find_broadcast_joins(node, scope_)) {
-        builds_.push_back(TRY(build_hash_join(*join, context)));
-        scope_.joins[join] = &builds_.back()->table();
+        builds_.push_back(TRY(SharedHashJoin::build(*join, context)));
+        if (builds_.back()->spilled() > 0)
+            return Error(SqlState::kOutOfMemory,
+                         "cannot run plan fragment: the node lacks the memory for a hash table");
+        scope_.joins[join] = builds_.back().get();
     }
     return {};
 }

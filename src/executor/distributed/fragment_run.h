@@ -4,7 +4,7 @@
 #include "executor/context.h"
 #include "executor/distributed/exchange_rows.h"
 #include "executor/distributed/partition_source.h"
-#include "executor/joins/hash_join_table.h"
+#include "executor/joins/hash_join.h"
 #include "executor/spill/row_spool.h"
 #include "runtime/worker_pool.h"
 #include "txn/session_slot.h"
@@ -96,7 +96,7 @@ class FragmentRun {
     PhysicalPtr plan_;
     std::vector<Type> types_;  // of the result rows
     ParallelScope scope_;
-    std::vector<std::unique_ptr<HashJoinBuild>> builds_;
+    std::vector<std::unique_ptr<SharedHashJoin>> builds_;
     std::vector<std::shared_ptr<const RuntimeFilter>> imported_filters_;
     std::vector<PublishedFilter> filters_;  // the imported ones, and those of builds_
     std::unique_ptr<RemotePartitions> partitions_;

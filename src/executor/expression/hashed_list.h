@@ -1,7 +1,7 @@
 #pragma once
 
+#include "executor/keys/key_batch.h"
 #include "executor/keys/key_table.h"
-#include "executor/spill/key_batch.h"
 
 namespace aerolith {
 

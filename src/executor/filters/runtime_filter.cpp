@@ -115,8 +115,13 @@ SelectionPtr RuntimeFilter::matching(const Vector& values, std::size_t rows) con
 void append_filter_keys(const Vector& values, std::size_t rows, std::vector<std::int64_t>& keys) {
     const VectorView view = values.view();
     with_integers(values, [&](auto at) {
-        for (std::size_t row = 0; row < rows; ++row)
-            if (!view.is_null(row)) keys.push_back(at(row));
+        std::size_t size = keys.size();
+        keys.resize(size + rows);
+        for (std::size_t row = 0; row < rows; ++row) {
+            keys[size] = at(row);
+            size += !view.is_null(row);
+        }
+        keys.resize(size);
     });
 }
 

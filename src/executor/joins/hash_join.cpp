@@ -54,11 +54,22 @@ class HashJoinOperator final : public Operator {
     using Source = std::function<Result<bool>(KeyedTarget&)>;
 
     /// In a parallel worker: probes the shared table, which is already built.
-    Status probe_shared(HashJoinTable& table, PushTarget& target) {
-        if (table.size() == 0 && !plan_.keeps_left()) return {};
-        HashJoinProbe probe(plan_, table, target);
+    Status probe_shared(SharedHashJoin& shared, PushTarget& target) {
+        if (shared.rows() == 0 && !plan_.keeps_left()) return {};
+        if (const std::optional<std::size_t> part =
+                shared.partition_of(context_.worker.partition)) {
+            TRY(join_part(shared.left_runs(*part), shared.right_runs()[*part], shared.rows(), 0,
+                          target));
+            return {};
+        }
+        HashJoinProbe probe(plan_, shared.table(), target);
         KeyingTarget keyed(left_keys_, encoder_, context_.eval, probe);
-        return left_->run(keyed);
+        if (shared.spilled() == 0) return left_->run(keyed);
+        Partitions waiting(context_.temp, 0, context_.settings.hash_mem_bytes);
+        probe.divide(shared.resident(), shared.right_runs(), waiting);
+        TRY(left_->run(keyed));
+        shared.set_left_runs(context_.worker.partition, TRY(waiting.finish()));
+        return {};
     }
 
     /// In a parallel worker: joins one partition of the already partitioned inputs.
@@ -137,7 +148,7 @@ class HashJoinOperator final : public Operator {
         TRY(right(build));
         std::uint64_t right_rows = build.rows();
         if (right_rows == 0 && !plan_.keeps_left()) return true;
-        build.finish();
+        TRY(build.finish());
         std::vector<RowRun> right_parts = TRY(build.spilled().finish());
         count(build);
         Partitions waiting(context_.temp, level, context_.settings.hash_mem_bytes);
@@ -152,32 +163,29 @@ class HashJoinOperator final : public Operator {
         build.release_table();
         std::vector<RowRun> left_parts = TRY(waiting.finish());
         for (std::size_t part = build.resident(); part < Partitions::kCount; ++part) {
-            if (!TRY(join_part(std::move(left_parts[part]), std::move(right_parts[part]),
+            if (!TRY(join_part({std::move(left_parts[part])}, std::move(right_parts[part]),
                                right_rows, level, target)))
                 return false;
         }
         return true;
     }
 
-    Result<bool> join_part(RowRun left, RowRun right, std::uint64_t of_rows, int level,
+    Result<bool> join_part(std::vector<RowRun> left, RowRun right, std::uint64_t of_rows, int level,
                            PushTarget& target) {
-        if (right.rows == 0 || (left.rows == 0 && !plan_.keeps_right())) return true;
+        std::erase_if(left, [](const RowRun& run) { return run.rows == 0; });
+        if (right.rows == 0 || (left.empty() && !plan_.keeps_right())) return true;
+        const Source left_source = stored(left, 0);
         if (!worth_repartitioning(right.rows, of_rows, level))
-            return join_in_passes(left, right, target);
-        const PhysicalHashJoin& node = plan_.node;
-        Source left_source = [&](KeyedTarget& to) {
-            return push_keyed(left, node.child(0).types, to, context_.eval);
-        };
+            return join_in_passes(left_source, right, target);
         Source right_source = [&](KeyedTarget& to) {
-            return push_keyed(right, node.child(1).types, to, context_.eval);
+            return push_keyed(right, plan_.node.child(1).types, to, context_.eval);
         };
         return join(left_source, right_source, level + 1, target);
     }
 
     /// Block nested loop for keys that hashing cannot split: joins each tableful of the right side with the whole left
     /// side.
-    Result<bool> join_in_passes(const RowRun& left, const RowRun& right, PushTarget& target) {
-        const std::vector<Type>& left_types = plan_.node.child(0).types;
+    Result<bool> join_in_passes(const Source& left, const RowRun& right, PushTarget& target) {
         const std::vector<Type>& right_types = plan_.node.child(1).types;
         RowReader reader(right, keyed_types(right_types));
         std::vector<bool> found;
@@ -185,17 +193,17 @@ class HashJoinOperator final : public Operator {
             HashJoinTable table(right_types);
             TRY(fill(table, reader));
             if (table.size() == 0) break;
-            table.seal();
+            TRY(table.seal());
             HashJoinProbe probe(plan_, table, target);
             probe.remember(found);
-            TRY(push_keyed(left, left_types, probe, context_.eval));
+            TRY(left(probe));
             if (probe.stopped()) return false;
             if (plan_.keeps_right() && !TRY(emit_unmatched_right(plan_, table, target)))
                 return false;
         }
         if (!plan_.left_decided()) return true;
         Decide decide(plan_, found, target);
-        return push_keyed(left, left_types, decide, context_.eval);
+        return left(decide);
     }
 
     Status fill(HashJoinTable& table, RowReader& reader) {
@@ -254,22 +262,36 @@ class HashJoinOperator final : public Operator {
 
 }  // namespace
 
-Result<std::unique_ptr<HashJoinBuild>> build_hash_join(const PhysicalHashJoin& node,
-                                                       ExecContext& context) {
+Result<std::unique_ptr<SharedHashJoin>> SharedHashJoin::build(const PhysicalHashJoin& node,
+                                                              ExecContext& context,
+                                                              const PartRunner& run) {
     OperatorPtr right = make_operator_tree(node.child(1), context);
     std::vector<EvaluatorPtr> keys = make_evaluators(node.right_keys, context);
     KeyEncoder encoder(key_columns(node.key_types));
-    auto build = std::make_unique<HashJoinBuild>(node.child(1).types, 0, false, context);
-    KeyingTarget keyed(keys, encoder, context.eval, *build);
-    if (filters_left_side(node)) build->filter_left_side(node);
+    auto shared = std::make_unique<SharedHashJoin>(node, context);
+    HashJoinBuild& build = shared->build_;
+    KeyingTarget keyed(keys, encoder, context.eval, build);
+    if (filters_left_side(node)) build.filter_left_side(node);
     TRY(right->run(keyed));
-    build->finish();
+    TRY(build.finish(run));
+    shared->right_runs_ = TRY(build.spilled().finish());
     if (context.worker.statistics) {
-        context.note(node, {describe_hash(build->table().bucket_count(),
-                                          1 + Partitions::kCount - build->resident(),
-                                          build->budget().peak_kilobytes())});
+        context.note(node, {describe_hash(build.table().bucket_count(), 1 + shared->spilled(),
+                                          build.budget().peak_kilobytes())});
     }
-    return build;
+    return shared;
+}
+
+void SharedHashJoin::set_left_runs(std::size_t unit, std::vector<RowRun> runs) {
+    const std::lock_guard lock(mutex_);
+    left_runs_[unit] = std::move(runs);
+}
+
+std::vector<RowRun> SharedHashJoin::left_runs(std::size_t partition) {
+    const std::lock_guard lock(mutex_);
+    std::vector<RowRun> all;
+    for (const auto& [unit, runs] : left_runs_) all.push_back(runs[partition]);
+    return all;
 }
 
 OperatorPtr make_hash_join(const PhysicalHashJoin& node, ExecContext& context) {

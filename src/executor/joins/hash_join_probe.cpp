@@ -9,17 +9,21 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
         if (rows.size == 0) return true;
     }
     found_.assign(rows.size, false);
-    table_.prefetch(keys.hashes());
+    if (found_before_)
+        found_before_->resize(std::max(found_before_->size(), rows_before_ + rows.size));
     const std::size_t max_pairs = plan_.conditions.is_row_at_a_time() ? 1 : kVectorSize;
     for (std::size_t row = 0; row < rows.size; ++row) {
         std::uint32_t place = original(row);
         if (found_before_ && plan_.first_match_suffices() && (*found_before_)[rows_before_ + row])
             continue;
-        std::uint32_t match = keys.complete(place) ? table_.first(keys.key(place), keys.hash(place))
-                                                   : HashJoinTable::kNone;
-        for (; match != HashJoinTable::kNone; match = table_.next(match)) {
+        table_.prefetch_after(keys.hashes(), place);
+        const PackedKey key(keys.key(place));
+        const auto hash = static_cast<std::uint32_t>(keys.hash(place));
+        // A key with a NULL matches nothing, because the table has no entry for one.
+        for (const HashJoinTable::Entry& entry : table_.bucket(hash)) {
+            if (entry.hash != hash || entry.key != key) continue;
             left_rows_.push_back(static_cast<std::uint32_t>(row));
-            right_rows_.push_back(match);
+            right_rows_.push_back(entry.row);
             if (left_rows_.size() == max_pairs && !TRY(flush(rows))) return false;
             // One match decides a semi or anti join when nothing else is tested.
             if (plan_.first_match_suffices()) break;
@@ -27,7 +31,6 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
     }
     if (!TRY(flush(rows))) return false;
     if (!found_before_) return emit_left_only(rows);
-    found_before_->resize(std::max(found_before_->size(), rows_before_ + rows.size));
     for (std::size_t row = 0; row < rows.size; ++row) {
         if (found_[row]) (*found_before_)[rows_before_ + row] = true;
     }

@@ -1,53 +1,71 @@
 #include "executor/joins/hash_join_table.h"
-#include "common/prefetch.h"
+
+#include <numeric>
+
+#include "common/huge_pages.h"
 #include "common/stop_point.h"
 
 namespace aerolith {
 
 void HashJoinTable::add(const Chunk& rows, const KeyBatch& keys, const Selection& chosen) {
-    for (std::uint32_t row : chosen) {
-        entries_.push_back({PackedKey(keys.key(row)).kept_in(long_keys_),
-                            static_cast<std::uint32_t>(keys.hash(row)), kNone});
-        complete_.push_back(keys.complete(row));
+    for (auto row = static_cast<std::uint32_t>(size()); const std::uint32_t at : chosen) {
+        if (row % kVectorSize == 0)
+            added_.emplace_back().reserve(row == 0 ? chosen.size() : kVectorSize);
+        added_.back().push_back({PackedKey(keys.key(at)).kept_in(long_keys_),
+                                 static_cast<std::uint32_t>(keys.hash(at)),
+                                 keys.complete(at) ? row : kIncomplete});
+        ++row;
     }
     if (chosen.size() == rows.size) return rows_.add(rows);
     rows_.add(select_rows(rows, chosen));
 }
 
-void HashJoinTable::seal() {
-    constexpr std::uint32_t kAhead = 16;
+// A radix sort in two passes, of which the second stays within the CPU cache.
+Status HashJoinTable::seal(const PartRunner& run) {
+    constexpr std::size_t kRowsPerRange = 16384, kMaxRanges = 256;
     rows_.seal();
     matched_.resize(size());
-    heads_.assign(bucket_count(), kNone);
-    const std::size_t mask = heads_.size() - 1;
-    WorkCounter work;
-    for (std::uint32_t row = 0; row < size(); ++row) {
-        work.add();
-        if (row + kAhead < size()) prefetch_memory(&heads_[entries_[row + kAhead].hash & mask]);
-        if (complete_[row])
-            entries_[row].next = std::exchange(heads_[entries_[row].hash & mask], row);
+    const std::size_t buckets = bucket_count(),
+                      ranges = std::min(std::bit_ceil(size() / kRowsPerRange), kMaxRanges);
+    shift_ = 32 - std::countr_zero(buckets);
+    const auto range_of = [ranges](const Entry& entry) { return entry.hash * ranges >> 32; };
+    std::vector<std::uint32_t> ends(ranges + 1);
+    for (std::vector<Entry>& block : added_) {
+        stop_point();
+        std::erase_if(block, [](const Entry& entry) { return entry.row == kIncomplete; });
+        for (const Entry& entry : block) ++ends[range_of(entry) + 1];
     }
+    std::partial_sum(ends.begin(), ends.end(), ends.begin());
+    entries_ = std::make_unique_for_overwrite<Entry[]>(ends.back());
+    starts_ = std::make_unique_for_overwrite<std::uint32_t[]>(buckets + 1);
+    prefer_huge_pages(entries_.get(), ends.back() * sizeof(Entry));
+    prefer_huge_pages(starts_.get(), buckets * sizeof(std::uint32_t));
+    starts_[buckets] = ends.back();
+    for (std::vector<Entry>& block : added_) {
+        stop_point();
+        for (const Entry& entry : std::exchange(block, {}))
+            entries_[ends[range_of(entry)]++] = entry;
+    }
+    const auto fill_range = [&](std::size_t range) {
+        fill_buckets(range == 0 ? 0 : ends[range - 1], ends[range], range * (buckets / ranges),
+                     buckets / ranges);
+        return Status();
+    };
+    if (run) return run(ranges, fill_range);
+    for (std::size_t range = 0; range < ranges; ++range) TRY(fill_range(range));
+    return {};
 }
 
-void HashJoinTable::prefetch(std::span<const std::uint64_t> hashes) const {
-    constexpr std::size_t kRowsInCache = 16384;
-    constexpr int kMaxSteps = 16;
-    if (size() <= kRowsInCache) return;
-    const std::size_t mask = heads_.size() - 1;
-    for (const std::uint64_t hash : hashes) prefetch_memory(&heads_[hash & mask]);
-    // Walk all chains in lockstep. Following one chain at a time would stall on memory at each step.
-    Selection rows(hashes.size());
-    std::ranges::transform(hashes, rows.begin(), [&](auto hash) { return heads_[hash & mask]; });
-    for (int step = 0; step < kMaxSteps && !rows.empty(); ++step) {
-        std::size_t left = 0;
-        for (const std::uint32_t row : rows) {
-            rows[left] = row;
-            left += row != kNone;
-        }
-        rows.resize(left);
-        for (const std::uint32_t row : rows) prefetch_memory(&entries_[row]);
-        for (std::uint32_t& row : rows) row = entries_[row].next;
-    }
+void HashJoinTable::fill_buckets(std::uint32_t begin, std::uint32_t end, std::size_t first,
+                                 std::size_t count) {
+    const std::vector<Entry> unsorted(entries_.get() + begin, entries_.get() + end);
+    const std::span starts(starts_.get() + first, count);
+    std::ranges::fill(starts, 0);
+    starts[0] = begin;
+    WorkCounter work;
+    for (const Entry& entry : unsorted) work.add(), ++*start_of(entry.hash);
+    std::partial_sum(starts.begin(), starts.end(), starts.begin());
+    for (const Entry& entry : unsorted) work.add(), entries_[--*start_of(entry.hash)] = entry;
 }
 
 Chunk HashJoinTable::rows_between(std::size_t from, std::size_t to, KeyBatch& keys) const {
@@ -55,7 +73,8 @@ Chunk HashJoinTable::rows_between(std::size_t from, std::size_t to, KeyBatch& ke
     keys.clear();
     for (std::size_t row = from; row < to; ++row) {
         rows->push_back(static_cast<std::uint32_t>(row));
-        keys.append(entries_[row].key.bytes(), complete_[row]);
+        const Entry& entry = added_[row / kVectorSize][row % kVectorSize];
+        keys.append(entry.key.bytes(), entry.row != kIncomplete);
     }
     return rows_.chunk_of(rows);
 }
@@ -67,13 +86,15 @@ Result<bool> HashJoinBuild::push(Chunk& rows, const KeyBatch& keys) {
     return true;
 }
 
-void HashJoinBuild::finish() {
-    table_->seal();
+Status HashJoinBuild::finish(const PartRunner& run) {
+    TRY(table_->seal(run));
     if (filters_) filters_->publish();
+    return {};
 }
 
 Status HashJoinBuild::route(const Chunk& rows, const KeyBatch& keys) {
     Selection here, there;
+    here.reserve(rows.size);
     for (std::uint32_t row = 0; row < rows.size; ++row) {
         if (!keep_incomplete_ && !keys.complete(row)) continue;  // NULL equals nothing
         bool stays = resident_ == Partitions::kCount ||

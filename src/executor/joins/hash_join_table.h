@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "common/prefetch.h"
 #include "executor/filters/join_filters.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/partitions.h"
@@ -9,59 +10,71 @@
 
 namespace aerolith {
 
-/// The hash table of a hash join's build side. Rows are added first, and seal() then chains them by key hash.
+/// Calls `work` for each number in [0, parts), possibly on several threads, and returns the first error.
+using PartRunner =
+    std::function<Status(std::size_t parts, const std::function<Status(std::size_t)>& work)>;
+
+/// The hash table of a hash join's build side. Rows are added first, and seal() then sorts their entries by bucket, so
+/// that a lookup reads adjacent memory however many rows have the key (Birler et al., "Simple, Efficient, and Robust Hash
+/// Tables for Join Processing", DaMoN 2024).
 class HashJoinTable {
   public:
-    static constexpr std::uint32_t kNone = UINT32_MAX;
+    struct Entry {
+        PackedKey key;
+        std::uint32_t hash, row;
+    };
 
     explicit HashJoinTable(std::vector<Type> types) : rows_(std::move(types)) {}
 
     /// Adds the rows at the positions `chosen`.
     void add(const Chunk& rows, const KeyBatch& keys, const Selection& chosen);
-    /// Builds the bucket chains. Call after the last add() and before the first lookup.
-    void seal();
-    /// Returns the memory that the table will use once it is sealed.
+    /// Builds the buckets, those of a large table with `run` if that is set. Call after the last add() and before the first
+    /// lookup.
+    Status seal(const PartRunner& run = {});
+    /// Returns the memory that the table needs while it is sealed.
     std::size_t bytes() const {
-        return rows_.bytes() + long_keys_.bytes_reserved() + entries_.capacity() * sizeof(Entry) +
-               bucket_count() * sizeof(std::uint32_t) + entries_.size() / 4;
+        return rows_.bytes() + long_keys_.bytes_reserved() + size() * 2 * sizeof(Entry) +
+               bucket_count() * sizeof(std::uint32_t) + size() / 4;
     }
     const RowStore& rows() const { return rows_; }
     std::size_t size() const { return rows_.size(); }
     std::size_t bucket_count() const {
-        return std::bit_ceil(std::max<std::size_t>(entries_.size() * 2, 1024));
+        return std::bit_ceil(std::max<std::size_t>(size() * 3 / 2, 1024));
     }
-    /// Prefetches the memory that lookups of these hashes will touch. Does nothing for a small table.
-    void prefetch(std::span<const std::uint64_t> hashes) const;
-    /// Returns the first row with the key, or kNone. Use next() to get the others.
-    std::uint32_t first(std::string_view key, std::uint64_t hash) const {
-        return find(heads_[hash & (heads_.size() - 1)], PackedKey(key),
-                    static_cast<std::uint32_t>(hash));
+    /// Returns the entries that may have a key with this hash, the last added first.
+    std::span<const Entry> bucket(std::uint64_t hash) const {
+        const std::uint32_t* start = start_of(hash);
+        return {entries_.get() + start[0], entries_.get() + start[1]};
     }
-    /// Returns the next row with the same key as `row`, or kNone.
-    std::uint32_t next(std::uint32_t row) const {
-        return find(entries_[row].next, entries_[row].key, entries_[row].hash);
+    /// Prefetches for the lookups that follow that of hashes[at]. Does nothing for a small table.
+    void prefetch_after(std::span<const std::uint64_t> hashes, std::size_t at) const {
+        constexpr std::size_t kRowsInCache = 8192, kStep = 8;
+        if (size() <= kRowsInCache || at + 2 * kStep >= hashes.size()) return;
+        prefetch_memory(start_of(hashes[at + 2 * kStep]));
+        prefetch_memory(entries_.get() + *start_of(hashes[at + kStep]));
     }
     void mark_matched(std::uint32_t row) { matched_[row] = true; }
     bool matched(std::uint32_t row) const { return matched_[row]; }
-    /// Returns the rows [from, to) in insertion order, and stores their keys in `keys`.
+    /// Returns the rows [from, to) in insertion order, and stores their keys in `keys`. REQUIRES: the table is not sealed.
     Chunk rows_between(std::size_t from, std::size_t to, KeyBatch& keys) const;
 
   private:
-    struct Entry {
-        PackedKey key;
-        std::uint32_t hash, next;
-    };
-    std::uint32_t find(std::uint32_t row, const PackedKey& key, std::uint32_t hash) const {
-        while (row != kNone && (entries_[row].hash != hash || entries_[row].key != key))
-            row = entries_[row].next;
-        return row;
+    /// The row of an entry that has a NULL in its key.
+    static constexpr std::uint32_t kIncomplete = UINT32_MAX;
+
+    std::uint32_t* start_of(std::uint64_t hash) const {
+        return starts_.get() + (static_cast<std::uint32_t>(hash) >> shift_);
     }
+    /// Sorts the entries [begin, end), which are those of the `count` buckets from `first` on.
+    void fill_buckets(std::uint32_t begin, std::uint32_t end, std::size_t first, std::size_t count);
 
     RowStore rows_;
     Arena long_keys_;
-    std::vector<Entry> entries_;            // indexed by row
-    std::vector<bool> complete_, matched_;  // per row; complete: no NULL in the key
-    std::vector<std::uint32_t> heads_;      // first row of each bucket
+    std::vector<std::vector<Entry>> added_;  // until seal(): by row, in blocks of kVectorSize
+    std::unique_ptr<Entry[]> entries_;
+    std::unique_ptr<std::uint32_t[]> starts_;  // of each bucket in entries_, and the end
+    int shift_ = 0;
+    std::vector<bool> matched_;  // per row
 };
 
 /// Builds a HashJoinTable within `hash_mem_bytes`, as in a hybrid hash join. On overflow, the partitions numbered
@@ -92,7 +105,7 @@ class HashJoinBuild final : public KeyedTarget {
     /// Collects the keys of the incoming rows, which finish() publishes as runtime filters for the join's left side.
     void filter_left_side(const PhysicalHashJoin& join) { filters_.emplace(join, 1, context_); }
     /// Seals the table and publishes the filters. Call after the last row.
-    void finish();
+    Status finish(const PartRunner& run = {});
 
   private:
     Status route(const Chunk& rows, const KeyBatch& keys);

@@ -11,6 +11,8 @@
 
 namespace aerolith {
 
+class KeyBatch;
+
 /// Encodes key values as byte strings that compare like the values, with NULLs equal to each other. Joins, grouping,
 /// DISTINCT and sorts all use this format.
 class KeyEncoder {
@@ -29,12 +31,19 @@ class KeyEncoder {
     /// Returns 0 if it does not apply; use encode() then.
     std::size_t encode_integers(const std::vector<Vector>& keys, std::size_t rows,
                                 std::string& out) const;
+    /// Like encode(), for the first `rows` rows. Replaces `out` with their keys, and appends the end of each to `ends` and
+    /// its result to `complete`.
+    void encode_rows(const std::vector<Vector>& keys, std::size_t rows, std::string& out,
+                     std::vector<std::size_t>& ends, std::vector<std::uint8_t>& complete) const;
 
   private:
     std::vector<Column> columns_;
 };
 
 std::uint64_t hash_key(std::string_view key);
+/// Replaces `hashes` with the hash_key() of each part of `bytes` between two adjacent `ends`.
+void hash_keys(std::string_view bytes, std::span<const std::size_t> ends,
+               std::vector<std::uint64_t>& hashes);
 
 /// A hash set of byte strings, numbered in insertion order. Uses open addressing with linear probing.
 class KeyTable {
@@ -50,12 +59,9 @@ class KeyTable {
     /// Returns the key's id, or kNone if it is absent.
     std::uint32_t find(std::string_view key) const { return find(key, hash_key(key)); }
     std::uint32_t find(std::string_view key, std::uint64_t hash) const;
-    /// Prefetches the memory that lookups of these hashes will touch. Does nothing for a small table.
-    void prefetch(std::span<const std::uint64_t> hashes) const;
-    /// Returns the key's id. An absent key is inserted, unless `full` is true, in which case kNone is returned.
-    std::uint32_t find_or_insert(std::string_view key, std::uint64_t hash, bool full) {
-        return full ? find(key, hash) : insert(key, hash).id;
-    }
+    /// Replaces `ids` with the id of each key. An absent key is inserted, unless `full` is true, in which case its id is
+    /// kNone.
+    void find_or_insert(const KeyBatch& keys, bool full, std::vector<std::uint32_t>& ids);
     std::size_t size() const { return keys_.size(); }
     /// Returns the key with this id, valid until the next insertion.
     std::string_view key(std::uint32_t id) const { return keys_[id].bytes(); }
@@ -72,6 +78,7 @@ class KeyTable {
     };
     static constexpr std::size_t kFirstSlots = 64;
     void rehash(std::size_t size);
+    void prefetch_after(std::span<const std::uint64_t> hashes, std::size_t at) const;
 
     Arena arena_;
     std::vector<PackedKey> keys_;

@@ -11,8 +11,10 @@ namespace aerolith {
 /// access. A longer string is referenced by pointer and length.
 class PackedKey {
   public:
+    /// Leaves the key uninitialized, for arrays that are about to be filled.
+    PackedKey() = default;
     /// A string longer than 15 bytes is not copied and must outlive the key.
-    explicit PackedKey(std::string_view bytes) {
+    explicit PackedKey(std::string_view bytes) : low_(0), high_(0) {
         const char* at = bytes.data();
         const std::size_t size = bytes.size();
         if (size > kMaxInline) {
@@ -52,7 +54,7 @@ class PackedKey {
     static constexpr std::uint64_t kMaxInline = 15, kElsewhere = 0xFF;
     bool is_inline() const { return high_ >> 56 != kElsewhere; }
 
-    std::uint64_t low_ = 0, high_ = 0;
+    std::uint64_t low_, high_;
 };
 
 }  // namespace aerolith

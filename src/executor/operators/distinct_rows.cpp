@@ -12,12 +12,14 @@ void DistinctRows::start(int level) {
 Result<bool> DistinctRows::push(Chunk& rows, const KeyBatch& keys) {
     auto fresh = std::make_shared<Selection>();
     Selection unknown;
+    std::size_t next_id = seen_->size();
+    std::vector<std::uint32_t> ids;
+    seen_->find_or_insert(keys, frozen_, ids);
     for (std::uint32_t row = 0; row < rows.size; ++row) {
-        if (!frozen_) {
-            if (seen_->insert(keys.key(row), keys.hash(row)).inserted) fresh->push_back(row);
-        } else if (seen_->find(keys.key(row), keys.hash(row)) == KeyTable::kNone) {
-            unknown.push_back(row);
-        }
+        if (ids[row] == KeyTable::kNone) unknown.push_back(row);
+        if (ids[row] != next_id) continue;
+        fresh->push_back(row);
+        ++next_id;
     }
     TRY(spilled_->add(rows, keys, unknown));
     frozen_ = frozen_ || budget_.exceeded(seen_->bytes());

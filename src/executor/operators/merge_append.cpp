@@ -1,8 +1,8 @@
 #include "executor/expression/evaluator.h"
 #include "executor/expression/slices.h"
+#include "executor/keys/key_batch.h"
 #include "executor/keys/key_columns.h"
 #include "executor/operators/operators.h"
-#include "executor/spill/key_batch.h"
 #include "executor/spill/row_spool.h"
 
 namespace aerolith {

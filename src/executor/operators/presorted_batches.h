@@ -1,8 +1,8 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
+#include "executor/keys/key_batch.h"
 #include "executor/operator.h"
-#include "executor/spill/key_batch.h"
 
 namespace aerolith {
 

@@ -8,6 +8,7 @@
 #include "executor/parallel/fragment_reads.h"
 #include "executor/parallel/morsels.h"
 #include "executor/parallel/partitioned_sides.h"
+#include "executor/parallel/worker_group.h"
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
 #include "runtime/fiber.h"
@@ -43,9 +44,13 @@ std::string shipped_rows(const RowStore& rows) {
     return out;
 }
 
-std::size_t table_bytes(const std::vector<std::unique_ptr<HashJoinBuild>>& builds) {
+/// Returns SIZE_MAX if a table has spilled.
+std::size_t table_bytes(const std::vector<std::unique_ptr<SharedHashJoin>>& builds) {
     std::size_t bytes = 0;
-    for (const std::unique_ptr<HashJoinBuild>& build : builds) bytes += build->table().bytes();
+    for (const std::unique_ptr<SharedHashJoin>& build : builds) {
+        if (build->spilled() > 0) return SIZE_MAX;
+        bytes += build->table().bytes();
+    }
     return bytes;
 }
 
@@ -178,17 +183,31 @@ Result<bool> ParallelPipeline::evaluate_constants() {
 
 Result<bool> ParallelPipeline::build_joins() {
     if (!TRY(evaluate_constants())) return false;
+    const WorkerGroup threads{context_.node.workers,
+                              static_cast<std::size_t>(divided_.division.workers) + 1,
+                              context_.session.use};
     for (const PhysicalHashJoin* join : broadcast_) {
-        builds_.push_back(TRY(build_hash_join(*join, context_)));
-        if (builds_.back()->resident() < Partitions::kCount) return false;
-        scope_.joins[join] = &builds_.back()->table();
+        builds_.push_back(TRY(
+            SharedHashJoin::build(*join, context_, std::bind_front(&WorkerGroup::run, threads))));
+        // The rows of a spilled partition are from all hash slots, so a colocated join could not match them.
+        if (builds_.back()->spilled() > 0 && (is_pushed_down_ || !scope_.colocated.empty()))
+            return false;
+        scope_.joins[join] = builds_.back().get();
     }
-    if (scope_.source->kind != PlanKind::kHashJoin) return true;
-    sides_ = std::make_unique<PartitionedSides>(
-        static_cast<const PhysicalHashJoin&>(*scope_.source), divided_.division, context_);
-    TRY(sides_->run());
-    scope_.partitions = sides_.get();
-    spans_.resize(Partitions::kCount);
+    if (scope_.source->kind == PlanKind::kHashJoin) {
+        sides_ = std::make_unique<PartitionedSides>(
+            static_cast<const PhysicalHashJoin&>(*scope_.source), divided_.division, context_);
+        TRY(sides_->run());
+        scope_.partitions = sides_.get();
+        spans_.resize(Partitions::kCount);
+    }
+    // The lowest join comes first, because its rows reach the others.
+    for (auto build = builds_.rbegin(); build != builds_.rend(); ++build) {
+        if ((*build)->spilled() == 0) continue;
+        barriers_.push_back(spans_.size());
+        (*build)->number_work_units(spans_.size());
+        spans_.resize(spans_.size() + (*build)->spilled());
+    }
     return true;
 }
 
@@ -199,7 +218,7 @@ Status ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& no
     if (!view) return {};
     std::vector<std::string> shipped;
     shipped.reserve(builds_.size());
-    for (const std::unique_ptr<HashJoinBuild>& build : builds_)
+    for (const std::unique_ptr<SharedHashJoin>& build : builds_)
         shipped.push_back(shipped_rows(build->table().rows()));
     order_ = encode_fragment(
         {divided_.number, divided_.fragment, scope_.constants, std::move(*view), divided_.bound,
@@ -313,11 +332,13 @@ Status ParallelPipeline::run(std::size_t ahead,
 Status ParallelPipeline::run_parts(std::size_t ahead,
                                    const std::function<Result<bool>(std::size_t part)>& done) {
     for (std::size_t part = 0; part < parts_.size(); ++part) {
+        const auto barrier = std::ranges::upper_bound(barriers_, part);
+        const std::size_t end = barrier == barriers_.end() ? parts_.size() : *barrier;
         for (;;) {
             Event event;
             {
                 std::lock_guard lock(mutex_);
-                start_parts(part + std::min(ahead, parts_.size()));
+                start_parts(part + std::min(ahead, end - part));
                 if (parts_[part].finished || stop_.load(std::memory_order_relaxed)) break;
                 waiting_ = &event;
             }

@@ -5,7 +5,7 @@
 #include <atomic>
 
 #include "executor/distributed/remote_fragment.h"
-#include "executor/joins/hash_join_table.h"
+#include "executor/joins/hash_join.h"
 #include "executor/parallel/worker_eval.h"
 #include "runtime/worker_pool.h"
 
@@ -33,7 +33,8 @@ bool ends_statement(const Error& error);
 /// Runs a subtree of a plan in parallel, on the pool's threads and on other nodes, while the statement's fiber waits. A
 /// work unit (`part`) is a key range of a scan, or a partition of a join whose inputs were partitioned beforehand in
 /// the same way. The hash tables of other joins in the subtree are built first by the statement's fiber, shared by the
-/// threads and sent to the other nodes. The work units of a failed node are retried elsewhere.
+/// threads and sent to the other nodes. Each partition that such a table has spilled is a further work unit. The work
+/// units of a failed node are retried elsewhere.
 class ParallelPipeline {
   public:
     /// Runs one work unit at a time, either locally with its own copy of the operators or by sending requests to
@@ -68,7 +69,7 @@ class ParallelPipeline {
     ~ParallelPipeline();
 
     /// Splits the input and creates the workers. Returns false if the caller must run the plan serially, for example
-    /// because the input is too small or a hash table does not fit in memory.
+    /// because the input is too small.
     Result<bool> prepare();
     /// Returns whether each key range runs at a node that stores it. The statement may then write, so the caller must not
     /// pass on any row before run() has returned.
@@ -101,7 +102,7 @@ class ParallelPipeline {
     /// Fills ParallelScope::constants. Returns false if the plan must run serially.
     Result<bool> evaluate_constants();
     /// Evaluates the runtime constants, builds the hash tables and partitions the sides of a join. Returns false if the
-    /// plan must run serially, as when a table does not fit in memory.
+    /// plan must run serially.
     Result<bool> build_joins();
     /// Creates none if the other nodes cannot run the plan for this transaction.
     Status create_remote_fragments(const std::vector<RaftNode>& nodes);
@@ -127,7 +128,9 @@ class ParallelPipeline {
     /// The runtime filters of the joins above the pipeline. Other nodes build those of `builds_` themselves.
     const std::vector<PublishedFilter> outer_filters_;
     std::vector<KeySpan> spans_;
-    std::vector<std::unique_ptr<HashJoinBuild>> builds_;
+    std::vector<std::unique_ptr<SharedHashJoin>> builds_;
+    /// The work units that start only after all earlier ones have finished, in ascending order.
+    std::vector<std::size_t> barriers_;
     std::unique_ptr<PartitionedSides> sides_;
     EncodedFragment order_;
     std::vector<std::unique_ptr<RemoteFragment>> remotes_;

@@ -1,5 +1,6 @@
 #include "executor/spill/external_sorter.h"
 
+#include "common/short_bytes.h"
 #include "executor/expression/slices.h"
 #include "executor/spill/keyed_rows.h"
 #include "executor/spill/run_merger.h"
@@ -15,7 +16,7 @@ Status ExternalSorter::add(const Chunk& rows, const KeyBatch& keys) {
     Selection kept;
     for (std::size_t row = 0; row < rows.size; ++row) {
         std::string_view key = keys.key(row);
-        if (has_threshold_ && key > threshold_) continue;
+        if (has_threshold_ && compare_short(key, threshold_) > 0) continue;
         kept.push_back(static_cast<std::uint32_t>(row));
         entries_.push_back({SortEntry::head_of(key), arena_->copy(key),
                             static_cast<std::uint32_t>(entries_.size())});

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/spill/key_batch.h"
+#include "executor/keys/key_batch.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/row_run.h"
 #include "executor/spill/row_store.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/filters/key_filter.h"
-#include "executor/spill/key_batch.h"
+#include "executor/keys/key_batch.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/row_run.h"
 

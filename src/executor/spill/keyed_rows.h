@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
-#include "executor/spill/key_batch.h"
+#include "executor/keys/key_batch.h"
 #include "executor/spill/row_run.h"
 
 namespace aerolith {

@@ -1,5 +1,7 @@
 #include "executor/spill/row_spool.h"
 
+#include "types/append_rows.h"
+
 namespace aerolith {
 
 std::size_t memory_of(const Chunk& chunk) {
@@ -33,7 +35,7 @@ void RowSpool::keep(const Chunk& rows) {
             std::size_t capacity = last.columns[i].capacity();
             if (capacity < last.size + count)
                 last.columns[i].reserve(std::clamp(capacity * 2, last.size + count, kVectorSize));
-            copy_rows(rows.columns[i], at, count, last.columns[i], last.size);
+            append_rows(rows.columns[i], at, count, last.columns[i], last.size);
         }
         last.size += count;
         at += count;

@@ -30,6 +30,8 @@ class RowSpool {
     /// Runs `source`, adds all its rows, and calls finish().
     Status fill(Operator& source);
     std::uint64_t rows() const { return rows_; }
+    /// Returns the memory that the rows take.
+    std::size_t bytes() const { return budget_.peak(); }
     const std::vector<Type>& types() const { return types_; }
     /// Pushes the rows in insertion order. Returns false if `target` stopped early.
     Result<bool> read(PushTarget& target, EvalContext& eval) const;

@@ -1,5 +1,7 @@
 #include "executor/spill/row_store.h"
 
+#include "types/append_rows.h"
+
 namespace aerolith {
 
 void RowStore::make_room(std::size_t rows) {
@@ -11,7 +13,7 @@ void RowStore::make_room(std::size_t rows) {
 void RowStore::add(const Chunk& chunk) {
     make_room(rows_ + chunk.size);
     for (std::size_t i = 0; i < columns_.size(); ++i)
-        copy_rows(chunk.columns[i], 0, chunk.size, columns_[i], rows_);
+        append_rows(chunk.columns[i], 0, chunk.size, columns_[i], rows_);
     rows_ += chunk.size;
 }
 

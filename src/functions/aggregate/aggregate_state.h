@@ -14,7 +14,7 @@ namespace aerolith {
 ///   void|Status finish(Vector& out, std::size_t row) const
 /// The initial state is State{}. A state that provides `void fields(auto& archive)` can be sent to other nodes. An
 /// aggregate of one argument may provide these fast paths, which return false if they do not apply (add_all() is called
-/// only for a flat vector without NULLs):
+/// only for a vector without NULLs):
 /// bool add_all(const Vector&, std::size_t count, Arena&)
 /// static bool add_each(const Vector&, std::size_t count, Arena&, auto state_of_row)
 /// An aggregate that ignores the values of its arguments may provide this, to add `count` rows without NULLs:
@@ -60,7 +60,7 @@ struct AggregateFunctions {
     static Status update_one(std::span<const Vector> arguments, std::size_t count, std::byte* state,
                              Arena& arena) {
         if constexpr (requires { at(state).add_all(arguments[0], count, arena); }) {
-            if (count <= kVectorSize && arguments[0].is_flat() && !arguments[0].has_nulls() &&
+            if (count <= kVectorSize && !arguments[0].has_nulls() &&
                 at(state).add_all(arguments[0], count, arena))
                 return {};
         }

@@ -52,6 +52,11 @@ void NumericSum::add_integer(__int128 value, Arena& arena) {
 }
 
 void NumericSum::add_rescaled(WideNumeric value, Arena& arena) {
+    if (sum == 0 && value.scale > scale) {
+        sum = value.value;
+        scale = value.scale;
+        return;
+    }
     add_any(of_int128(value.value, value.scale), arena);
 }
 

@@ -23,6 +23,15 @@ Error sum_of_money() {
     return Error(SqlState::kNumericValueOutOfRange, "money out of range");
 }
 
+/// REQUIRES: the sum fits.
+template <class T>
+std::int64_t sum_of_rows(const VectorView& view, std::size_t count) {
+    if (!view.selection) return sum_of(std::span(&view.get_at<T>(0), count));
+    std::int64_t sum = 0;
+    for (std::size_t row = 0; row < count; ++row) sum += view.get_at<T>(view.selection[row]);
+    return sum;
+}
+
 struct CountRows {
     std::int64_t count = 0;
     void add(const VectorView*, std::size_t, Arena&) { ++count; }
@@ -47,7 +56,7 @@ struct SumSmallIntegers {
     }
     bool add_all(const Vector& values, std::size_t count, Arena&) requires(sizeof(T) <= 4) {
         return count > 0 && magnitude_bits(sum) < 62 &&
-               add_sum(sum_of(std::span(&values.view().get_at<T>(0), count))).ok();
+               add_sum(sum_of_rows<T>(values.view(), count)).ok();
     }
     Status merge(const SumSmallIntegers& other, Arena&) {
         if (!other.any) return {};
@@ -81,7 +90,7 @@ struct WideIntegers {
         ++count;
     }
     bool add_all(const Vector& values, std::size_t rows, Arena&) requires(sizeof(T) <= 4) {
-        add_sum(sum_of(std::span(&values.view().get_at<T>(0), rows)));
+        add_sum(sum_of_rows<T>(values.view(), rows));
         count += static_cast<std::int64_t>(rows);
         return true;
     }
@@ -114,8 +123,8 @@ struct NumericTotal {
     bool add_all(const Vector& values, std::size_t count, Arena& arena) {
         const std::optional<DecimalForm> form = values.decimal_form();
         if (!form || count == 0 || form->bits + std::bit_width(count) > 63) return false;
-        const std::span integers(&values.decimals().get_at<std::int64_t>(0), count);
-        sum.add_decimals({sum_of(integers), form->scale}, std::ssize(integers), arena);
+        sum.add_decimals({sum_of_rows<std::int64_t>(values.decimals(), count), form->scale},
+                         static_cast<std::int64_t>(count), arena);
         return true;
     }
     static bool add_each(const Vector& values, std::size_t count, Arena& arena, auto state_of) {

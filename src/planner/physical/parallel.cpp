@@ -26,6 +26,14 @@ bool can_divide(const PhysicalAggregate& node, bool by_groups) {
            });
 }
 
+/// Returns the settings for the right side of a join. parallel_tuple_cost is the cost of passing a row to the client,
+/// whereas a hash table takes whole chunks, and only the rows that the keys of its left side admit.
+ParallelSettings for_build_side(const PhysicalHashJoin& join, ParallelSettings settings) {
+    constexpr double kChunkRowCost = 0.01;
+    settings.row_cost = std::min(settings.row_cost, kChunkRowCost * join.right_fraction);
+    return settings;
+}
+
 /// Unless a join is partitioned or colocated, one thread builds its right side, which may contain a parallel plan.
 void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kHashJoin) {
@@ -33,7 +41,7 @@ void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
         if (join.is_partitioned() || join.is_colocated)
             enter_builds(*pipeline.children[1], settings);
         else
-            add_parallelism(pipeline.children[1], settings);
+            add_parallelism(pipeline.children[1], for_build_side(join, settings));
     }
     if (!pipeline.children.empty()) enter_builds(*pipeline.children[0], settings);
 }
@@ -55,12 +63,44 @@ Parallelism divide(PhysicalNode& pipeline, const Exchange& exchange, const Physi
 /// Fewer groups would leave the partitions uneven.
 constexpr double kMinPartitionedGroups = 1000;
 
-/// Partitions are temporary files, so other nodes cannot help.
+/// Other nodes cannot help, because they would send all rows.
 void divide_by_groups(PhysicalAggregate& node, const ParallelSettings& settings) {
     node.division = divide(*node.children[0], {node.child(), 0, node.child().rows}, node, settings);
     node.division = {node.division.workers, 0};
     node.is_partitioned = node.division.any();
     if (!node.is_partitioned) unpartition_joins(*node.children[0]);
+}
+
+/// Returns whether the aggregation runs in parallel.
+bool divide_aggregate(PhysicalAggregate& node, const ParallelSettings& settings) {
+    if (can_divide(node, false))
+        node.division = divide(*node.children[0], {node.child(), 0, node.rows}, node, settings);
+    else if (can_divide(node, true) && node.rows >= kMinPartitionedGroups)
+        divide_by_groups(node, settings);
+    if (node.division.any()) enter_builds(*node.children[0], settings);
+    return node.division.any();
+}
+
+/// Replaces a hashed DISTINCT over whole rows by a GROUP BY, if that runs in parallel. Returns whether it has.
+bool divide_distinct(PhysicalPtr& node, const ParallelSettings& settings) {
+    const auto& distinct = static_cast<const PhysicalDistinct&>(*node);
+    // An aggregation returns no row before it has read all.
+    if (distinct.sorted || settings.is_below_limit || !settings.may_push_down ||
+        !node->child().pipeline_source() || distinct.keys.size() != node->types.size())
+        return false;
+    for (std::size_t slot = 0; const ExprPtr& key : distinct.keys)
+        if (key->kind != ExprKind::kSlot || key->column() != slot++) return false;
+    auto grouped = std::make_unique<PhysicalAggregate>();
+    grouped->groups = clone_all(distinct.keys);
+    grouped->columns = node->columns;
+    grouped->rows = node->rows;
+    PhysicalPtr aggregate = finish(std::move(grouped), std::move(node->children[0]));
+    if (!divide_aggregate(static_cast<PhysicalAggregate&>(*aggregate), settings)) {
+        node->children[0] = std::move(aggregate->children[0]);
+        return false;
+    }
+    node = std::move(aggregate);
+    return true;
 }
 
 /// Returns the number of rows that the node takes from its child, or 0 if that is not known.
@@ -140,15 +180,10 @@ bool begins_pipeline(const PhysicalNode& node) {
 }  // namespace
 
 void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
-    if (node->kind == PlanKind::kAggregate) {
-        auto& aggregate = static_cast<PhysicalAggregate&>(*node);
-        if (can_divide(aggregate, false) && fits_hash(node->rows, node->types, settings.eval))
-            aggregate.division = divide(*node->children[0], {node->child(), node->rows, node->rows},
-                                        *node, settings);
-        else if (can_divide(aggregate, true) && node->rows >= kMinPartitionedGroups)
-            divide_by_groups(aggregate, settings);
-        if (aggregate.division.any()) return enter_builds(*node->children[0], settings);
-    }
+    if (node->kind == PlanKind::kAggregate &&
+        divide_aggregate(static_cast<PhysicalAggregate&>(*node), settings))
+        return;
+    if (node->kind == PlanKind::kDistinct && divide_distinct(node, settings)) return;
     if (node->kind == PlanKind::kSort) {
         auto& sort = static_cast<PhysicalSort&>(*node);
         bool free = std::ranges::all_of(
@@ -191,7 +226,11 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (node->kind == PlanKind::kLimit) below.is_below_limit = true;
     for (std::size_t i = 0; i < node->children.size(); ++i) {
         if (merged && !merged->empty() && (*merged)[i] != UINT64_MAX) continue;
-        if (i != 1 || !correlated) add_parallelism(node->children[i], below);
+        if (i == 1 && node->kind == PlanKind::kHashJoin)
+            add_parallelism(node->children[i],
+                            for_build_side(static_cast<PhysicalHashJoin&>(*node), below));
+        else if (i != 1 || !correlated)
+            add_parallelism(node->children[i], below);
     }
 }
 

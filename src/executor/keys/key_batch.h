@@ -20,7 +20,7 @@ class KeyBatch {
 
     std::size_t size() const { return hashes_.size(); }
     std::string_view key(std::size_t row) const {
-        return std::string_view(bytes_).substr(ends_[row], ends_[row + 1] - ends_[row]);
+        return {bytes_.data() + ends_[row], ends_[row + 1] - ends_[row]};
     }
     const std::vector<std::uint64_t>& hashes() const { return hashes_; }
     std::uint64_t hash(std::size_t row) const { return hashes_[row]; }
@@ -30,11 +30,10 @@ class KeyBatch {
     Vector as_column() const;
 
   private:
-    void finish_key(bool complete);
     std::string bytes_;
     std::vector<std::size_t> ends_ = {0};
     std::vector<std::uint64_t> hashes_;
-    std::vector<bool> complete_;
+    std::vector<std::uint8_t> complete_;
 };
 
 inline constexpr Type kKeyColumnType{type_oid::kBytea};

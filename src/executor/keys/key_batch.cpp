@@ -1,15 +1,8 @@
-#include "executor/spill/key_batch.h"
+#include "executor/keys/key_batch.h"
 
 namespace aerolith {
 
 // A stored key ends in a byte that holds its complete() flag.
-
-void KeyBatch::finish_key(bool complete) {
-    std::size_t start = ends_.back();
-    ends_.push_back(bytes_.size());
-    hashes_.push_back(hash_key(std::string_view(bytes_).substr(start)));
-    complete_.push_back(complete);
-}
 
 void KeyBatch::clear() {
     bytes_.clear();
@@ -20,23 +13,23 @@ void KeyBatch::clear() {
 
 void KeyBatch::append(std::string_view key, bool complete) {
     bytes_ += key;
-    finish_key(complete);
+    ends_.push_back(bytes_.size());
+    hashes_.push_back(hash_key(key));
+    complete_.push_back(complete);
 }
 
 void KeyBatch::encode(const KeyEncoder& encoder, const std::vector<Vector>& values,
                       std::size_t rows) {
-    clear();
-    if (std::size_t size = encoder.encode_integers(values, rows, bytes_)) {
+    if (const std::size_t size = encoder.encode_integers(values, rows, bytes_)) {
         ends_.resize(rows + 1);
-        hashes_.resize(rows);
+        for (std::size_t row = 0; row <= rows; ++row) ends_[row] = row * size;
         complete_.assign(rows, true);
-        for (std::size_t row = 0; row < rows; ++row) {
-            ends_[row + 1] = (row + 1) * size;
-            hashes_[row] = hash_key({bytes_.data() + row * size, size});
-        }
-        return;
+    } else {
+        ends_.resize(1);
+        complete_.clear();
+        encoder.encode_rows(values, rows, bytes_, ends_, complete_);
     }
-    for (std::size_t row = 0; row < rows; ++row) finish_key(encoder.encode(values, row, bytes_));
+    hash_keys(bytes_, ends_, hashes_);
 }
 
 void KeyBatch::assign(const Vector& column, std::size_t rows) {
@@ -52,9 +45,10 @@ Vector KeyBatch::as_column() const {
     Vector column(kKeyColumnType, std::max<std::size_t>(size(), 1));
     auto* values = column.data<std::string_view>();
     for (std::size_t row = 0; row < size(); ++row) {
-        std::string stored(key(row));
-        stored.push_back(complete(row) ? 1 : 0);
-        values[row] = column.copy_bytes(stored);
+        const std::string_view bytes = key(row);
+        char* const stored = static_cast<char*>(column.heap().allocate(bytes.size() + 1, 1));
+        stored[bytes.copy(stored, bytes.size())] = complete(row) ? 1 : 0;
+        values[row] = {stored, bytes.size() + 1};
     }
     return column;
 }
