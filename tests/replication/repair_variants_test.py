@@ -46,6 +46,10 @@ def test_all_nodes_of_the_group_with_the_spare_indexes():
     cluster, voters = start(6)
     cluster.wait_for("SELECT count(*) FROM aerolith.shards WHERE consensus_group = 3", 1)
     cluster.sql("CREATE TABLE kept AS SELECT 1 AS id", "CREATE TABLE t (id int PRIMARY KEY) WITH (sharding = hash, shards = 2)")
+    # CREATE TABLE returns before group 3 owns its shard. If the group were lost then, UNDROP would rightly succeed.
+    cluster.wait_for("""SELECT count(*), count(DISTINCT node), bool_and(state = 'complete') FROM aerolith.row_places
+        WHERE relation = 't'::regclass""", [(6, 6, True)])
+    cluster.sql("INSERT INTO t SELECT generate_series(1, 100)")
     # A repair would continue from the outdated copy of a former member.
     for number in voters[2]:
         wait_until(lambda: has_deleted_its_copy(cluster.nodes[number - 1], 3), f"node {number} to delete its copy")
