@@ -5,13 +5,14 @@
 #include "catalog/extension_points.h"
 #include "common/name_list.h"
 #include "functions/registry.h"
+#include "types/array/element_delimiter.h"
 #include "types/behaviours.h"
 
 namespace aerolith {
 namespace {
 
-struct NativeTypeInfo final : UserDefinedType {
-    using UserDefinedType::UserDefinedType;
+struct NativeTypeInfo final : DelimitedType {
+    using DelimitedType::DelimitedType;
     const NativeType* native = nullptr;
 };
 
@@ -101,6 +102,12 @@ const AggregateFunction* find_native_aggregate(std::string_view declaration) {
     return entry && entry->function->aggregate ? &entry->aggregate : nullptr;
 }
 
+bool is_native_window_function(const AggregateSpec& aggregate) {
+    const NativeFunction* native =
+        aggregate.oid >= kFirstUserOid ? find_native_function(aggregate.signature) : nullptr;
+    return native && (native->traits & NativeFunction::kWindow);
+}
+
 std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,
                                            std::string_view implementation) {
     auto type = std::make_unique<NativeTypeInfo>(oid, std::move(name), array);
@@ -108,6 +115,7 @@ std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,
     type->native = find_extension_type(implementation);
     if (type->native) {
         type->native->describe(*type);
+        type->delimiter = type->native->delimiter;
     } else {
         describe_bytea(*type);
         type->parse = {};

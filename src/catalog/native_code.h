@@ -24,6 +24,9 @@ struct NativeType {
     bool is_jsonb =
         false;  ///< values have the format of jsonb, which to_json() and related functions then return
     const SpatialClass* spatial = nullptr;  ///< set if a GiST index stores the bounds of the values
+    /// Replaces TypeInfo::parse_typmod in a type whose modifiers include words, as in geometry(Point, 4326).
+    Result<std::int32_t> (*parse_modifiers)(std::span<const std::string> modifiers) = nullptr;
+    char delimiter = ',';  ///< between the elements of an array literal
 };
 
 /// An operator whose operand and result types are those of its NativeFunction.
@@ -41,6 +44,9 @@ struct NativeFunction {
         kVolatile = 2,
         kCalledOnNull = 4,
         kUsesSession = 8,  ///< immutable, but needs the session's EvalContext
+        /// An aggregate that is a window function. It receives the whole partition, whatever the frame, and then its
+        /// `finish` is called once for each row, in order.
+        kWindow = 16,
     };
 
     /// `name([OUT] [parameter] type [= default], ...) -> [setof] type`. A type is the pg_type.typname of a built-in
@@ -52,7 +58,7 @@ struct NativeFunction {
     unsigned traits = 0;
     decltype(SetFunctionSpec::open) open =
         nullptr;  ///< replaces `kernel` in a set-returning function
-    /// Replaces `kernel` in an aggregate. Its states can be combined and serialized.
+    /// Replaces `kernel` in an aggregate.
     const AggregateSpec* aggregate = nullptr;
 
     std::string_view name() const {
@@ -89,6 +95,8 @@ const NativeFunction* find_native_function(std::string_view declaration);
 const ScalarFunction* find_pure_native_function(std::string_view declaration);
 /// Like find_pure_native_function(), for an aggregate.
 const AggregateFunction* find_native_aggregate(std::string_view declaration);
+/// Returns whether the aggregate has the trait NativeFunction::kWindow.
+bool is_native_window_function(const AggregateSpec& aggregate);
 
 /// Creates the TypeInfo of an extension's base type. If the server lacks `implementation`, values are shown as bytea.
 std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,

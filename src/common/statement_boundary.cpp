@@ -1,11 +1,15 @@
 #include "common/statement_boundary.h"
 
+#include <dlfcn.h>
 #include <unwind.h>
 
+#include <atomic>
 #include <cstdint>
 #include <cstring>
 #include <exception>
 #include <new>
+
+#include "common/catching_library.h"
 
 extern "C" {
 // Defined by the linker around the code that aerolith_vital() places in the section vital_text.
@@ -23,7 +27,8 @@ class CallSites {
 
     /// Returns whether an exception is certain to propagate through the call at `call_offset`. To implement noexcept,
     /// GCC omits the call from the table, and Clang gives it a catch-all handler that terminates the process.
-    bool let_pass(std::uint64_t call_offset) {
+    /// With `may_catch`, a catch-all handler counts as propagating.
+    bool let_pass(std::uint64_t call_offset, bool may_catch) {
         constexpr std::uint8_t kOmitted = 0xFF;
         if (*at_++ != kOmitted) return false;  // an explicit landing pad base: neither compiler's
         type_encoding_ = *at_++;
@@ -38,7 +43,8 @@ class CallSites {
             read_number(encoding);  // landing pad
             const std::uint64_t action = read_uleb();
             if (call_offset < start) return false;
-            if (call_offset < start + size) return action == 0 || !catches_all(end + action - 1);
+            if (call_offset < start + size)
+                return action == 0 || may_catch || !catches_all(end + action - 1);
         }
         return false;
     }
@@ -105,6 +111,9 @@ std::uintptr_t address(Function* function) {
     return reinterpret_cast<std::uintptr_t>(function);
 }
 
+/// The addresses of the library of allow_failures_in_library().
+constinit std::atomic<std::uintptr_t> catching_start = 0, catching_end = 0;
+
 _Unwind_Reason_Code look_at_frame(_Unwind_Context* frame, void* found) {
     const std::uintptr_t start = _Unwind_GetRegionStart(frame);
     if (start == address(&detail::run_guarded)) {
@@ -117,11 +126,23 @@ _Unwind_Reason_Code look_at_frame(_Unwind_Context* frame, void* found) {
     if (at >= address(__start_vital_text) && at < address(__stop_vital_text))
         return _URC_END_OF_STACK;
     const auto* table = static_cast<const std::uint8_t*>(_Unwind_GetLanguageSpecificData(frame));
-    if (table && !CallSites(table).let_pass(at - start)) return _URC_END_OF_STACK;
+    const bool may_catch = at < catching_end && at >= catching_start;
+    if (table && !CallSites(table).let_pass(at - start, may_catch)) return _URC_END_OF_STACK;
     return _URC_NO_REASON;
 }
 
 }  // namespace
+
+void allow_failures_in_library(const void* function) {
+    dl_find_object library, server;
+    // In a statically linked program, the range would cover the server's own handlers.
+    if (_dl_find_object(const_cast<void*>(function), &library) != 0 ||
+        _dl_find_object(reinterpret_cast<void*>(&look_at_frame), &server) != 0 ||
+        library.dlfo_map_start == server.dlfo_map_start)
+        return;
+    catching_start = address(library.dlfo_map_start);
+    catching_end = address(library.dlfo_map_end);
+}
 
 bool can_end_statement() {
     bool found = false;

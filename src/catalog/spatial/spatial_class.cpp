@@ -139,8 +139,11 @@ Extent extent_of(Oid type, Datum value) {
 }
 
 Extent operand_extent(Oid indexed, Oid type, Datum value) {
+    const SpatialClass* spatial = spatial_class_of(type);
+    if (spatial && spatial->operand_extent)
+        return spatial->operand_extent(type, value.as<std::string_view>());
     const RangeTypeInfo* range = find_range_type(base_type({indexed}).oid);
-    if (!range || spatial_class_of(type)) return extent_of(type, value);
+    if (!range || spatial) return extent_of(type, value);
     const Coordinate at = bound_coordinate(*range, value);
     return {.low = {at}, .high = {at}};
 }

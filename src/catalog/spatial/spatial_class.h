@@ -27,8 +27,11 @@ struct SpatialClass {
     /// True if the values have no sort order, so that GiST and SP-GiST use this class without its name.
     bool is_unordered = true;
     std::string_view same = "=";  ///< the operator that is true for identical values
-    /// The operator or function, if any, that returns the Euclidean distance of a value from a built-in point.
+    /// The operator or function, if any, whose result is at least the Euclidean distance between the extents of its two
+    /// arguments. For an empty value, it returns NULL.
     std::string_view distance = {};
+    /// Replaces `extent` for the operand of a search, if the calls round their arguments.
+    Extent (*operand_extent)(Oid type, std::string_view value) = nullptr;
 };
 
 /// Returns the class of a range, a network, a shape or a NativeType that has one, and otherwise null.

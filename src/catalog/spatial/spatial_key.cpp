@@ -126,16 +126,20 @@ PositionRange common_block(Coordinate one, Coordinate other) {
     return {one & ~mask, one | mask};
 }
 
-double min_distance(double x, double y, std::uint8_t level, const PositionRange& block) {
+double min_distance(const Extent& origin, std::uint8_t level, const PositionRange& block) {
+    if (level == SpatialKey::kEmptyLevel) return HUGE_VAL;
+    if (origin.is_empty) return 0;
+    const auto after = [](Coordinate last) {
+        return last + 1 >= UINT64_MAX ? HUGE_VAL : plane_position(last + 1);
+    };
     std::array<double, 2> gaps{};
     for (std::size_t axis = 0; axis < 2; ++axis) {
-        const double at = axis == 0 ? x : y;
-        const Coordinate end = axis_of(block.last, axis) + low_bits(level) + 1;
+        const double from = plane_position(origin.low[axis]), to = after(origin.high[axis]);
         const double low = plane_position(axis_of(block.first, axis)),
-                     high = end >= UINT64_MAX ? HUGE_VAL : plane_position(end);
+                     high = after(axis_of(block.last, axis) + low_bits(level));
         // The margin covers the rounding here, and the tolerance of the distance operators.
-        const double gap =
-            std::max(low - at, at - high) * (1 - 1e-12) - 1e-5 - std::fabs(at) * 1e-15;
+        const double gap = std::max(low - to, from - high) * (1 - 1e-12) - 1e-5 -
+                           std::fabs(low > to ? to : from) * 1e-15;
         gaps[axis] = gap > 0 ? gap : 0;
     }
     return std::hypot(gaps[0], gaps[1]);

@@ -41,8 +41,8 @@ std::vector<PositionRange> covering_ranges_within(const SpatialQuery& query, std
 /// Returns the smallest aligned block of Z-order positions that contains both positions.
 PositionRange common_block(Coordinate one, Coordinate other);
 
-/// Returns a lower bound for the distance from (x, y) to any shape whose SpatialKey has this `level` and a position in
-/// `block`, which is an aligned Z-order block (see common_block()).
-double min_distance(double x, double y, std::uint8_t level, const PositionRange& block);
+/// Returns a lower bound for the distance from a shape within `origin` to any shape whose SpatialKey has this `level`
+/// and a position in `block`, which is an aligned Z-order block (see common_block()). It is infinite for kEmptyLevel.
+double min_distance(const Extent& origin, std::uint8_t level, const PositionRange& block);
 
 }  // namespace aerolith

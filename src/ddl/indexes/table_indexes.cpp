@@ -427,7 +427,8 @@ Status accept_ordered_column(IndexColumn& part, const IndexDescriptor& index, st
     const OperatorClass* gist = find_extension_class(named, "gist");
     if (!name.empty() && gist && gist->terms)
         return accept_inverted_column(part, index, name, context);
-    if (!name.empty() && !name.ends_with("_ops")) return no_such_class(name, "btree");
+    if (!name.empty() && !name.ends_with("_ops") && !find_extension_class(named, index.method))
+        return no_such_class(name, "btree");
     TRY(check_takes_type(index, part.type, !name.empty(), context));
     // Strings are ordered bytewise anyway, so these classes only affect the printed definition.
     if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
@@ -445,7 +446,8 @@ Status accept_ordered_column(IndexColumn& part, const IndexDescriptor& index, st
     // Without its class, the printed definition of such an index would be rejected.
     if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
         part.operator_class = name;
-    if (is_unordered_spatial(part.type.oid)) part.operator_class.clear();
+    if (is_unordered_spatial(part.type.oid) && !find_extension_class(named, index.method))
+        part.operator_class.clear();
     return {};
 }
 

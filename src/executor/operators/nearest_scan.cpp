@@ -1,21 +1,21 @@
 #include <queue>
 
+#include "catalog/spatial/spatial_class.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/row_scan.h"
 #include "executor/operators/spatial_spans.h"
-#include "types/geometry/shapes.h"
 
 namespace aerolith {
 namespace {
 
-/// Returns the rows of a spatial index by their distance from a point. It treats the aligned blocks
+/// Returns the rows of a spatial index by their distance from a shape. It treats the aligned blocks
 /// of each level as the nodes of a tree, and always opens the nearest one (Hjaltason and Samet,
 /// "Distance browsing in spatial databases", 1999).
 class NearestSearch {
   public:
-    NearestSearch(const SpatialEntries& entries, Point origin, RowScan& rows, Evaluator& distance,
-                  ExecContext& context)
+    NearestSearch(const SpatialEntries& entries, const Extent& origin, RowScan& rows,
+                  Evaluator& distance, ExecContext& context)
         : entries_(entries), origin_(origin), rows_(rows), distance_(distance), context_(context) {}
 
     /// Returns false if the target wants no more rows.
@@ -60,7 +60,7 @@ class NearestSearch {
     };
 
     void add_block(std::uint8_t level, const PositionRange& positions) {
-        blocks_.push({min_distance(origin_.x, origin_.y, level, positions), level, positions});
+        blocks_.push({min_distance(origin_, level, positions), level, positions});
     }
 
     Status open_nearest_block() {
@@ -104,7 +104,7 @@ class NearestSearch {
     }
 
     const SpatialEntries& entries_;
-    const Point origin_;
+    const Extent origin_;
     RowScan& rows_;
     Evaluator& distance_;
     ExecContext& context_;
@@ -134,8 +134,8 @@ class NearestScanOperator final : public Operator {
                 continue;
             }
             const SpatialEntries entries(std::move(prefix), context_);
-            const auto point = load_shape<Point>(origin.as<std::string_view>());
-            if (TRY(NearestSearch(entries, point, rows, *distance_, context_).run(target)))
+            const Extent extent = extent_of(node_.range.shape->type.oid, origin.datum());
+            if (TRY(NearestSearch(entries, extent, rows, *distance_, context_).run(target)))
                 TRY(rows.run(entries.nulls(), target));
         }
         return {};

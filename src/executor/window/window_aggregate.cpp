@@ -1,3 +1,4 @@
+#include "catalog/native_code.h"
 #include "executor/window/partition.h"
 #include "types/type_info.h"
 
@@ -29,6 +30,7 @@ class WindowAggregateRun final : public WindowCallRun {
         : step_(step),
           spec_(step.own ? UserAggregate::kSpec : *step.call->aggregate->spec),
           can_slide_(can_slide(step)),
+          whole_partition_(is_native_window_function(spec_) ? partition.size() : 0),
           context_(context),
           frames_(frames, partition),
           rows_(partition.rows()) {}
@@ -36,6 +38,10 @@ class WindowAggregateRun final : public WindowCallRun {
     Status compute(std::size_t row, const Chunk&, std::size_t, Vector& out,
                    std::size_t to) override {
         TRY(context_.eval.check_interrupts());
+        if (whole_partition_ > 0) {
+            if (row == 0) TRY(add({0, whole_partition_}, state_ = new_state(arena_), arena_));
+            return spec_.finish(context_.eval, state_, out, to);
+        }
         TRY(frames_.move_to(row));
         Frame frame = TRY(frames_.frame());
         if (row > 0 && frame == current_) {
@@ -185,6 +191,7 @@ class WindowAggregateRun final : public WindowCallRun {
     const WindowCallStep& step_;
     const AggregateSpec& spec_;
     const bool can_slide_;
+    const std::size_t whole_partition_;  // its rows for NativeFunction::kWindow, and otherwise 0
     ExecContext& context_;
     FrameCursor frames_;
     SpoolCursor rows_;

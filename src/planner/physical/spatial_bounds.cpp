@@ -27,21 +27,27 @@ bool is_spatial_key(const LogicalScan& scan, const Expr& expr, const KeyColumn& 
 
 bool meets(const SpatialQuery& query, const Extent& extent) {
     if (extent.is_empty) return query.includes_empty;
-    return query.window && extent.low[0] <= query.window->high[0] &&
-           query.window->low[0] <= extent.high[0];
+    const auto overlaps_on = [&](std::size_t axis) {
+        return extent.low[axis] <= query.window->high[axis] &&
+               query.window->low[axis] <= extent.high[axis];
+    };
+    return query.window && overlaps_on(0) && (extent.axes == 1 || overlaps_on(1));
 }
 
-/// Uses the histogram as a sample. Shapes have none.
+/// Uses the histogram as a sample. The built-in shapes have none. `radius` may be null.
 double spatial_selectivity(const LogicalScan& scan, const KeyColumn& key, SpatialTest test,
-                           const Expr& operand) {
+                           const Expr& operand, const Expr* radius) {
     const double assumed = test >= SpatialTest::kLeft ? kHalfSpaceSelectivity : kWindowSelectivity;
-    if (!scan.statistics || !operand.is_non_null_constant()) return assumed;
+    if (!scan.statistics || !operand.is_non_null_constant() ||
+        (radius && !radius->is_non_null_constant()))
+        return assumed;
     const auto column = scan.statistics->columns.find(key.number);
     if (column == scan.statistics->columns.end()) return assumed;
     const std::vector<Value>& sample = column->second.histogram;
     if (sample.empty() || sample.front().type().oid != key.type.oid) return assumed;
-    const SpatialQuery query = spatial_query(
-        test, operand_extent(key.type.oid, operand.type.oid, operand.value().datum()));
+    const Extent window = operand_extent(key.type.oid, operand.type.oid, operand.value().datum());
+    const SpatialQuery query =
+        spatial_query(test, radius ? widened(window, radius->value().as<double>()) : window);
     const auto count = std::ranges::count_if(sample, [&](const Value& value) {
         return meets(query, extent_of(key.type.oid, value.datum()));
     });
@@ -68,8 +74,7 @@ std::optional<SpatialBound> spatial_bound(const LogicalScan& scan, const Conditi
             const Expr* radius = call->has_distance ? condition.children[2].get() : nullptr;
             if (radius && !usable_bound(scan.columns, *radius)) continue;
             const SpatialTest test = side == 0 ? call->on_left : call->on_right;
-            const double selectivity =
-                radius ? kWindowSelectivity : spatial_selectivity(scan, key, test, operand);
+            const double selectivity = spatial_selectivity(scan, key, test, operand, radius);
             if (!best || selectivity < best->selectivity)
                 best = {i, test, &operand, selectivity, radius};
         }
@@ -86,7 +91,11 @@ const Expr* distance_origin(const LogicalScan& scan, const OrderKey& order, cons
         return nullptr;
     for (std::size_t side = 0; side < 2; ++side) {
         const Expr& origin = *distance.children[1 - side];
-        if (origin.type.oid == kPoint && is_spatial_key(scan, *distance.children[side], key) &&
+        // The distances between the built-in shapes are not all Euclidean.
+        const bool is_origin =
+            origin.type.oid == kPoint || (base_type(origin.type).oid >= kFirstUserOid &&
+                                          spatial_class_of(origin.type.oid) == spatial);
+        if (is_origin && is_spatial_key(scan, *distance.children[side], key) &&
             usable_bound(scan.columns, origin))
             return &origin;
     }

@@ -19,7 +19,7 @@ struct SpatialBound {
 std::optional<SpatialBound> spatial_bound(const LogicalScan& scan, const ConditionList& conditions,
                                           const KeyColumn& key);
 
-/// If `order` is the ascending distance of `key` from a point, returns that point. Otherwise returns null.
+/// If `order` is the ascending distance of `key` from a shape, returns that shape. Otherwise returns null.
 const Expr* distance_origin(const LogicalScan& scan, const OrderKey& order, const KeyColumn& key);
 
 }  // namespace aerolith

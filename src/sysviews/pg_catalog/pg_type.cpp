@@ -9,7 +9,7 @@
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "types/array/array.h"
+#include "types/array/element_delimiter.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -43,7 +43,7 @@ Status emit_type(RowBuilder& row, CatalogView& session, const TypeInfo& type) {
         .set("typcategory", type.category);
     row.set("typispreferred", type.preferred)
         .set("typisdefined", true)
-        .set("typdelim", array_delimiter(type.category == 'A' ? type.element : type.oid))
+        .set("typdelim", element_delimiter(type.category == 'A' ? type.element : type.oid))
         .set("typelem", type.element);
     row.set("typarray", type.array);
     if (const TypeIo* io = find_type_io(type.oid)) set_functions(row, *io);

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "types/array/element_delimiter.h"
 #include "types/array/stacked_arrays.h"
 #include "types/type_parts.h"
 
@@ -193,7 +194,7 @@ class ArrayReader {
     const TypeInfo& info_;
     std::int32_t typmod_;
     const FormatSettings& settings_;
-    char delimiter_ = array_delimiter(info_.oid);
+    char delimiter_ = element_delimiter(info_.oid);
     ArrayBuilder builder_;
     std::size_t at_ = 0;
     std::vector<ArrayDimension> bounds_;
@@ -218,7 +219,7 @@ void append_element(std::string_view text, char delimiter, std::string& out) {
 
 void print_level(const ArrayView& array, ArrayView::Cursor& cursor, std::size_t depth,
                  const FormatSettings& settings, std::string& scratch, std::string& out) {
-    const char delimiter = array_delimiter(array.element_type());
+    const char delimiter = element_delimiter(array.element_type());
     out += '{';
     for (std::int32_t at = 0; at < array.dimension(depth).size; ++at) {
         if (at) out += delimiter;

@@ -259,7 +259,8 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         return error(SqlState::kWrongObjectType,
                      "WITHIN GROUP is required for ordered-set aggregate {}", call.name.base())
             .at(call.location);
-    if (call.over || resolved.kind == CallKind::kWindow)
+    if (call.over || resolved.kind == CallKind::kWindow ||
+        (resolved.aggregate && is_native_window_function(*resolved.aggregate->spec)))
         return bind_window_call(context, call, resolved, std::move(arguments), scope, place);
     if (resolved.scalar && resolved.scalar->routine && resolved.scalar->routine->is_procedure()) {
         return error(SqlState::kWrongObjectType, "{} is a procedure",

@@ -1,5 +1,6 @@
 #include "planner/bind/context/name_lookup.h"
 
+#include "catalog/native_code.h"
 #include "catalog/object_lookup.h"
 #include "catalog/system_row_types.h"
 #include "catalog/toast_tables.h"
@@ -14,26 +15,43 @@
 namespace aerolith {
 namespace {
 
-Result<std::vector<std::int32_t>> modifier_numbers(const ast::TypeName& name) {
+std::optional<std::int32_t> modifier_number(const ast::Expr& modifier) {
+    const auto* negated = modifier.try_as<ast::Operator>();
+    const bool is_negative = negated && !negated->left && negated->name.base() == "-";
+    const auto* constant = (is_negative ? *negated->right : modifier).try_as<ast::Constant>();
+    if (!constant || constant->type != ast::Constant::Type::kInteger) return std::nullopt;
+    return is_negative ? -constant->integer : constant->integer;
+}
+
+std::optional<std::string_view> modifier_word(const ast::Expr& modifier) {
+    if (const auto* name = modifier.try_as<ast::ColumnRef>();
+        name && name->parts.size() == 1 && !name->star)
+        return name->parts[0];
+    const auto* constant = modifier.try_as<ast::Constant>();
+    if (constant && constant->type == ast::Constant::Type::kString) return constant->text;
+    return std::nullopt;
+}
+
+Result<std::int32_t> parse_type_modifiers(const ast::TypeName& name, const TypeInfo& type) {
+    const NativeType* native = native_type_of(type);
+    const auto parse_words = native ? native->parse_modifiers : nullptr;
+    if (!parse_words && !type.parse_typmod)
+        return error(SqlState::kSyntaxError, "type modifier is not allowed for type \"{}\"",
+                     type.sql_name);
     std::vector<std::int32_t> numbers;
+    std::vector<std::string> words;
     for (const ast::Expr* modifier : name.type_modifiers) {
-        const auto* constant = modifier->try_as<ast::Constant>();
-        if (const auto* negated = modifier->try_as<ast::Operator>();
-            negated && !negated->left && negated->name.base() == "-") {
-            const auto* digits = negated->right->try_as<ast::Constant>();
-            if (digits && digits->type == ast::Constant::Type::kInteger) {
-                numbers.push_back(-digits->integer);
-                continue;
-            }
+        if (const auto number = modifier_number(*modifier)) {
+            numbers.push_back(*number);
+            words.push_back(std::to_string(*number));
+        } else if (const auto word = modifier_word(*modifier); word && parse_words) {
+            words.emplace_back(*word);
+        } else {
+            return Error(SqlState::kSyntaxError,
+                         "type modifiers must be simple constants or identifiers");
         }
-        if (!constant || constant->type != ast::Constant::Type::kInteger) {
-            return error(SqlState::kSyntaxError,
-                         "type modifiers must be simple constants or identifiers")
-                .at(name.location);
-        }
-        numbers.push_back(constant->integer);
     }
-    return numbers;
+    return parse_words ? parse_words(words) : type.parse_typmod(numbers);
 }
 
 }  // namespace
@@ -203,13 +221,7 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used)
     symbols_.note(key, info->oid);
     Type type{info->oid};
     if (!name.type_modifiers.empty()) {
-        if (!info->parse_typmod) {
-            return error(SqlState::kSyntaxError, "type modifier is not allowed for type \"{}\"",
-                         info->sql_name)
-                .at(name.location);
-        }
-        std::vector<std::int32_t> numbers = TRY(modifier_numbers(name));
-        Result<std::int32_t> typmod = info->parse_typmod(numbers);
+        Result<std::int32_t> typmod = parse_type_modifiers(name, *info);
         if (!typmod.ok()) return typmod.take_error().at(name.location);
         type.typmod = *typmod;
     }
