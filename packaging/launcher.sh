@@ -11,6 +11,7 @@ if [ ! -r $zone ] || [ "$(wc -c <$zone)" -lt 3000 ]; then
     exit 1
 fi
 
+export PROJ_DATA="${PROJ_DATA:-$root/share/proj}"
 export OPENSSL_MODULES="${OPENSSL_MODULES:-$root/lib/ossl-modules}"
 for roots in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt \
     /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem /etc/ssl/ca-bundle.pem; do

@@ -17,6 +17,7 @@ mapfile -t libraries < <(ldd "$program" | awk '$2 == "=>" { print $3 }' \
 install -Ds "$program" "$root/libexec/aerolith"
 install -Dm644 -t "$root/lib" "${libraries[@]}"
 install -Dm644 -t "$root/lib/ossl-modules" "$legacy_ciphers"
+install -Dm644 -t "$root/share/proj" /usr/share/proj/*
 # Unlike DT_RUNPATH, DT_RPATH also applies to the libraries' own dependencies. Unlike LD_LIBRARY_PATH, it does not reach
 # the programs that the server starts.
 patchelf --force-rpath --set-rpath '$ORIGIN/../lib' "$root/libexec/aerolith"

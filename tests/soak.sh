@@ -2,7 +2,7 @@
 # soak.sh <build folder> <name> [rounds or seconds]: runs the long variant of a suite for ./dev soak.
 set -e
 build=$1
-declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [cold]=100 [parquet]=1000 [quotas]=200 [stoppable]=5)
+declare -A default_rounds=([history]=600 [join]=50 [replication]=100 [memory]=20 [clones]=200 [cold]=100 [parquet]=1000 [postgis]=100000 [quotas]=200 [stoppable]=5)
 
 soak_history() {
     local seconds=${1:?how many seconds?}
@@ -21,6 +21,10 @@ soak_parquet() {
         python=3.12 pyarrow-core libparquet libarrow-dataset python-duckdb polars
     echo "Parquet files of pyarrow, DuckDB and Polars, and $1 mutations"
     PEER_PYTHON=$peers/bin/python AEROLITH_ROUNDS=$1 /usr/bin/python3 -B tests/replication/parquet_peers.py "$build/aerolith"
+}
+
+soak_postgis() {
+    tests/postgis/run.sh "$build" "${AEROLITH_SERVER:-aerolith}" "$1"
 }
 
 soak_resize() {

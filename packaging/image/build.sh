@@ -34,7 +34,7 @@ system_layer() {
     mapfile -t libraries < <(ldd "$program" "${programs[@]}" | grep -oP '\s\K/\S+(?= \()' | sort -u)
     for file in "${libraries[@]}"; do install -D "$file" "$root$file"; done
     data=("$lib"/{gconv,ossl-modules} /usr/lib/locale/C.utf8 /usr/share/zoneinfo /usr/lib/os-release
-        /etc/debian_version)
+        /usr/share/proj /etc/debian_version)
     (cd / && cp -a --parents "${data[@]#/}" "$root")
     rm -rf "$root"/usr/share/zoneinfo/right
     ln -s ../usr/share/zoneinfo/Etc/UTC "$root/etc/localtime"

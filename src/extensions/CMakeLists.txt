@@ -1,6 +1,8 @@
 aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt pkg_murmurhash pkg_zlib OpenSSL::Crypto
   PCH functions
-  SEPARATE vector/code_distances.cpp)
+  SPLIT_AT postgis/ postgis/functions/ postgis/functions/g postgis/functions/op postgis/i spi/
+  SEPARATE vector/code_distances.cpp pgrouting/pgrouting.cpp)
+include(postgis/postgis.cmake)
 aerolith_multiversioned(vector/code_distances.cpp)
 target_link_libraries(aerolith_extensions PRIVATE postgresql_facts)
 

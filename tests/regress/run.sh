@@ -9,24 +9,7 @@ suite=core
 if [[ ${1:--} != -* ]]; then suite=$1; shift; fi
 sources=$build/regress/postgresql-18
 
-# Uses the machine's Debian mirrors with a private package list, which leaves apt's configuration as it is.
-download() (
-    scratch=$(mktemp -d)
-    trap 'rm -rf "$scratch"' EXIT
-    cd "$scratch"
-    mkdir -p lists/partial unpacked
-    apt-get indextargets --format 'deb-src $(REPO_URI) sid main' 'Created-By: Packages' 'Origin: Debian' \
-        'Label: Debian' | sort -u >sources.list
-    options=(-qq -o "Dir::Etc::sourcelist=$scratch/sources.list" -o Dir::Etc::sourceparts=-
-        -o "Dir::State::lists=$scratch/lists" -o "Dir::Cache=$scratch" -o "APT::Sandbox::User=$(id -un)")
-    apt-get "${options[@]}" update
-    apt-get "${options[@]}" source --download-only postgresql-18
-    tar -xf postgresql-18_*.orig.tar.bz2 -C unpacked --strip-components=1 --wildcards '*/src/test/*' '*/src/pl/*' '*/contrib/*'
-    mkdir -p "$build/regress"
-    mv unpacked "$sources"
-)
-
-[[ -d $sources ]] || { echo "Downloading the source of PostgreSQL 18"; download; }
+[[ -d $sources ]] || "$here/../harness/debian_source.sh" sid postgresql-18 "$sources" '*/src/test/*' '*/src/pl/*' '*/contrib/*'
 PG_BIN=$("$here/../harness/postgresql_18.sh")
 export PG_BIN
 export PATH=$PG_BIN:$PATH

@@ -8,7 +8,7 @@
 
 #include "common/result.h"
 
-// The use of libxml2's document trees. Only the files of this folder include this header.
+// The use of libxml2's document trees. Only this folder and the readers of GML and KML include this header.
 namespace aerolith {
 
 template <auto release>

@@ -193,7 +193,7 @@ static std::string hint_for_missing_type(std::string_view name) {
     if (name == "vector" || name == "halfvec" || name == "sparsevec")
         return "Run CREATE EXTENSION vector. If it is installed, add its schema to search_path.";
     if (name == "geometry" || name == "geography")
-        return "PostGIS is not available. The types point, box and polygon are built in.";
+        return "Run CREATE EXTENSION postgis. If it is installed, add its schema to search_path.";
     return {};
 }
 
