@@ -115,6 +115,7 @@ std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,
     type->native = find_extension_type(implementation);
     if (type->native) {
         type->native->describe(*type);
+        ASSERT(type->print && type->send);  // output cannot fail, so its callers do not check
         type->delimiter = type->native->delimiter;
     } else {
         describe_bytea(*type);

@@ -175,8 +175,20 @@ std::vector<double> take_numbers(std::string_view& text) {
     return numbers;
 }
 
+/// Makes the binary format of a type its text.
+void send_as_text(TypeInfo& type) {
+    type.send = [](const TypeInfo& self, Datum value, std::string& out) {
+        self.print(value, {}, out);
+    };
+    type.receive = [](const TypeInfo& self, std::string_view wire, std::int32_t typmod,
+                      std::string& out) { return self.parse(wire, typmod, {}, out); };
+    type.send.serve(type);
+    type.receive.serve(type);
+}
+
 template <int axes>
 void describe_box(TypeInfo& type) {
+    send_as_text(type);
     static constexpr std::string_view kStart = axes == 2 ? "BOX(" : "BOX3D(";
     type.parse = [](std::string_view text, std::int32_t, const FormatSettings&, std::string& out) {
         return as_input([&] {
@@ -204,6 +216,7 @@ void describe_box(TypeInfo& type) {
 
 /// A value is a Spheroid, followed by its name.
 void describe_spheroid(TypeInfo& type) {
+    send_as_text(type);
     type.parse = [](std::string_view text, std::int32_t, const FormatSettings&, std::string& out) {
         return as_input([&] {
             const std::size_t end = text.starts_with("SPHEROID") && text.find('"') == 9

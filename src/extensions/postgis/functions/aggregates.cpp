@@ -101,7 +101,7 @@ class Neighbours {
     }
     Geos::Shape box_around(const Geometry& geometry, double margin) {
         const auto [low, high] = bounds_of(geometry, true)->rounded();
-        margin = std::min(margin, 1e300);
+        margin = std::min(margin, Geos::kMaxMagnitude / 2);
         return geos_.shape_of(Geometry().line(
             {{low.x - margin, low.y - margin}, {high.x + margin, high.y + margin}}));
     }

@@ -97,6 +97,62 @@ bool intersects_in_space(Stored a, Stored b) {
     return is_within<Measure::kShortest3d>(a, b, 0);
 }
 
+/// Returns the vertices, and divides each segment into equal parts of about `fraction` if that is positive.
+Positions sample_positions(const Geometry& geometry, OptionalReal fraction) {
+    if (fraction > 1) fail("the fraction must not exceed 1");
+    const double parts = fraction > 0 ? std::round(1 / *fraction) : 1;
+    check_point_count(static_cast<double>(geometry.point_count()) * parts);
+    Positions samples;
+    each_sequence(geometry, [&](const Geometry& line) {
+        for (std::size_t i = 1; i < line.points.size(); ++i)
+            for (double part = 0; part < parts; ++part)
+                samples.push_back(between(line.points[i - 1], line.points[i], part / parts));
+        if (line.last()) samples.push_back(*line.last());
+    });
+    return samples;
+}
+
+/// Returns the greatest distance from a sample of either geometry to the lines and rings of the other.
+OptionalReal hausdorff_distance(Geometry a, Geometry b, OptionalReal fraction) {
+    check_same_srid(a.srid, b.srid);
+    if (a.is_empty() || b.is_empty()) return std::nullopt;
+    a = linearized(std::move(a)), b = linearized(std::move(b));
+    double greatest = 0;
+    WorkCounter work;
+    for (const Geometry* from : {&a, &b}) {
+        for (const Position& p : sample_positions(*from, fraction)) {
+            double least = HUGE_VAL;
+            each_sequence(std::as_const(from == &a ? b : a), [&](const Geometry& line) {
+                for (std::size_t i = 0; i < line.points.size() && least > greatest;
+                     ++i, work.add(4)) {
+                    const Position &start = line.points[i - (i > 0)], &end = line.points[i];
+                    least = std::min(
+                        least,
+                        distance_xy(p, between(start, end, nearest_fraction(start, end, p))));
+                }
+            });
+            greatest = std::max(greatest, least);
+        }
+    }
+    return greatest;
+}
+
+/// Eiter and Mannila, "Computing discrete Frechet distance", 1994, with one row of the table.
+OptionalReal frechet_distance(const Geometry& a, const Geometry& b, double fraction) {
+    check_same_srid(a.srid, b.srid);
+    if (a.is_empty() || b.is_empty()) return std::nullopt;
+    const Positions others = sample_positions(linearized(b), fraction);
+    std::vector<double> row(others.size() + 1, HUGE_VAL);
+    row[0] = 0;
+    for (WorkCounter work; const Position& p : sample_positions(linearized(a), fraction)) {
+        double diagonal = std::exchange(row[0], HUGE_VAL);
+        for (std::size_t i = 1; i < row.size(); ++i, work.add(4))
+            diagonal = std::exchange(row[i], std::max(distance_xy(p, others[i - 1]),
+                                                      std::min({diagonal, row[i - 1], row[i]})));
+    }
+    return row.back();
+}
+
 OptionalReal azimuth_between(const Position& from, const Position& to) {
     if (same_xy(from, to)) return std::nullopt;
     return std::fmod(
@@ -240,6 +296,10 @@ constexpr Definition kMeasures[] = {
     strict<is_within<kLongest3d>>(
         "st_3ddfullywithin(geom1 geometry, geom2 geometry, float8) -> bool"),
     strict<intersects_in_space>("st_3dintersects(geom1 geometry, geom2 geometry) -> bool"),
+    strict<hausdorff_distance>(
+        "st_hausdorffdistance(geom1 geometry, geom2 geometry; float8) -> float8"),
+    strict<frechet_distance>(
+        "st_frechetdistance(geom1 geometry, geom2 geometry, float8 = -1) -> float8"),
     strict<azimuth>("st_azimuth(geom1 geometry, geom2 geometry) -> float8"),
     strict<angle_of_points>("st_angle(pt1 geometry, pt2 geometry, pt3 geometry, pt4 geometry = "
                             "'POINT EMPTY') -> float8"),

@@ -149,7 +149,13 @@ struct Invalidity {
 };
 
 std::optional<Invalidity> find_invalidity(Geos& geos, const Geometry& geometry, OptionalInt flags) {
-    Result<Geos::Shape> shape = caught([&] { return geos.shape_of(geometry, true); });
+    std::optional<Invalidity> found;
+    each_position(geometry, [&](const Position& p) {
+        if (!found && !(std::isfinite(p.x) && std::isfinite(p.y)))
+            found = {"Invalid Coordinate", Geometry().point(p)};
+    });
+    if (found) return found;
+    Result<Geos::Shape> shape = caught([&] { return geos.shape_of(geometry); });
     if (!shape.ok()) return Invalidity{shape.error().message()};
     char* reason = nullptr;
     GEOSGeometry* location = nullptr;
@@ -171,7 +177,10 @@ bool is_valid(Call& call, const Geometry& geometry, OptionalInt flags) {
 std::string invalidity_reason(Geos& geos, const Geometry& geometry, OptionalInt flags) {
     const std::optional<Invalidity> found = find_invalidity(geos, geometry, flags);
     if (!found || flags || !found->location) return found ? found->reason : "Valid Geometry";
-    return taken_text(geos, geos.call(GEOSisValidReason_r, geos.shape_of(geometry, true)));
+    const Position* at = found->location->first();
+    if (!at) return found->reason;
+    return fmt::format("{}[{:.15g} {:.15g}{}]", found->reason, at->x, at->y,
+                       found->location->has_z ? fmt::format(" {:.15g}", at->z) : "");
 }
 
 Fields invalidity_detail(Call& call, const Geometry& geometry, OptionalInt flags) {

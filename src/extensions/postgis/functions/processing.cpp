@@ -13,8 +13,6 @@ namespace {
 /// Calls a function of GEOS, except for an empty geometry, which it returns.
 template <auto function, class... Args>
 Geometry derived(Geos& geos, Geometry geometry, Args... arguments) {
-    if (!(std::isfinite(static_cast<double>(arguments)) && ...))
-        fail("the argument must be a finite number");
     return geometry.is_empty() ? geometry : geos.apply(function, geometry, arguments...);
 }
 
@@ -28,6 +26,19 @@ template <auto function, Kind kind>
 Geometry derived_in_plane(Geos& geos, Geometry geometry) {
     geometry.set_system(geometry.srid, false, false);
     return derived_as<function, kind>(geos, geometry);
+}
+
+/// The algorithms of GEOS that triangulate or follow rings rely on valid polygons, without checking them.
+const Geometry& if_valid(Geos& geos, const Geometry& geometry) {
+    if (!geos.call(GEOSisValid_r, geos.shape_of(geometry)))
+        fail(Error(SqlState::kInternalError, "this function needs a valid geometry")
+                 .hint("Repair it with ST_MakeValid()."));
+    return geometry;
+}
+
+Geometry triangulate(Geos& geos, const Geometry& geometry) {
+    return derived_as<GEOSConstrainedDelaunayTriangulation_r, Kind::kCollection>(
+        geos, if_valid(geos, geometry));
 }
 
 struct BufferStyle {
@@ -75,12 +86,14 @@ Geometry concave_hull(Geos& geos, const Geometry& geometry, double ratio, bool a
     if (geometry.is_empty()) return geometry;
     if (!(ratio >= 0 && ratio <= 1)) fail("the ratio must be from 0 to 1");
     if (geometry.is(Kind::kPolygon) || geometry.is(Kind::kMultiPolygon))
-        return geos.apply(GEOSConcaveHullOfPolygons_r, geometry, ratio, 0u, unsigned{allows_holes});
+        return geos.apply(GEOSConcaveHullOfPolygons_r, if_valid(geos, geometry), ratio, 0u,
+                          unsigned{allows_holes});
     return geos.apply(GEOSConcaveHull_r, geometry, ratio, unsigned{allows_holes});
 }
 
 Geometry polygon_hull(Geos& geos, const Geometry& geometry, double fraction, bool is_outer) {
-    return derived<GEOSPolygonHullSimplify_r>(geos, geometry, unsigned{is_outer}, fraction);
+    return derived<GEOSPolygonHullSimplify_r>(geos, if_valid(geos, geometry), unsigned{is_outer},
+                                              fraction);
 }
 
 Geometry merge_lines(Geos& geos, Geometry geometry, OptionalFlag is_directed) {
@@ -121,6 +134,11 @@ Geometry shared_paths(Geos& geos, const Geometry& a, const Geometry& b) {
 }
 
 Geometry snap_to(Geos& geos, const Geometry& a, const Geometry& b, double tolerance) {
+    // GEOS compares all pairs of vertices, in a loop that cannot be cancelled.
+    if (a.point_count() * b.point_count() > 1 << 27)
+        fail(Error(SqlState::kProgramLimitExceeded,
+                   "the geometries have too many points to be snapped to each other")
+                 .hint("Divide them with ST_Subdivide()."));
     return geos.geometry_of(
         geos.make(GEOSSnap_r, geos.shape_of(a), geos.shape_of(b), tolerance).get(),
         common_system(a, b));
@@ -128,8 +146,7 @@ Geometry snap_to(Geos& geos, const Geometry& a, const Geometry& b, double tolera
 
 Geometry delaunay(Geos& geos, const Geometry& geometry, double tolerance, std::int32_t flags) {
     enum { kPolygons, kEdges, kTin };
-    if (flags < kPolygons || flags > kTin || !std::isfinite(tolerance))
-        fail("the flags must be 0, 1 or 2, and the tolerance finite");
+    if (flags < kPolygons || flags > kTin) fail("the flags must be 0, 1 or 2");
     Geometry result =
         geos.apply(GEOSDelaunayTriangulation_r, geometry, tolerance, int{flags == kEdges});
     if (flags != kTin) return result;
@@ -141,8 +158,7 @@ Geometry delaunay(Geos& geos, const Geometry& geometry, double tolerance, std::i
 template <bool only_edges>
 OptionalGeometry voronoi(Geos& geos, const Geometry& sites, OptionalReal tolerance,
                          OptionalGeometry extent) {
-    if (!(tolerance.value_or(-1) >= 0) || std::isinf(*tolerance))
-        fail("the tolerance must be a number that is not negative");
+    if (!(tolerance.value_or(-1) >= 0)) fail("the tolerance must be a number that is not negative");
     Geometry points{Kind::kMultiPoint, false, false, sites.srid};
     each_position(
         sites, [&](const Position& position) { points.parts.push_back(points.point(position)); });
@@ -196,10 +212,14 @@ Fields inscribed_circle(Call& call, const Geometry& geometry) {
         const double tolerance =
             std::max(box->high.x - box->low.x, box->high.y - box->low.y) / 1000;
         const bool is_area = geometry.is(Kind::kPolygon) || geometry.is(Kind::kMultiPolygon);
+        const bool has_size =
+            tolerance > 1 / Geos::kMaxMagnitude &&
+            (!is_area ||
+             geos.call(GEOSisEmpty_r, geos.make(GEOSGetCentroid_r, geos.shape_of(geometry))) == 0);
         const Geometry line =
-            !(tolerance > 0) ? center.line({box->low, box->low})
-            : is_area        ? geos.apply(GEOSMaximumInscribedCircle_r, geometry, tolerance)
-                             : geos.apply(GEOSLargestEmptyCircle_r, geometry, nullptr, tolerance);
+            !has_size ? center.line({box->low, box->low})
+            : is_area ? geos.apply(GEOSMaximumInscribedCircle_r, geometry, tolerance)
+                      : geos.apply(GEOSLargestEmptyCircle_r, geometry, nullptr, tolerance);
         if (line.first())
             center.points = {*line.first()}, nearest.points = {*line.last()},
             radius = length_xy(line.points);
@@ -215,20 +235,6 @@ double minimum_clearance(Geos& geos, const Geometry& geometry) {
     return clearance;
 }
 
-/// `fraction` divides each segment, unless it is absent or negative.
-template <auto of_vertices, auto with_fraction>
-OptionalReal similarity_distance(Geos& geos, const Geometry& a, const Geometry& b,
-                                 OptionalReal fraction) {
-    check_same_srid(a.srid, b.srid);
-    if (a.is_empty() || b.is_empty()) return std::nullopt;
-    double distance = 0;
-    if (!(fraction.value_or(-1) > 0))
-        return geos.call(of_vertices, geos.shape_of(a), geos.shape_of(b), &distance), distance;
-    check_point_count(static_cast<double>(a.point_count() + b.point_count()) / *fraction);
-    geos.call(with_fraction, geos.shape_of(a), geos.shape_of(b), *fraction, &distance);
-    return distance;
-}
-
 /// Picks triangles of the area by their size, and uniform points in them.
 OptionalGeometry generate_points(Call& call, const Geometry& area, std::int32_t count,
                                  OptionalInt seed) {
@@ -236,8 +242,8 @@ OptionalGeometry generate_points(Call& call, const Geometry& area, std::int32_t 
     if (!area.is(Kind::kPolygon) && !area.is(Kind::kMultiPolygon)) fail_kind(area);
     if (count <= 0 || area.is_empty()) return std::nullopt;
     check_point_count(count);
-    const Geometry triangles = call.geos().apply(GEOSConstrainedDelaunayTriangulation_r,
-                                                 extracted(make_valid(call.geos(), area, {}), 2));
+    const Geometry triangles =
+        triangulate(call.geos(), extracted(make_valid(call.geos(), area, {}), 2));
     std::vector<double> totals;
     for (const Geometry& triangle : triangles.parts)
         totals.push_back((totals.empty() ? 0 : totals.back()) +
@@ -304,8 +310,7 @@ constexpr Definition kProcessing[] = {
     strict<snap_to>("st_snap(geom1 geometry, geom2 geometry, float8) -> geometry"),
     strict<delaunay>(
         "st_delaunaytriangles(g1 geometry, tolerance float8 = 0.0, flags int4 = 0) -> geometry"),
-    strict<derived_as<GEOSConstrainedDelaunayTriangulation_r, Kind::kCollection>>(
-        "st_triangulatepolygon(g1 geometry) -> geometry"),
+    strict<triangulate>("st_triangulatepolygon(g1 geometry) -> geometry"),
     lenient<voronoi<false>>("st_voronoipolygons(g1 geometry, tolerance float8 = 0.0, extend_to "
                             "geometry = NULL) -> geometry"),
     lenient<voronoi<true>>("st_voronoilines(g1 geometry, tolerance float8 = 0.0, extend_to "
@@ -316,10 +321,6 @@ constexpr Definition kProcessing[] = {
         "st_minimumboundingcircle(inputgeom geometry, segs_per_quarter int4 = 48) -> geometry"),
     strict<inscribed_circle>("st_maximuminscribedcircle(geometry, OUT center geometry, OUT nearest "
                              "geometry, OUT radius float8) -> record"),
-    strict<similarity_distance<GEOSHausdorffDistance_r, GEOSHausdorffDistanceDensify_r>>(
-        "st_hausdorffdistance(geom1 geometry, geom2 geometry; float8) -> float8"),
-    strict<similarity_distance<GEOSFrechetDistance_r, GEOSFrechetDistanceDensify_r>>(
-        "st_frechetdistance(geom1 geometry, geom2 geometry, float8 = -1) -> float8"),
     strict<generate_points>("st_generatepoints(area geometry, npoints int4) -> geometry")
         .with(NativeFunction::kVolatile),
     strict<generate_points>(
@@ -344,7 +345,7 @@ void each_option(std::string_view options,
 Geometry buffer(Geos& geos, const Geometry& geometry, double radius, OptionalText options) {
     const BufferStyle style(options);
     if (geometry.is_empty()) return Geometry{Kind::kPolygon, false, false, geometry.srid};
-    if (!std::isfinite(radius)) fail("the radius must be a finite number");
+
     const auto parameters = geos.make<GEOSBufferParams_destroy_r>(GEOSBufferParams_create_r);
     geos.call(GEOSBufferParams_setQuadrantSegments_r, parameters, style.segments);
     geos.call(GEOSBufferParams_setEndCapStyle_r, parameters, style.cap);

@@ -37,13 +37,10 @@ void Geos::raise() {
     fail("GEOS: {}", message);
 }
 
-Geos::Shape Geos::shape_of(const Geometry& geometry, bool allows_non_finite) {
-    if (!allows_non_finite)
-        each_position(geometry, [](const Position& position) {
-            if (!std::isfinite(position.x) || !std::isfinite(position.y))
-                fail("geometry has a coordinate that is NaN or infinite");
-        });
-    return convert(geometry, geometry.has_z);
+double Geos::in_safe_range(double number) {
+    if (!(std::fabs(number) <= kMaxMagnitude))
+        fail("{} is out of the range for coordinates and distances in this function", number);
+    return std::fabs(number) < 1 / kMaxMagnitude ? 0 * number : number;
 }
 
 Geos::Shape Geos::convert_sequence(const Positions& points, bool has_z,
@@ -52,8 +49,8 @@ Geos::Shape Geos::convert_sequence(const Positions& points, bool has_z,
     auto sequence = make<GEOSCoordSeq_destroy_r>(
         GEOSCoordSeq_create_r, static_cast<unsigned>(points.size()), has_z ? 3u : 2u);
     for (unsigned i = 0; i < points.size(); ++i)
-        GEOSCoordSeq_setXYZ_r(context_, sequence.get(), i, points[i].x, points[i].y,
-                              has_z ? points[i].z : NAN);
+        GEOSCoordSeq_setXYZ_r(context_, sequence.get(), i, in_safe_range(points[i].x),
+                              in_safe_range(points[i].y), has_z ? points[i].z : NAN);
     return make(create, sequence.release());
 }
 

@@ -27,6 +27,10 @@ class Geos {
     using Shape = Owned<GEOSGeometry, GEOSGeom_destroy_r>;
     using Prepared = Owned<const GEOSPreparedGeometry, GEOSPreparedGeom_destroy_r>;
 
+    /// GEOS assumes that products of its numbers neither overflow nor underflow, and can corrupt memory otherwise. This
+    /// class therefore limits every coordinate and every argument of type double.
+    static constexpr double kMaxMagnitude = 1e60;
+
     Geos();
     Geos(const Geos&) = delete;
     ~Geos() { GEOS_finish_r(context_); }
@@ -55,9 +59,8 @@ class Geos {
         return geometry_of(make(function, shape_of(geometry), arguments...).get(), geometry);
     }
 
-    /// Converts a geometry, without M and empty parts, and with arcs as line segments. Unless `allows_non_finite`, fails
-    /// for NaN and infinite coordinates, which most algorithms of GEOS do not expect.
-    Shape shape_of(const Geometry& geometry, bool allows_non_finite = false);
+    /// Converts a geometry, without M and empty parts, and with arcs as line segments.
+    Shape shape_of(const Geometry& geometry) { return convert(geometry, geometry.has_z); }
     /// Converts a result. It gets the SRID of `model`, and has Z if both have.
     Geometry geometry_of(const GEOSGeometry* shape, const Geometry& model);
 
@@ -66,11 +69,14 @@ class Geos {
     static const T& unwrapped(const T& argument) {
         return argument;
     }
+    static double unwrapped(double argument) { return in_safe_range(argument); }
     template <class T, class Destroy>
     static T* unwrapped(const std::unique_ptr<T, Destroy>& argument) {
         return argument.get();
     }
 
+    /// Fails for NaN and beyond kMaxMagnitude, and returns 0 below its inverse.
+    static double in_safe_range(double number);
     static void note_error(const char* message, void* self) noexcept;
     [[noreturn]] void raise();
     Shape convert(const Geometry& geometry, bool has_z);

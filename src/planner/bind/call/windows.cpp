@@ -1,5 +1,6 @@
 #include "planner/bind/call/windows.h"
 
+#include "catalog/native_code.h"
 #include "planner/bind/aggregate_types.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
@@ -324,7 +325,7 @@ Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& 
                      "aggregate ORDER BY is not implemented for window functions")
             .at(call.location);
     }
-    if (pure && call.filter) {
+    if (call.filter && (pure || is_native_window_function(*resolved.aggregate->spec))) {
         return error(SqlState::kFeatureNotSupported,
                      "FILTER is not implemented for non-aggregate window functions")
             .at(call.location);
