@@ -30,9 +30,22 @@ T take_number_field(std::string_view& line) {
     return number;
 }
 
+struct Installation {
+    std::string version, data_folders;
+};
+
+/// proj_info() rewrites a global structure, so it is called only once.
+const Installation& installation() {
+    const Unmetered unmetered;
+    static const auto* const found = [] {
+        const PJ_INFO info = proj_info();
+        return new Installation{info.version, info.searchpath};
+    }();
+    return *found;
+}
+
 bool is_data_file(std::string_view path) {
-    static const std::string folders = proj_info().searchpath;
-    for (std::string_view rest = folders; !rest.empty();)
+    for (std::string_view rest = installation().data_folders; !rest.empty();)
         if (path.substr(0, path.rfind('/')) == take_field(rest, ':')) return true;
     return false;
 }
@@ -206,8 +219,7 @@ void transform(Geometry& geometry, const std::string& from, const std::string& t
 }
 
 std::string_view proj_version() {
-    const Unmetered unmetered;
-    return proj_info().version;
+    return installation().version;
 }
 
 }  // namespace aerolith::postgis
