@@ -100,8 +100,9 @@ OptionalBox combine_box(OptionalBox box, OptionalGeometry geometry) {
 
 template <int axis, bool is_max>
 double box_side(const SpatialBox& box) {
-    const auto [min, max] = std::minmax(box.bounds.low[axis], box.bounds.high[axis]);
-    return is_max ? max : min;
+    const double low = box.bounds.low[axis],
+                 high = box.bounds.high[axis];  // ST_Expand can reverse them
+    return is_max ? std::max(low, high) : std::min(low, high);
 }
 
 /// With one distance, all axes grow by it.
