@@ -9,6 +9,14 @@ duckdb() { (cd "$work" && node "$here/duckdb.mjs" duckdb.db "$@"); }
 least_time() { awk '/^Time: / && (least == "" || $2 < least) { least = $2 } END { print least }'; }
 timed() { { echo "$2"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2"; done; } | sql "$1" | least_time; }
 
+# warm_up <table>...: builds the segments that the queries on standard input read. By default, they would be built in the
+# background while the queries are timed. The queries run twice, because segments change their plans.
+warm_up() {
+    cat > "$work/warm_up.sql"
+    { printf 'ALTER TABLE %s SET (segments = on);\n' "$@"; cat "$work/warm_up.sql"{,}; printf 'ALTER TABLE %s RESET (segments);\n' "$@"; } |
+        sql ours > /dev/null
+}
+
 begin_comparison() {
     printf '\n%-34s %9s %9s %11s %8s %9s %8s\n' milliseconds aerolith 'its CPU' postgresql '' duckdb ''
     : > "$work/times"

@@ -25,10 +25,9 @@ for server in pg ours; do
     sql $server -c "CREATE TABLE event (id bigint PRIMARY KEY, $columns)" -c "\copy event FROM '$work/event.tsv'" -c 'ANALYZE event'
 done
 sql pg -c VACUUM
-# A condition on the whole row builds the segments of all columns.
-sql ours -c 'ALTER TABLE event SET (segments = on)' -c 'SELECT count(*) FROM event WHERE event IS NULL' -c 'ALTER TABLE event RESET (segments)' > /dev/null
-
 each_query() { while IFS=: read -r -u 3 name query; do "$@" "$name" "$query;"; done 3< <(grep -v '^--' "$here/events.sql"); }
+text_of() { echo "$2"; }
+each_query text_of | warm_up event
 begin_comparison
 each_query compare_three
 end_comparison

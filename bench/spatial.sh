@@ -27,7 +27,7 @@ searches() {  # searches <format with x and y>
 for server in ours pg; do
     sql $server -c 'CREATE EXTENSION postgis' \
         -c "CREATE TABLE spot AS SELECT id, st_point(hashint4(id) / 2.0 ^ 31 * 100, hashint4(-id) / 2.0 ^ 31 * 50) g FROM generate_series(1, $points) id" \
-        -c 'CREATE TABLE zone AS SELECT row_number() OVER () id, st_buffer(st_point(x, y), 1) g FROM generate_series(-99, 99, 2) x, generate_series(-49, 49, 2) y'
+        -c 'CREATE TABLE zone AS SELECT x * 1000 + y id, st_buffer(st_point(x, y), 1) g FROM generate_series(-99, 99, 2) x, generate_series(-49, 49, 2) y'
 done
 printf '%-36s %8s %8s\n' seconds ours PostGIS
 measure 'index build' -c 'CREATE INDEX ON spot USING gist (g)'

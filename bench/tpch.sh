@@ -42,8 +42,7 @@ once 'COPY orders TO' '\copy orders TO /dev/null'
 megabytes() { sql "$1" -c CHECKPOINT -c "SELECT sum(pg_total_relation_size(name::regclass)) / 1e6 FROM string_to_table('$tables', ' ') name"; }
 report 'size on disk' "$(megabytes ours)" "$(megabytes pg)" MB
 
-# A condition on the whole row builds the segments of all columns.
-for table in $tables; do sql ours -c "ALTER TABLE $table SET (segments = on)" -c "SELECT count(*) FROM $table WHERE $table IS NULL" -c "ALTER TABLE $table RESET (segments)"; done > /dev/null
+cat "$work"/{1..22}.sql | warm_up $tables
 begin_comparison
 for number in $(seq 22); do
     compare_three "Q$number" "$(< "$work/$number.sql")"

@@ -64,7 +64,8 @@ class Caller:
 
     def __init__(self):
         self.node = Node("--memory-limit=2GB")
-        for (name,) in self.node.sql("SELECT name FROM pg_available_extensions"):
+        # Only the built-in extensions: the files on the machine vary.
+        for (name,) in self.node.sql("SET extension_control_path = '/nonexistent'", "SELECT name FROM pg_available_extensions"):
             self.node.sql(f'CREATE EXTENSION IF NOT EXISTS "{name}" CASCADE')
         self.node.sql("CREATE ROLE caller", "GRANT CREATE ON SCHEMA public TO caller",
                       "ALTER ROLE ALL SET log_min_error_statement = panic",
