@@ -93,8 +93,8 @@ const NativeFunction* find_native_function(std::string_view declaration) {
 
 const ScalarFunction* find_pure_native_function(std::string_view declaration) {
     const NativeEntry* entry = find_native_entry(declaration);
-    return entry && entry->function->kernel && entry->function->is_pure() ? &entry->scalar
-                                                                          : nullptr;
+    return entry && entry->function->kernel && entry->function->is_parallel_safe() ? &entry->scalar
+                                                                                   : nullptr;
 }
 
 const AggregateFunction* find_native_aggregate(std::string_view declaration) {

@@ -60,14 +60,19 @@ struct NativeFunction {
         nullptr;  ///< replaces `kernel` in a set-returning function
     /// Replaces `kernel` in an aggregate.
     const AggregateSpec* aggregate = nullptr;
+    /// May be set with kUsesSession. If it returns false, the kernel does not use the session in the running statement,
+    /// whose plan may then evaluate it on other threads and nodes.
+    Result<bool> (*needs_session)(EvalContext& session) = nullptr;
 
     std::string_view name() const {
         return std::string_view(declaration).substr(0, declaration.find('('));
     }
     /// Returns whether any thread or node may evaluate the function at any time.
     bool is_pure() const {
-        return (kernel || aggregate) && !(traits & (kStable | kVolatile | kUsesSession));
+        return (kernel || aggregate || open) && !(traits & (kStable | kVolatile | kUsesSession));
     }
+    /// Returns whether the function can be part of a parallel plan.
+    bool is_parallel_safe() const { return is_pure() || needs_session; }
 };
 
 /// A parsed NativeFunction::declaration. The strings point into the declaration.
@@ -90,7 +95,7 @@ inline constexpr std::string_view kNativeLanguage = "c";
 Oid built_in_type_named(std::string_view name);
 /// Returns the function with this declaration, or null if the server has none.
 const NativeFunction* find_native_function(std::string_view declaration);
-/// Returns a pure function in a form that needs no catalog, for a plan fragment from another node, or null if there is
+/// Returns a parallel-safe function in a form that needs no catalog, for a plan fragment from another node, or null if there is
 /// none. In the signature, bytea stands for the extension's types.
 const ScalarFunction* find_pure_native_function(std::string_view declaration);
 /// Like find_pure_native_function(), for an aggregate.

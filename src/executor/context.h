@@ -155,7 +155,10 @@ struct StatementState {
     const std::vector<std::string>* shipped = nullptr;
     /// The CTEs that the running operators may read, by id.
     std::map<std::uint32_t, CteSource*> ctes;
-    bool in_turn = false;  // rows must be processed one at a time
+    /// The NativeFunction::needs_session of the plan's functions, until a parallel plan has called them.
+    std::set<Result<bool> (*)(EvalContext&)> session_checks;
+    bool needs_session = false;  // the result of `session_checks`
+    bool in_turn = false;        // rows must be processed one at a time
     /// Set for one-off scans such as a dump, which should neither fill the cache nor build columnar segments.
     bool reads_once = false;
 

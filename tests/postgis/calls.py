@@ -2,49 +2,37 @@
 """calls.py COUNT [PATTERN]: calls the functions that match the pattern with generated arguments on both servers."""
 import collections
 import math
-import os
-import random
 import re
 import sys
 
 import psycopg2
 
-SEED = int(os.environ.get("AEROLITH_SEED", random.randrange(1 << 30)))
+sys.dont_write_bytecode = True
+import generated
+from generated import SEED, choices, shape
+
 NUMBER = re.compile(r"-?\d+\.?\d*(?:e[-+]?\d+)?")
 # docs/guides/spatial.md explains why these differ. PostGIS 3.3 has also crashed in one of them.
 SKIPPED = "st_(memsize|generatepoints|quantizecoordinates|transform|as(mvtgeom|x3d|marc21))|_(lt|le|gt|ge|cmp|centroid_nd)$"
+# The differences that the same page lists: a name, and a pattern for the call.
+LISTED = [
+    ("empty shapes", r"st_(boundingdiagonal|voronoi|distancespher|asgeojson|simplifypolygonhull|concavehull|snaptogrid|scale|node|locate"
+                     r"|triangulatepolygon|makevalid|buildarea|seteffectivearea).*EMPTY|_(3d|nd)\(.*EMPTY"),
+    ("arguments of the wrong kind", r"st_scale\(|st_clipbybox2d.*POINT[^']*'::geometry::box2d|st_locatebetween\('SRID=4326;(MULTI)?POINT"),
+    ("systems that are not of the Earth", r"st_setsrid\(.*::geography"),
+    ("boxes are exact and ordered", r"st_combinebbox.*box2d|st_3dmakebox"),
+    ("the boxes of holes and arcs", r"_nd\(.*POLYGON [ZM].*\),\(|geography_overlaps"),
+    ("centroids are on the sphere", r"st_centroid.*(LINESTRING|POLYGON).*::geography"),
+    ("lines keep their direction", r"st_forcepolygonccw.*LINESTRING"),
+    ("smoothing keeps measures", r"st_chaikinsmoothing\('[^']* M\("),
+    ("polygons that are not planar", r"st_3d.*POLYGON Z"),
+    ("trajectories must ascend", r"st_(closestpointofapproach|cpawithin|distancecpa)"),
+    ("heights on a grid", r"st_(symdifference|difference|union|unaryunion|intersection|reduceprecision)\(.* ZM?\(.*float8"),
+    ("the farthest vertex", r"st_(3d)?(maxdistance|longestline|dfullywithin)"),
+    ("rings stay closed", r"st_filterbym.*POLYGON"),
+]
 FUNCTIONS = """SELECT proname, proargtypes::regtype[]::text, prorettype::regtype::text FROM pg_proc
     WHERE proname ~ '^(st_|geometry_|geography_)' AND proname !~ %s AND prokind = 'f' AND NOT proretset"""
-choices = random.Random(SEED)
-
-
-def ring(x, y, radius, position):
-    """Returns a simple ring around a point."""
-    count = choices.randint(4, 7)
-    angles = [2 * math.pi * (i + choices.random() / 2) / count for i in range(count)]
-    corners = [position(x + radius * choices.uniform(0.8, 1) * math.cos(a), y + radius * choices.uniform(0.8, 1) * math.sin(a))
-               for a in angles]
-    return f"({','.join((corners + corners[:1])[::choices.choice([1, -1])])})"
-
-
-def shape(dimensions):
-    """Returns a valid geometry as WKT."""
-    def position(x, y):
-        return " ".join(str(round(number, 2)) for number in [x, y] + [choices.uniform(0, 9) for _ in dimensions])
-
-    def body(kind, x):
-        y = choices.uniform(-9, 9)
-        if kind == "POLYGON":
-            return f"({','.join(ring(x, y, radius, position) for radius in [5, 1][:choices.randint(1, 2)])})"
-        count = 1 if kind == "POINT" else choices.randint(2, 5)
-        return f"({','.join(position(x + choices.uniform(-5, 5), y + choices.uniform(-5, 5)) for _ in range(count))})"
-
-    kind, x, form = choices.choice(["POINT", "LINESTRING", "POLYGON"]), choices.uniform(-9, 9), choices.random()
-    if form < 0.04:
-        return f"{kind} {dimensions} EMPTY"
-    if form < 0.25:
-        return f"MULTI{kind} {dimensions}({body(kind, x)},{body(kind, x + 11)})"
-    return f"{kind} {dimensions}{body(kind, x)}"
 
 
 def argument(type_name, dimensions):
@@ -71,19 +59,14 @@ def agree(expected, actual):
 
 
 def main():
-    print(f"seed {SEED}")
-    cursors, signatures = [], []
-    for server in (os.environ["ORACLE"], ""):
-        connection = psycopg2.connect(server)
-        connection.autocommit = True
-        cursors.append(connection.cursor())
-        cursors[-1].execute("CREATE EXTENSION IF NOT EXISTS postgis; SET client_min_messages = error; SET statement_timeout = '20s'")
-        cursors[-1].execute(FUNCTIONS, [SKIPPED])
+    cursors, signatures = generated.cursors(), []
+    for cursor in cursors:
+        cursor.execute(FUNCTIONS, [SKIPPED])
         signatures.append({(name, tuple(re.findall(r'[a-z][\w \[\]]*', types.split("{")[-1])), result)
-                           for name, types, result in cursors[-1].fetchall()})
+                           for name, types, result in cursor.fetchall()})
     functions = sorted(each for each in signatures[0] & signatures[1]
                        if each[1] and all(argument(name, "") for name in each[1]) and re.search("".join(sys.argv[2:]), each[0]))
-    differences = collections.defaultdict(list)
+    differences, listed = collections.defaultdict(list), collections.Counter()
     for _ in range(int(sys.argv[1])):
         name, types, result = choices.choice(functions)
         dimensions = choices.choice(["", "", "", "Z", "M", "ZM"])
@@ -94,12 +77,18 @@ def main():
             call = f"({call}).radius"
         query = f"SELECT st_asewkt({call})" if result in ("geometry", "geography") else f"SELECT {call}::text"
         expected, actual = (outcome(cursor, query) for cursor in cursors)
-        if not agree(expected, actual):
+        if agree(expected, actual):
+            continue
+        if reason := next((reason for reason, pattern in LISTED if re.search(pattern, query)), None):
+            listed[reason] += 1
+        else:
             differences[f"{name}({', '.join(types)})"].append((query, expected, actual))
     for signature, cases in sorted(differences.items(), key=lambda each: -len(each[1])):
         query, expected, actual = min(cases, key=lambda case: len(case[0]))
         print(f"=== {len(cases)} {signature}\n{query}\n-{expected[:300]}\n+{actual[:300]}")
-    print(f"{sum(map(len, differences.values()))} of {sys.argv[1]} calls of {len(functions)} functions differ")
+    for reason, count in listed.most_common():
+        print(f"{count:6} listed: {reason}")
+    print(f"{sum(map(len, differences.values()))} of {sys.argv[1]} calls of {len(functions)} functions differ in other ways")
 
 
 main()

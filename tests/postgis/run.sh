@@ -14,3 +14,4 @@ fi
 "$here/loaders.sh"
 "$here/regress.py" "$sources/regress/core" "$build/postgis"
 "$here/calls.py" "$3"
+"$here/searches.py" $(($3 / 5))

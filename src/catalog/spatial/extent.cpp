@@ -33,7 +33,7 @@ Extent Extent::everything(int axes) {
                      : Extent{.axes = 2, .high = {UINT64_MAX, UINT64_MAX}};
 }
 
-Extent points_extent(const std::vector<Point>& points) {
+Extent points_extent(std::span<const Point> points) {
     Extent extent{.axes = 2, .low = {UINT64_MAX, UINT64_MAX}};
     for (const Point& point : points) {
         if (std::isnan(point.x) || std::isnan(point.y)) return Extent::everything(2);
@@ -47,8 +47,9 @@ Extent points_extent(const std::vector<Point>& points) {
 }
 
 Extent widened(Extent extent, double distance) {
+    if (distance <= 0 || extent.is_empty) return extent;
     // The factor covers the rounding of the distance that a function computes.
-    const double steps = std::ceil(std::max(distance, 0.0) * kPlaneStepsPerUnit * (1 + 1e-15));
+    const double steps = std::ceil(distance * kPlaneStepsPerUnit * (1 + 1e-15));
     if (!(steps < 0x1p64)) return Extent::everything(2);
     return widened_by_steps(extent, static_cast<std::uint64_t>(steps));
 }

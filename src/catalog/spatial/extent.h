@@ -3,7 +3,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
-#include <vector>
+#include <span>
 
 // Bounding intervals and boxes of ranges, networks and shapes, for GiST indexes. See docs/guides/indexes.md.
 namespace aerolith {
@@ -29,7 +29,7 @@ inline Coordinate signed_coordinate(std::int64_t number) {
 }
 
 /// Returns the bounding box of points in the plane. It is everything if there are none, or if one has a NaN.
-Extent points_extent(const std::vector<Point>& points);
+Extent points_extent(std::span<const Point> points);
 
 /// Returns a two-dimensional extent that also covers all points within `distance` of `extent`.
 Extent widened(Extent extent, double distance);

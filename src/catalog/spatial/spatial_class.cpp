@@ -73,18 +73,18 @@ Extent network_extent(Oid, std::string_view stored) {
 }
 
 Extent shape_extent(Oid type, std::string_view stored) {
-    if (type == kPointType) return points_extent({load_shape<Point>(stored)});
+    if (type == kPointType) return points_extent(std::array{load_shape<Point>(stored)});
     if (type == kPolygonType) return points_extent(load_shape<Polygon>(stored).points);
     if (type == kBoxType) {
         const auto [high, low] = load_shape<Box>(stored);
-        return points_extent({high, low});
+        return points_extent(std::array{high, low});
     }
     const auto [center, radius] = load_shape<Circle>(stored);
     // The operators of circles round their distances, which matters for large numbers.
     const double reach =
         std::fabs(radius) + (std::fabs(radius) + std::fabs(center.x) + std::fabs(center.y)) * 1e-15;
-    return points_extent(
-        {{center.x - reach, center.y - reach}, {center.x + reach, center.y + reach}});
+    return points_extent(std::array{Point{center.x - reach, center.y - reach},
+                                    Point{center.x + reach, center.y + reach}});
 }
 
 using enum SpatialTest;
@@ -119,32 +119,41 @@ const SpatialClass* spatial_class_of(Oid type) {
     return native ? native->spatial : nullptr;
 }
 
-const SpatialCall* find_spatial_call(std::string_view name, Oid indexed, Oid operand) {
+bool is_spatial_operand(Oid indexed, Oid operand) {
     const SpatialClass* spatial = spatial_class_of(indexed);
+    if (!spatial) return false;
     const RangeTypeInfo* range = find_range_type(base_type({indexed}).oid);
-    // operand_extent() would not map an element with a class of its own as a bound of the range.
+    // ExtentReader would not map an element with a class of its own as a bound of the range.
     const bool is_element = range && range->element == base_type({operand}).oid;
-    if (!spatial || spatial_class_of(operand) != (is_element ? nullptr : spatial)) return nullptr;
-    const auto found = std::ranges::find(spatial->calls, name, &SpatialCall::name);
-    return found == spatial->calls.end() ? nullptr : &*found;
+    return spatial_class_of(operand) == (is_element ? nullptr : spatial);
+}
+
+const SpatialCall* find_spatial_call(std::string_view name, Oid indexed, Oid operand) {
+    if (!is_spatial_operand(indexed, operand)) return nullptr;
+    const std::span<const SpatialCall> calls = spatial_class_of(indexed)->calls;
+    const auto found = std::ranges::find(calls, name, &SpatialCall::name);
+    return found == calls.end() ? nullptr : &*found;
 }
 
 Extent extent_of(Oid type, Datum value) {
-    type = base_type({type}).oid;
-    if (const SpatialClass* spatial = spatial_class_of(type))
-        return spatial->extent(type, value.as<std::string_view>());
-    if (!type_info(type).encode_key) return Extent::everything(1);
-    const Coordinate at = element_coordinate(type, value);
-    return {.low = {at}, .high = {at}};
+    return ExtentReader(type)(value);
 }
 
-Extent operand_extent(Oid indexed, Oid type, Datum value) {
-    const SpatialClass* spatial = spatial_class_of(type);
-    if (spatial && spatial->operand_extent)
-        return spatial->operand_extent(type, value.as<std::string_view>());
-    const RangeTypeInfo* range = find_range_type(base_type({indexed}).oid);
-    if (!range || spatial) return extent_of(type, value);
-    const Coordinate at = bound_coordinate(*range, value);
+ExtentReader::ExtentReader(Oid type) : type_(base_type({type}).oid) {
+    if (const SpatialClass* spatial = spatial_class_of(type_)) extent_ = spatial->extent;
+}
+
+ExtentReader::ExtentReader(Oid type, Oid indexed) : ExtentReader(type) {
+    const SpatialClass* spatial = spatial_class_of(type_);
+    if (!spatial) range_ = find_range_type(base_type({indexed}).oid);
+    if (spatial && spatial->operand_extent) extent_ = spatial->operand_extent;
+}
+
+Extent ExtentReader::operator()(Datum value) const {
+    if (extent_) return extent_(type_, value.as<std::string_view>());
+    if (!range_ && !type_info(type_).encode_key) return Extent::everything(1);
+    const Coordinate at =
+        range_ ? bound_coordinate(*range_, value) : element_coordinate(type_, value);
     return {.low = {at}, .high = {at}};
 }
 

@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+struct RangeTypeInfo;
+
 /// An operator or function that a spatial index supports. Its first two arguments are the indexed value and the
 /// operand, in either order. The scan evaluates the call again for each row that passes the test.
 struct SpatialCall {
@@ -37,6 +39,9 @@ struct SpatialClass {
 /// Returns the class of a range, a network, a shape or a NativeType that has one, and otherwise null.
 const SpatialClass* spatial_class_of(Oid type);
 
+/// Returns whether the type `indexed` has a class, and values of the type `operand` have extents in the same space.
+bool is_spatial_operand(Oid indexed, Oid operand);
+
 /// Returns how the call `name` searches a column of the type `indexed` for an operand of the type `operand`, or null if
 /// it cannot.
 const SpatialCall* find_spatial_call(std::string_view name, Oid indexed, Oid operand);
@@ -45,8 +50,21 @@ const SpatialCall* find_spatial_call(std::string_view name, Oid indexed, Oid ope
 /// range.
 Extent extent_of(Oid type, Datum value);
 
-/// Like extent_of(), for a value that is compared with an index column of the type `indexed`. The position of a string
-/// depends on the collation of the indexed range type.
-Extent operand_extent(Oid indexed, Oid type, Datum value);
+/// Computes the extents of the non-NULL values of one type.
+class ExtentReader {
+  public:
+    /// Reads as extent_of() does.
+    explicit ExtentReader(Oid type);
+    /// Reads operands that are compared with values of the type `indexed`. The position of a string depends on the
+    /// collation of the indexed range type.
+    ExtentReader(Oid type, Oid indexed);
+
+    Extent operator()(Datum value) const;
+
+  private:
+    Oid type_;
+    decltype(SpatialClass::extent) extent_ = nullptr;
+    const RangeTypeInfo* range_ = nullptr;  // of which the values are elements
+};
 
 }  // namespace aerolith

@@ -39,12 +39,21 @@ Coordinate z_order(Coordinate x, Coordinate y) {
     return Coordinate{half(32)} << 64 | half(0);
 }
 
+/// The inverse of spread_bits(). It ignores the odd bits.
+std::uint64_t gather_bits(std::uint64_t bits) {
+    bits &= 0x5555555555555555;
+    bits = (bits | bits >> 1) & 0x3333333333333333;
+    bits = (bits | bits >> 2) & 0x0f0f0f0f0f0f0f0f;
+    bits = (bits | bits >> 4) & 0x00ff00ff00ff00ff;
+    bits = (bits | bits >> 8) & 0x0000ffff0000ffff;
+    return (bits | bits >> 16) & UINT32_MAX;
+}
+
 /// The inverse of z_order() for one axis.
 Coordinate axis_of(Coordinate position, std::size_t axis) {
-    Coordinate number = 0;
-    for (int bit = 63; bit >= 0; --bit)
-        number = number << 1 | (position >> (2 * bit + 1 - static_cast<int>(axis)) & 1);
-    return number;
+    position >>= 1 - axis;
+    return gather_bits(static_cast<std::uint64_t>(position >> 64)) << 32 |
+           gather_bits(static_cast<std::uint64_t>(position));
 }
 
 /// Covers a rectangle with cells of the finest grid in which it intersects at most kMaxCells cells.
@@ -121,9 +130,25 @@ std::vector<PositionRange> covering_ranges_within(const SpatialQuery& query, std
     return covering_cells(corners);
 }
 
+bool may_match(const SpatialQuery& query, const SpatialKey& key) {
+    if (key.level == SpatialKey::kEmptyLevel) return query.includes_empty;
+    if (!query.window || query.window->axes == 1) return query.window.has_value();
+    const auto is_within = [&](std::size_t axis) {
+        const Coordinate low = axis_of(key.position, axis);
+        return low <= query.window->high[axis] &&
+               query.window->low[axis] <= low + low_bits(key.level);
+    };
+    return is_within(0) && is_within(1);
+}
+
 PositionRange common_block(Coordinate one, Coordinate other) {
     const Coordinate mask = low_bits(width_of(one ^ other));
     return {one & ~mask, one | mask};
+}
+
+double side_length(const PositionRange& block) {
+    return plane_position(signed_coordinate(1)) *
+           std::ldexp(1, width_of(block.last - block.first) / 2);
 }
 
 double min_distance(const Extent& origin, std::uint8_t level, const PositionRange& block) {
@@ -142,7 +167,8 @@ double min_distance(const Extent& origin, std::uint8_t level, const PositionRang
                            std::fabs(low > to ? to : from) * 1e-15;
         gaps[axis] = gap > 0 ? gap : 0;
     }
-    return std::hypot(gaps[0], gaps[1]);
+    // The gaps are below 2^41, or infinite.
+    return std::sqrt(gaps[0] * gaps[0] + gaps[1] * gaps[1]);
 }
 
 }  // namespace aerolith

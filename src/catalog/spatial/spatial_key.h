@@ -38,6 +38,12 @@ std::vector<PositionRange> covering_ranges(const SpatialQuery& query, std::uint8
 std::vector<PositionRange> covering_ranges_within(const SpatialQuery& query, std::uint8_t level,
                                                   const PositionRange& bounds);
 
+/// Returns false if no extent with this key matches `query`. With two axes, covering_ranges() includes such keys.
+bool may_match(const SpatialQuery& query, const SpatialKey& key);
+
+/// Returns the length of an aligned block of Z-order positions on its shorter axis, in geometric units.
+double side_length(const PositionRange& block);
+
 /// Returns the smallest aligned block of Z-order positions that contains both positions.
 PositionRange common_block(Coordinate one, Coordinate other);
 

@@ -143,8 +143,8 @@ class HashJoinOperator final : public Operator {
 
     /// Returns false if the target needs no more rows.
     Result<bool> join(const Source& left, const Source& right, int level, PushTarget& target) {
-        HashJoinBuild build(plan_.node.child(1).types, level, plan_.keeps_right(), context_);
-        if (level == 0 && filters_left_side(plan_.node)) build.filter_left_side(plan_.node);
+        HashJoinBuild build(plan_.node, level, plan_.keeps_right(), context_);
+        if (level == 0 && filters_left_side(plan_.node)) build.filter_left_side();
         TRY(right(build));
         std::uint64_t right_rows = build.rows();
         if (right_rows == 0 && !plan_.keeps_left()) return true;
@@ -186,11 +186,10 @@ class HashJoinOperator final : public Operator {
     /// Block nested loop for keys that hashing cannot split: joins each tableful of the right side with the whole left
     /// side.
     Result<bool> join_in_passes(const Source& left, const RowRun& right, PushTarget& target) {
-        const std::vector<Type>& right_types = plan_.node.child(1).types;
-        RowReader reader(right, keyed_types(right_types));
+        RowReader reader(right, keyed_types(plan_.node.child(1).types));
         std::vector<bool> found;
         for (;;) {
-            HashJoinTable table(right_types);
+            HashJoinTable table(plan_.node, context_);
             TRY(fill(table, reader));
             if (table.size() == 0) break;
             TRY(table.seal());
@@ -271,7 +270,7 @@ Result<std::unique_ptr<SharedHashJoin>> SharedHashJoin::build(const PhysicalHash
     auto shared = std::make_unique<SharedHashJoin>(node, context);
     HashJoinBuild& build = shared->build_;
     KeyingTarget keyed(keys, encoder, context.eval, build);
-    if (filters_left_side(node)) build.filter_left_side(node);
+    if (filters_left_side(node)) build.filter_left_side();
     TRY(right->run(keyed));
     TRY(build.finish(run));
     shared->right_runs_ = TRY(build.spilled().finish());

@@ -15,7 +15,7 @@ class SharedHashJoin {
                                                          ExecContext& context,
                                                          const PartRunner& run = {});
     SharedHashJoin(const PhysicalHashJoin& node, ExecContext& context)
-        : build_(node.child(1).types, 0, false, context) {}
+        : build_(node, 0, false, context) {}
 
     HashJoinTable& table() { return build_.table(); }
     std::uint64_t rows() const { return build_.rows(); }

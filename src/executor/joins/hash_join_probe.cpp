@@ -1,4 +1,5 @@
 #include "executor/joins/hash_join_probe.h"
+#include "common/stop_point.h"
 
 namespace aerolith {
 
@@ -12,6 +13,20 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
     if (found_before_)
         found_before_->resize(std::max(found_before_->size(), rows_before_ + rows.size));
     const std::size_t max_pairs = plan_.conditions.is_row_at_a_time() ? 1 : kVectorSize;
+    if (!TRY(plan_.left_bounds ? pair_by_bounds(rows, max_pairs)
+                               : pair_by_key(rows, keys, max_pairs)))
+        return false;
+    if (!TRY(flush(rows))) return false;
+    if (!found_before_) return emit_left_only(rows);
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        if (found_[row]) (*found_before_)[rows_before_ + row] = true;
+    }
+    rows_before_ += rows.size;
+    return true;
+}
+
+Result<bool> HashJoinProbe::pair_by_key(const Chunk& rows, const KeyBatch& keys,
+                                        std::size_t max_pairs) {
     for (std::size_t row = 0; row < rows.size; ++row) {
         std::uint32_t place = original(row);
         if (found_before_ && plan_.first_match_suffices() && (*found_before_)[rows_before_ + row])
@@ -29,12 +44,24 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
             if (plan_.first_match_suffices()) break;
         }
     }
-    if (!TRY(flush(rows))) return false;
-    if (!found_before_) return emit_left_only(rows);
-    for (std::size_t row = 0; row < rows.size; ++row) {
-        if (found_[row]) (*found_before_)[rows_before_ + row] = true;
+    return true;
+}
+
+Result<bool> HashJoinProbe::pair_by_bounds(const Chunk& rows, std::size_t max_pairs) {
+    if (table_.size() == 0) return true;
+    std::vector<JoinBounds> bounds;
+    TRY(plan_.left_bounds->evaluate(rows, bounds));
+    std::vector<std::uint32_t> candidates;
+    for (std::uint32_t row = 0; row < rows.size; ++row) {
+        stop_point();
+        table_.spatial_index().search(bounds[row], candidates);
+        for (const std::uint32_t candidate : candidates) {
+            if (plan_.left_rows_only() && found_[row]) break;
+            left_rows_.push_back(row);
+            right_rows_.push_back(candidate);
+            if (left_rows_.size() == max_pairs && !TRY(flush(rows))) return false;
+        }
     }
-    rows_before_ += rows.size;
     return true;
 }
 

@@ -7,7 +7,9 @@ namespace aerolith {
 /// State shared by all phases of one hash join.
 struct HashJoinPlan {
     HashJoinPlan(const PhysicalHashJoin& node, ExecContext& context)
-        : node(node), conditions(node.conditions, context), context(context) {}
+        : node(node), conditions(node.conditions, context), context(context) {
+        if (node.spatial) left_bounds.emplace(node, 0, context);
+    }
     /// Returns true if the output has only the left side's columns.
     bool left_rows_only() const {
         return node.join == JoinKind::kSemi || node.join == JoinKind::kAnti;
@@ -27,6 +29,7 @@ struct HashJoinPlan {
 
     const PhysicalHashJoin& node;
     Predicate conditions;
+    std::optional<BoundsEvaluator> left_bounds;  ///< of a spatial join
     ExecContext& context;
 };
 
@@ -53,6 +56,9 @@ class HashJoinProbe final : public KeyedTarget {
 
   private:
     Status set_aside(Chunk& rows, const KeyBatch& keys);
+    /// These two gather the pairs that may match, and flush full batches of them.
+    Result<bool> pair_by_key(const Chunk& rows, const KeyBatch& keys, std::size_t max_pairs);
+    Result<bool> pair_by_bounds(const Chunk& rows, std::size_t max_pairs);
     Result<bool> flush(const Chunk& rows);
     Result<bool> emit_left_only(Chunk& rows);
     std::uint32_t original(std::size_t row) const {

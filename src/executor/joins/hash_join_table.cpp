@@ -25,6 +25,7 @@ Status HashJoinTable::seal(const PartRunner& run) {
     constexpr std::size_t kRowsPerRange = 16384, kMaxRanges = 256;
     rows_.seal();
     matched_.resize(size());
+    if (join_.spatial) return build_spatial_index();
     const std::size_t buckets = bucket_count(),
                       ranges = std::min(std::bit_ceil(size() / kRowsPerRange), kMaxRanges);
     shift_ = 32 - std::countr_zero(buckets);
@@ -53,6 +54,21 @@ Status HashJoinTable::seal(const PartRunner& run) {
     };
     if (run) return run(ranges, fill_range);
     for (std::size_t range = 0; range < ranges; ++range) TRY(fill_range(range));
+    return {};
+}
+
+Status HashJoinTable::build_spatial_index() {
+    added_.clear();
+    const BoundsEvaluator evaluator(join_, 1, context_);
+    std::vector<JoinBounds> bounds;
+    for (std::uint32_t row = 0; row < size();) {
+        TRY(context_.eval.check_interrupts());
+        const auto rows =
+            std::make_shared<Selection>(row_numbers(row, std::min(size(), row + kVectorSize)));
+        TRY(evaluator.evaluate(rows_.chunk_of(rows), bounds));
+        for (const JoinBounds& each : bounds) spatial_index_.add(each, row++);
+    }
+    spatial_index_.seal();
     return {};
 }
 
@@ -112,7 +128,7 @@ Status HashJoinBuild::shrink() {
                           process_memory::has_room_for(static_cast<std::int64_t>(table_->bytes()));
     resident_ = has_room ? resident_ / 2 : 0;
     std::unique_ptr<HashJoinTable> before =
-        std::exchange(table_, std::make_unique<HashJoinTable>(types_));
+        std::exchange(table_, std::make_unique<HashJoinTable>(join_, context_));
     KeyBatch keys;
     for (std::size_t at = 0; at < before->size(); at += kVectorSize) {
         TRY(context_.eval.check_interrupts());

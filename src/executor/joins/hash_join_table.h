@@ -4,6 +4,7 @@
 
 #include "common/prefetch.h"
 #include "executor/filters/join_filters.h"
+#include "executor/joins/spatial_index.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/partitions.h"
 #include "executor/spill/row_store.h"
@@ -24,17 +25,20 @@ class HashJoinTable {
         std::uint32_t hash, row;
     };
 
-    explicit HashJoinTable(std::vector<Type> types) : rows_(std::move(types)) {}
+    /// `join` and `context` must outlive seal().
+    HashJoinTable(const PhysicalHashJoin& join, ExecContext& context)
+        : join_(join), context_(context), rows_(join.child(1).types) {}
 
     /// Adds the rows at the positions `chosen`.
     void add(const Chunk& rows, const KeyBatch& keys, const Selection& chosen);
-    /// Builds the buckets, those of a large table with `run` if that is set. Call after the last add() and before the first
-    /// lookup.
+    /// Builds the buckets, those of a large table with `run` if that is set, or the index of a spatial join. Call after the
+    /// last add() and before the first lookup.
     Status seal(const PartRunner& run = {});
     /// Returns the memory that the table needs while it is sealed.
     std::size_t bytes() const {
         return rows_.bytes() + long_keys_.bytes_reserved() + size() * 2 * sizeof(Entry) +
-               bucket_count() * sizeof(std::uint32_t) + size() / 4;
+               bucket_count() * sizeof(std::uint32_t) + size() / 4 +
+               (join_.spatial ? size() * SpatialIndex::kBytesPerRow : 0);
     }
     const RowStore& rows() const { return rows_; }
     std::size_t size() const { return rows_.size(); }
@@ -46,6 +50,8 @@ class HashJoinTable {
         const std::uint32_t* start = start_of(hash);
         return {entries_.get() + start[0], entries_.get() + start[1]};
     }
+    /// Replaces the buckets in a spatial join.
+    const SpatialIndex& spatial_index() const { return spatial_index_; }
     /// Prefetches for the lookups that follow that of hashes[at]. Does nothing for a small table.
     void prefetch_after(std::span<const std::uint64_t> hashes, std::size_t at) const {
         constexpr std::size_t kRowsInCache = 8192, kStep = 8;
@@ -65,10 +71,14 @@ class HashJoinTable {
     std::uint32_t* start_of(std::uint64_t hash) const {
         return starts_.get() + (static_cast<std::uint32_t>(hash) >> shift_);
     }
+    Status build_spatial_index();
     /// Sorts the entries [begin, end), which are those of the `count` buckets from `first` on.
     void fill_buckets(std::uint32_t begin, std::uint32_t end, std::size_t first, std::size_t count);
 
+    const PhysicalHashJoin& join_;
+    ExecContext& context_;
     RowStore rows_;
+    SpatialIndex spatial_index_;
     Arena long_keys_;
     std::vector<std::vector<Entry>> added_;  // until seal(): by row, in blocks of kVectorSize
     std::unique_ptr<Entry[]> entries_;
@@ -83,27 +93,28 @@ class HashJoinBuild final : public KeyedTarget {
   public:
     /// `level` is the recursion depth of spilling. `keep_incomplete` keeps rows with a NULL key, for RIGHT and FULL
     /// joins.
-    HashJoinBuild(std::vector<Type> types, int level, bool keep_incomplete, ExecContext& context)
-        : types_(types),
+    HashJoinBuild(const PhysicalHashJoin& join, int level, bool keep_incomplete,
+                  ExecContext& context)
+        : join_(join),
           level_(level),
           keep_incomplete_(keep_incomplete),
           context_(context),
           budget_(context.settings.hash_mem_bytes),
-          table_(std::make_unique<HashJoinTable>(std::move(types))),
+          table_(std::make_unique<HashJoinTable>(join, context)),
           spilled_(context.temp, level, context.settings.hash_mem_bytes) {}
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
     std::uint64_t wanted() const override { return UINT64_MAX; }
 
     HashJoinTable& table() { return *table_; }
-    void release_table() { table_ = std::make_unique<HashJoinTable>(types_); }
+    void release_table() { table_ = std::make_unique<HashJoinTable>(join_, context_); }
     /// Returns the number of partitions that are in memory.
     std::size_t resident() const { return resident_; }
     Partitions& spilled() { return spilled_; }
     std::uint64_t rows() const { return table_->size() + spilled_.rows(); }
     const MemoryBudget& budget() const { return budget_; }
     /// Collects the keys of the incoming rows, which finish() publishes as runtime filters for the join's left side.
-    void filter_left_side(const PhysicalHashJoin& join) { filters_.emplace(join, 1, context_); }
+    void filter_left_side() { filters_.emplace(join_, 1, context_); }
     /// Seals the table and publishes the filters. Call after the last row.
     Status finish(const PartRunner& run = {});
 
@@ -111,7 +122,7 @@ class HashJoinBuild final : public KeyedTarget {
     Status route(const Chunk& rows, const KeyBatch& keys);
     Status shrink();
 
-    std::vector<Type> types_;
+    const PhysicalHashJoin& join_;
     int level_;
     bool keep_incomplete_;
     ExecContext& context_;

@@ -188,16 +188,17 @@ Result<bool> evaluate_end(const Expr& expr, const std::vector<ExprPtr>& rest,
 
 Status add_spatial_ranges(const IndexRange& range, Oid indexed,
                           const std::vector<std::string>& prefixes, ExecContext& context,
-                          std::vector<KeySpan>& spans) {
+                          std::vector<KeySpan>& spans, std::optional<SpatialQuery>* used) {
     const Value shape = TRY(evaluate_scalar(*range.shape, context));
     if (shape.is_null()) return {};
-    Extent operand = operand_extent(indexed, range.shape->type.oid, shape.datum());
+    Extent operand = ExtentReader(range.shape->type.oid, indexed)(shape.datum());
     if (range.radius) {
         const Value radius = TRY(evaluate_scalar(*range.radius, context));
         if (radius.is_null()) return {};
         operand = widened(operand, radius.as<double>());
     }
     const SpatialQuery query = spatial_query(*range.spatial_test, operand);
+    if (used) *used = query;
     for (const std::string& prefix : prefixes)
         TRY(SpatialEntries(prefix, context).add_spans(query, spans));
     return {};
@@ -207,8 +208,6 @@ Status add_spatial_ranges(const IndexRange& range, Oid indexed,
 Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
                   const std::vector<std::string>& prefixes, ExecContext& context,
                   std::vector<KeySpan>& spans) {
-    if (!parts.empty() && range.spatial_test)
-        return add_spatial_ranges(range, parts[0].type.oid, prefixes, context, spans);
     if (parts.empty() || !range.next_not_null) {
         for (const std::string& prefix : prefixes) spans.push_back(KeySpan::of_prefix(prefix));
         return {};
@@ -300,7 +299,8 @@ Result<std::vector<std::string>> equal_values(const IndexRange& range, std::size
 
 /// Adds the spans of the keys that begin with `start` and continue with the columns `parts`.
 Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::string start,
-                 ExecContext& context, std::vector<KeySpan>& spans) {
+                 ExecContext& context, std::vector<KeySpan>& spans,
+                 std::optional<SpatialQuery>* spatial = nullptr) {
     const IndexRange& range = scan.range;
     std::vector<std::string> prefixes{std::move(start)};
     std::span<const KeyPart> rest = parts.subspan(range.equal.size());
@@ -318,6 +318,8 @@ Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::
     for (std::string& prefix : prefixes) finish_key(scan, prefix);
     if (scan.index ? scan.table->is_colocated(*scan.index) : scan.table->sharding.is_hashed())
         std::ranges::sort(prefixes);
+    if (!rest.empty() && range.spatial_test)
+        return add_spatial_ranges(range, rest[0].type.oid, prefixes, context, spans, spatial);
     return add_ranges(range, rest, prefixes, context, spans);
 }
 
@@ -367,7 +369,8 @@ Result<std::vector<std::string>> key_prefixes(const PhysicalScan& scan, ExecCont
     return prefixes;
 }
 
-Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& context) {
+Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& context,
+                                       std::optional<SpatialQuery>* spatial) {
     std::vector<KeySpan> spans;
     if (scan.by_ctid) {
         for (const std::string& key : TRY(keys_for_ctids(scan, context)))
@@ -375,7 +378,7 @@ Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& co
     } else if (scan.range.skips_first) {
         TRY(add_skipping_spans(scan, context, spans));
     } else {
-        TRY(add_spans(scan, key_parts(scan), key_start(scan), context, spans));
+        TRY(add_spans(scan, key_parts(scan), key_start(scan), context, spans, spatial));
     }
     return spans;
 }

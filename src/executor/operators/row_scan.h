@@ -32,10 +32,12 @@ class RowScan final : public BatchSource {
         span_ = std::move(span);
         return run_cursor(TRY(open_span()), target);
     }
-    /// Scans the spans in the given order, in batches that may have rows of many spans.
-    Status run_all(std::span<const KeySpan> spans, PushTarget& target) {
+    /// Scans the spans in the given order, in batches that may have rows of many spans. See SpanListCursor for
+    /// `spatial`.
+    Status run_all(std::span<const KeySpan> spans, PushTarget& target,
+                   const SpatialQuery* spatial = nullptr) {
         span_ = {};
-        TRY(run_cursor(std::make_unique<SpanListCursor>(spans, scan_, context_), target));
+        TRY(run_cursor(std::make_unique<SpanListCursor>(spans, scan_, context_, spatial), target));
         return {};
     }
     /// Like run(), but stops after about `max_rows` rows and moves the start of `span` past them.

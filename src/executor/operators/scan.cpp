@@ -65,9 +65,11 @@ class ScanOperator final : public Operator {
                          target));
             return {};
         }
-        std::vector<KeySpan> spans = TRY(key_spans(node_, context_));
+        std::optional<SpatialQuery> spatial;
+        std::vector<KeySpan> spans = TRY(key_spans(node_, context_, &spatial));
         if (node_.reverse) std::ranges::reverse(spans);
         if (is_list_of_keys()) return rows_->look_up_all(spans, target);
+        if (spatial) return rows_->run_all(spans, target, &*spatial);
         if (spans.size() > 1 && !of_segments_) return rows_->run_all(spans, target);
         for (KeySpan& span : spans) {
             if (!TRY(run_span(std::move(span), target))) break;

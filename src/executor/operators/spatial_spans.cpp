@@ -14,7 +14,7 @@ Result<std::vector<std::uint8_t>> SpatialEntries::levels() const {
     KeyValueBatch first;
     for (KeySpan rest = KeySpan::of_prefix(values_); rest.start < rest.end;) {
         TRY(context_.eval.check_interrupts());
-        TRY(TRY(context_.transaction.scan(context_.snapshot, rest))->next(first, 1));
+        TRY(TRY(context_.scan(rest))->next(first, 1));
         if (first.empty()) break;
         levels.push_back(key_of(first.key(0)).level);
         rest.start = prefix_end(values_ + static_cast<char>(levels.back()));
@@ -27,6 +27,14 @@ KeySpan SpatialEntries::span_of(std::uint8_t level, const PositionRange& positio
     SpatialKey{level, positions.first}.append_to(first);
     SpatialKey{level, positions.last}.append_to(last);
     return {std::move(first), prefix_end(last)};
+}
+
+Result<std::optional<Coordinate>> SpatialEntries::last_position(const KeySpan& span) const {
+    KeyValueBatch last;
+    TRY(TRY(context_.transaction.scan(context_.snapshot, span, Direction::kReverse,
+                                      {&context_.reads()}))
+            ->next(last, 1));
+    return last.empty() ? std::nullopt : std::optional(key_of(last.key(0)).position);
 }
 
 KeySpan SpatialEntries::nulls() const {
@@ -45,12 +53,10 @@ Status SpatialEntries::add_half_plane_spans(const SpatialQuery& query, std::uint
         PositionRange bounds{number * kQuadrantSize, number * kQuadrantSize + (kQuadrantSize - 1)};
         if (covering_ranges_within(query, level, bounds).empty()) continue;
         const KeySpan quadrant = span_of(level, bounds);
-        TRY(TRY(context_.transaction.scan(context_.snapshot, quadrant))->next(entry, 1));
+        TRY(TRY(context_.scan(quadrant))->next(entry, 1));
         if (entry.empty()) continue;
         bounds.first = key_of(entry.key(0)).position;
-        TRY(TRY(context_.transaction.scan(context_.snapshot, quadrant, Direction::kReverse))
-                ->next(entry, 1));
-        if (!entry.empty()) bounds.last = key_of(entry.key(0)).position;
+        bounds.last = TRY(last_position(quadrant)).value_or(bounds.last);
         for (const PositionRange& positions : covering_ranges_within(query, level, bounds))
             spans.push_back(span_of(level, positions));
     }

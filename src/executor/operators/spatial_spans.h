@@ -15,6 +15,8 @@ class SpatialEntries {
     /// Returns, in ascending order, the size classes (SpatialKey::level) that have entries in the statement's snapshot.
     Result<std::vector<std::uint8_t>> levels() const;
     KeySpan span_of(std::uint8_t level, const PositionRange& positions) const;
+    /// Returns the position of the last entry in a span of span_of(), or nullopt if it has none.
+    Result<std::optional<Coordinate>> last_position(const KeySpan& span) const;
     /// Returns the span of the entries whose value is NULL.
     KeySpan nulls() const;
     /// Decodes an entry's spatial key. REQUIRES: the entry has this prefix, and its value is not NULL.

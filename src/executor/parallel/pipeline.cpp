@@ -54,6 +54,15 @@ std::size_t table_bytes(const std::vector<std::unique_ptr<SharedHashJoin>>& buil
     return bytes;
 }
 
+/// The checks can run queries, so they run only once, before the statement has any worker.
+Result<bool> needs_session(ExecContext& context) {
+    StatementState& statement = context.statement;
+    for (const auto check : statement.session_checks)
+        if (!statement.needs_session) statement.needs_session = TRY(check(context.eval));
+    statement.session_checks.clear();
+    return statement.needs_session;
+}
+
 }  // namespace
 
 bool ends_statement(const Error& error) {
@@ -72,7 +81,7 @@ ParallelPipeline::~ParallelPipeline() {
 }
 
 Result<bool> ParallelPipeline::prepare() {
-    if (context_.worker.scope) return false;
+    if (context_.worker.scope || TRY(needs_session(context_))) return false;
     const Parallelism& division = divided_.division;
     // Where threads must not run ahead, an aggregation or a sort can still run at the rows.
     const bool consumes_all =

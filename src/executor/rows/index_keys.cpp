@@ -128,7 +128,12 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
 bool IndexKeys::is_parallel_safe(const IndexDescriptor& index) {
     if (!has_expressions(index)) return true;
     const Result<Index*> prepared = prepare(index);
-    return prepared.ok() && all_parallel_safe((*prepared)->exprs);
+    const auto uses_session = [](const Expr& node) {
+        return node.kind == ExprKind::kFunction && is_session_routine(*node.call().function);
+    };
+    return prepared.ok() && all_parallel_safe((*prepared)->exprs) &&
+           std::ranges::none_of((*prepared)->exprs,
+                                [&](const ExprPtr& expr) { return any_node(*expr, uses_session); });
 }
 
 bool IndexKeys::is_pure(const IndexDescriptor& index) {

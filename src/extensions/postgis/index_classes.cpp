@@ -10,7 +10,8 @@ namespace {
 constexpr Extent kEmptyExtent{.axes = 2, .is_empty = true};
 
 Extent box_extent(const Bounds& box) {
-    return points_extent({{box.low.x, box.low.y}, {box.high.x, box.high.y}});
+    return points_extent(
+        std::array{aerolith::Point{box.low.x, box.low.y}, aerolith::Point{box.high.x, box.high.y}});
 }
 
 Extent geometry_extent(Oid, std::string_view bytes) {

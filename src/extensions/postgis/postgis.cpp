@@ -53,6 +53,8 @@ void expand(const Definition& definition, std::vector<NativeFunction>& functions
                                      definition.traits,
                                      definition.open,
                                      definition.aggregate});
+                if (definition.traits & NativeFunction::kUsesSession)
+                    functions.back().needs_session = has_user_systems;
                 if (!definition.operator_name.empty())
                     functions.back().operators.push_back({std::string(definition.operator_name),
                                                           std::string(definition.commutator)});

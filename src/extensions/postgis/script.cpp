@@ -38,6 +38,7 @@ CREATE TABLE spatial_ref_sys (
     srid integer PRIMARY KEY CHECK (srid > 0 AND srid <= 998999),
     auth_name varchar(256), auth_srid integer, srtext varchar(2048), proj4text varchar(2048));
 INSERT INTO spatial_ref_sys SELECT srid, auth_name, srid, srtext, proj4text FROM postgis_built_in_systems();
+CREATE INDEX spatial_ref_sys_user_systems ON spatial_ref_sys (srid) WHERE postgis_is_user_system(srid);
 SELECT pg_catalog.pg_extension_config_dump('spatial_ref_sys', pg_catalog.format(
     'WHERE NOT srid <@ %L::pg_catalog.int4multirange', pg_catalog.range_agg(pg_catalog.int4range(srid, srid + 1))))
 FROM spatial_ref_sys;

@@ -102,6 +102,8 @@ class Estimator {
     std::optional<Comparison> comparison_of(const Expr& condition) const;
     std::optional<Restriction> restriction_of(const Expr& condition) const;
     double call_selectivity(const Expr& call) const;
+    /// Returns nullopt if the call is not a SpatialCall.
+    std::optional<double> spatial_call_selectivity(const Expr& call) const;
     double equal_selectivity(const ColumnEstimates* column, const Expr& other) const;
     double truth_selectivity(const Expr& tested, bool truth) const;
     double any_selectivity(const Expr& condition) const;

@@ -10,6 +10,7 @@
 
 #include <cmath>
 #include <numeric>
+#include "planner/cost/spatial_selectivity.h"
 
 namespace aerolith {
 namespace {
@@ -256,8 +257,42 @@ std::optional<double> Estimator::term_selectivity(const Expr& condition) const {
     return {};
 }
 
+std::optional<double> Estimator::spatial_call_selectivity(const Expr& call) const {
+    // Without a sample, a window is assumed to be small, as in PostgreSQL.
+    constexpr double kWindow = 0.002, kHalfSpace = 0.2;
+    if (call.children.size() < 2 || is_equality_call(call)) return std::nullopt;
+    const std::size_t first = facts(*call.children[0]) ? 0 : 1;
+    std::optional<SpatialMatch> match = spatial_match(call, first);
+    if (!match && !(match = spatial_match(call, 1 - first))) return std::nullopt;
+    const ColumnEstimates *column = facts(strip_relabels(*match->value)),
+                          *other = facts(strip_relabels(*match->operand));
+    const auto known = [&](const Expr& expr) {
+        return reads_setting(expr) ? std::nullopt : estimated_value(expr, *eval_);
+    };
+    const bool is_join = column && other && column->scan != other->scan;
+    const double rows =
+        std::max({1.0, column ? column->table_rows : 0, is_join ? other->table_rows : 0});
+    if (column && column->statistics) {
+        const std::optional<Value> window = known(*match->operand),
+                                   radius = match->radius ? known(*match->radius) : std::nullopt;
+        std::span<const Value> operands;
+        if (window) operands = {&*window, 1};
+        if (is_join && other->statistics) operands = other->statistics->histogram;
+        if (const std::optional<double> share = spatial_selectivity(
+                *match, column->statistics->histogram, operands, radius ? radius->as<double>() : 0);
+            share && (radius || !match->radius))
+            return std::max(*share, 1 / rows);
+    }
+    if (match->test >= SpatialTest::kLeft) return kHalfSpace;
+    // Each row of the larger table is assumed to have one match at most.
+    return is_join ? std::min(kWindow,
+                              1 / std::max(1.0, std::min(column->table_rows, other->table_rows)))
+                   : kWindow;
+}
+
 double Estimator::call_selectivity(const Expr& call) const {
     if (const std::optional<double> share = term_selectivity(call)) return *share;
+    if (const std::optional<double> share = spatial_call_selectivity(call)) return *share;
     const std::optional<Comparison> found = comparison_of(call);
     if (!found) return kDefaultOther;
     const auto& [left, kind, right, column, other] = *found;

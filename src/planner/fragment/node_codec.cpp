@@ -1,4 +1,5 @@
 #include "catalog/descriptor_codec.h"
+#include "catalog/spatial/spatial_class.h"
 #include "catalog/system_columns.h"
 #include "functions/registry.h"
 #include "planner/fragment/archive.h"
@@ -35,6 +36,12 @@ void serialize_join(Archive& archive, Join& join, const std::vector<Type>& left,
     archive(join.right_keys);
     over(both);
     archive(join.conditions);
+    bool is_spatial = join.spatial.has_value();
+    archive(is_spatial);
+    if (!is_spatial) return;
+    if constexpr (Archive::kReads) join.spatial.emplace();
+    auto& [condition, operand, test, is_operand_left, has_radius] = *join.spatial;
+    archive(condition, operand, test, is_operand_left, has_radius);
 }
 
 template <class Archive, class Rows>
@@ -92,9 +99,23 @@ bool is_valid_key_list(const std::vector<ExprPtr>& keys, const std::vector<Oid>&
            std::ranges::all_of(types, [](Oid type) { return find_type(type) != nullptr; });
 }
 
+bool is_valid_spatial_join(const PhysicalHashJoin& join) {
+    const SpatialCondition& spatial = *join.spatial;
+    if (spatial.condition >= join.conditions.size() || spatial.operand > 1 ||
+        spatial.test >= SpatialTest::kLeft || !join.left_keys.empty() || !join.right_keys.empty() ||
+        !join.key_types.empty() || join.is_colocated || join.is_partitioned())
+        return false;
+    const std::vector<ExprPtr>& arguments = join.conditions[spatial.condition]->children;
+    return arguments.size() >= 2U + spatial.has_radius &&
+           is_spatial_operand(arguments[1 - spatial.operand]->type.oid,
+                              arguments[spatial.operand]->type.oid) &&
+           (!spatial.has_radius || arguments[2]->type.oid == type_oid::kFloat8);
+}
+
 bool is_valid_join(const PhysicalHashJoin& join) {
-    if (!is_valid_key_list(join.left_keys, join.key_types) ||
-        !is_valid_key_list(join.right_keys, join.key_types))
+    if (join.spatial ? !is_valid_spatial_join(join)
+                     : !is_valid_key_list(join.left_keys, join.key_types) ||
+                           !is_valid_key_list(join.right_keys, join.key_types))
         return false;
     if (join.is_colocated &&
         !(is_divisible_by_slots(join.child(0)) && is_divisible_by_slots(join.child(1))))

@@ -24,13 +24,14 @@ void PhysicalHashJoin::derive() {
     startup_cost = child(1).cost + child(1).rows * right_fraction * kBuildRowCost;
     cost = startup_cost + child(0).cost +
            probe_cost(child(0).rows, is_filtered ? child(0).rows - rows : 0) + rows * kPairCost;
+    if (spatial) cost += spatial_cost(child(0).rows, child(1).rows);
 }
 
 SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) const {
     SlotNames left = explainer.add(child(0), out);
     ExplainedNode& hash = out.children.emplace_back(estimated(child(1), child(1).cost));
     hash.measured = explainer.measured(child(1));
-    name_node(hash, "Hash", {}, explainer.is_divided(*this));
+    name_node(hash, spatial ? "R-tree" : "Hash", {}, explainer.is_divided(*this));
     explainer.add_notes(*this, hash);
     if (is_colocated) explainer.divide(child(1));
     const SlotNames right = explainer.add(child(1), hash);
@@ -39,7 +40,7 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
     for (std::size_t i = 0; i < left_keys.size(); ++i)
         keys.push_back(fmt::format("({} = {})", explainer.print(*left_keys[i], qualified(0, left)),
                                    explainer.print(*right_keys[i], qualified(1, right))));
-    name_node(out, "Hash Join", {}, explainer.is_divided(*this));
+    name_node(out, spatial ? "Spatial Join" : "Hash Join", {}, explainer.is_divided(*this));
     add_conditions(out, "Hash Cond", keys);
     if (is_colocated) out.details.emplace_back("Colocated", JsonTree::boolean(true));
     return describe_join(std::move(left), right, explainer, out);
@@ -61,6 +62,11 @@ std::optional<ScanSlot> PhysicalHashJoin::filterable_source(std::uint32_t slot) 
 double PhysicalHashJoin::probe_cost(double rows, double stopped_rows) {
     const double stopped = std::max(0.0, stopped_rows);
     return (rows - stopped) * kProbeRowCost + stopped * kStoppedRowCost;
+}
+
+double PhysicalHashJoin::spatial_cost(double left_rows, double right_rows) {
+    constexpr double kSearchCost = 0.15, kLoadCost = 0.3;
+    return left_rows * kSearchCost + right_rows * kLoadCost;
 }
 
 bool PhysicalHashJoin::are_filter_keys(const Expr& left, const Expr& right) {

@@ -42,7 +42,8 @@ class RangeMatcher {
 
     void add_spatial_bound(AccessPath& path) const {
         const std::optional<SpatialBound> bound =
-            path.spatial_key ? spatial_bound(scan_, conditions_, *path.spatial_key) : std::nullopt;
+            path.spatial_key ? spatial_bound(scan_, conditions_, *path.spatial_key, estimator_)
+                             : std::nullopt;
         if (!bound) return;
         // Some seeks find the levels, and each level has one range or several.
         constexpr double kSeeksPerPrefix = 6;

@@ -1,4 +1,5 @@
 #include "planner/physical/builder.h"
+#include "planner/physical/division.h"
 #include "planner/physical/join_inputs.h"
 
 namespace aerolith {
@@ -51,6 +52,17 @@ double matching_fraction(const JoinInputs& join, double left_rows, double right_
     return share <= kMaxShare && left_rows < right_rows ? share : 1;
 }
 
+/// Returns the cost that a spatial join adds to that of a hash join. It reads the left rows again for each part of the right
+/// side that fits in memory.
+double spatial_join_cost(const JoinInputs& join, double left_rows, double right_rows) {
+    constexpr double kBytesPerRow = 400;
+    EvalContext& eval = join.search.methods.eval;
+    const double memory =
+        number_setting(eval, "work_mem") * number_setting(eval, "hash_mem_multiplier");
+    const double passes = std::max(1.0, right_rows * kBytesPerRow / std::max(memory, 1.0));
+    return PhysicalHashJoin::spatial_cost(left_rows * passes, right_rows);
+}
+
 /// Projects away the unneeded columns of a side whose rows are buffered.
 PhysicalPtr without_unneeded(PhysicalPtr side, const LogicalJoin& op) {
     if (!op.needed) return side;
@@ -81,6 +93,7 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
             join->conditions.push_back(builder.resolve(*condition, both));
         }
     }
+    join->spatial = inputs.spatial;
     join->rows = rows;
     return finish(std::move(join), std::move(left), std::move(right));
 }
@@ -111,8 +124,10 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
                              right->rows * share * PhysicalHashJoin::kBuildRowCost +
                              (join.search.methods.hash_join ? 0 : kDisabledCost);
         const double stopped = is_filtered ? left->rows - join.rows : 0;
-        PathProperties path = left->plus(build + PhysicalHashJoin::probe_cost(left->rows, stopped) +
-                                         join.rows * PhysicalJoin::kPairCost);
+        PathProperties path =
+            left->plus(build + PhysicalHashJoin::probe_cost(left->rows, stopped) +
+                       join.rows * PhysicalJoin::kPairCost +
+                       (join.spatial ? spatial_join_cost(join, left->rows, right->rows) : 0));
         path.rows = join.rows;
         path.startup_cost = (share < 1 ? left->total_cost : left->startup_cost) + build;
         path.is_parameterized |= right->is_parameterized;

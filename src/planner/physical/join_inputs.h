@@ -29,6 +29,8 @@ class JoinInputs {
     ConditionList kept;
     /// The join's conditions that can be keys of a hash table.
     std::vector<EquiCondition> equalities;
+    /// If there are no `equalities`: the condition that a spatial join would search by.
+    std::optional<SpatialCondition> spatial;
     /// The join's estimated output rows, before the filter on the conditions in `kept`.
     double rows = 1;
 };

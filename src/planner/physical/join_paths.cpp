@@ -45,6 +45,7 @@ JoinInputs::JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& 
         if (const EquiCondition equi = equi_condition(*condition, columns[0], columns[1]);
             equi.left)
             equalities.push_back(equi);
+    if (equalities.empty()) spatial = spatial_condition(op.conditions, columns[0], columns[1]);
     rows = search.rows(op, applied);
 }
 
@@ -75,7 +76,8 @@ PathSet join_paths(const LogicalJoin& op, const PathGoal& goal, PathSearch& sear
     const JoinInputs join(op, goal, search);
     const bool can_loop = op.join != JoinKind::kRight && op.join != JoinKind::kFull;
     PathSet set(goal);
-    if (!op.lateral && (!join.equalities.empty() || !can_loop)) offer_hash_join(join, set);
+    if (!op.lateral && (!join.equalities.empty() || join.spatial || !can_loop))
+        offer_hash_join(join, set);
     if (!op.lateral && can_loop && search.methods.merge_join) offer_merge_joins(join, set);
     if (op.join != JoinKind::kFull) offer_nested_loops(join, set);
     return filtered_paths(std::move(set), join.kept, goal, search);

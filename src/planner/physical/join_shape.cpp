@@ -1,6 +1,7 @@
 #include "planner/physical/join_shape.h"
 
 #include "planner/logical/comparisons.h"
+#include "planner/logical/spatial_calls.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
 
@@ -25,6 +26,25 @@ EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& le
     if (reads_only(a, left) && reads_only(b, right)) return {&a, &b, type, &condition};
     if (reads_only(b, left) && reads_only(a, right)) return {&b, &a, type, &condition};
     return {};
+}
+
+std::optional<SpatialCondition> spatial_condition(const std::vector<ExprPtr>& conditions,
+                                                  const std::set<ColumnId>& left,
+                                                  const std::set<ColumnId>& right) {
+    for (std::uint32_t i = 0; i < conditions.size(); ++i) {
+        for (std::uint8_t operand = 0; operand < 2; ++operand) {
+            const std::optional<SpatialMatch> match = spatial_match(*conditions[i], 1 - operand);
+            if (!match || match->test >= SpatialTest::kLeft || !is_repeatable(*conditions[i]))
+                continue;
+            const bool is_left = reads_any_of(*match->operand, left);
+            const std::set<ColumnId>&own = is_left ? left : right, &other = is_left ? right : left;
+            if (reads_any_of(*match->operand, own) && !reads_any_of(*match->operand, other) &&
+                reads_any_of(*match->value, other) && !reads_any_of(*match->value, own) &&
+                !(match->radius && reads_any_of(*match->radius, other)))
+                return SpatialCondition{i, operand, match->test, is_left, match->radius != nullptr};
+        }
+    }
+    return std::nullopt;
 }
 
 std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right) {

@@ -20,6 +20,11 @@ struct EquiCondition {
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
                              const std::set<ColumnId>& right);
 
+/// Returns the first of `conditions` that a spatial join can search by, or nullopt if there is none.
+std::optional<SpatialCondition> spatial_condition(const std::vector<ExprPtr>& conditions,
+                                                  const std::set<ColumnId>& left,
+                                                  const std::set<ColumnId>& right);
+
 /// Returns the slots that a join's conditions are evaluated over: the left columns followed by the right.
 std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right);
 

@@ -1,5 +1,6 @@
 #include "planner/physical/parallel_safety.h"
 
+#include "catalog/native_code.h"
 #include "catalog/routine.h"
 #include "functions/misc/sample.h"
 #include "planner/logical/operator_order.h"
@@ -51,7 +52,8 @@ bool node_runs_anywhere(const Expr& node) {
     if (contains_user_order(node.type.oid) || may_compare_user_bounds(node)) return false;
     switch (node.kind) {
         case ExprKind::kFunction: {
-            if (is_session_routine(*node.call().function) ||
+            const Routine* routine = node.call().function->routine;
+            if ((routine && !(routine->native && routine->native->is_parallel_safe())) ||
                 std::ranges::any_of(node.children, may_be_own_text_search))
                 return false;  // needs the session
             const FunctionSpec& spec = *node.call().function->spec;

@@ -41,6 +41,7 @@ void partition_joins(PhysicalNode& pipeline, EvalContext& eval) {
     if (join.left_first) return;
     PhysicalPtr& left = join.children[0];
     partition_joins(*left, eval);
+    if (join.spatial) return;
     const bool needs_exchanges = needs_partitions(join, eval);
     if (!needs_exchanges && !is_divisible_by_slots(*left)) return;
     PhysicalPtr& right = join.children[1];

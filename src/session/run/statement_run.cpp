@@ -335,6 +335,10 @@ ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Val
     ExecContext& context = *context_;
     context.worker.correlations.resize(plan_->correlation_count);
     context.statement.in_turn = plan_->in_turn;
+    for (const RoutinePtr& routine :
+         prepared_ ? std::span(prepared_->routines) : std::span<const RoutinePtr>())
+        if (routine->native && routine->native->needs_session)
+            context.statement.session_checks.insert(routine->native->needs_session);
     runner_.tables_in_use_.add(context, plan_);
     if (prepared_ && !plan_->read_only && can_change_while_locked(prepared_->tables))
         route_late([&planner = runner_.planner_, prepared = prepared_](
@@ -354,10 +358,10 @@ void StatementRun::route_late(ArrivalPlanner planner) {
 
 void StatementRun::allow_workers() {
     // A routine may write, and no other thread may read the transaction's data while it does.
-    const auto is_pure = [](const RoutinePtr& routine) {
-        return routine->native && routine->native->is_pure();
+    const auto is_safe = [](const RoutinePtr& routine) {
+        return routine->native && routine->native->is_parallel_safe();
     };
-    if (std::ranges::all_of(prepared_->routines, is_pure) &&
+    if (std::ranges::all_of(prepared_->routines, is_safe) &&
         (session_.settings().hot().parallel || session_.storage().cluster()))
         context_->node.workers = session_.parts().workers.get();
 }

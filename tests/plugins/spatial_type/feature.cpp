@@ -22,7 +22,7 @@ bool site_same(std::string_view left, std::string_view right) {
 }
 
 Extent site_extent(Oid, std::string_view value) {
-    return points_extent({load_shape<Point>(value)});
+    return points_extent(std::array{load_shape<Point>(value)});
 }
 
 constexpr SpatialCall kSiteCalls[] = {

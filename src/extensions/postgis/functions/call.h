@@ -196,6 +196,9 @@ constexpr Definition row_set(std::string_view declaration) {
     return {.declaration = declaration, .open = binding::open<function>};
 }
 
+/// Returns whether spatial_ref_sys has rows that are not built in. Only they make a function use the session.
+Result<bool> has_user_systems(EvalContext& session);
+
 // Each of these is defined in the file of that name.
 Definitions accessors();
 Definitions aggregates();

@@ -257,19 +257,32 @@ std::optional<std::string> as_built_in(const Geometry& geometry) {
     return bytes;
 }
 
-/// Returns the definition of an SRID that a user has added.
-std::string read_system_definition(EvalContext& context, std::int32_t srid) {
+/// Returns the rows of `SELECT columns FROM spatial_ref_sys WHERE condition`. In the condition, {0} is the extension's schema.
+PendingRows query_systems(EvalContext& context, std::string_view columns,
+                          std::string_view condition) {
     const PendingRows schemas =
         must(query_rows(context,
                         "SELECT n.nspname::pg_catalog.text FROM pg_catalog.pg_extension e JOIN "
                         "pg_catalog.pg_namespace n "
                         "ON n.oid OPERATOR(pg_catalog.=) e.extnamespace WHERE e.extname "
                         "OPERATOR(pg_catalog.=) 'postgis'"));
-    const PendingRows rows = must(query_rows(
-        context, fmt::format("SELECT auth_name::pg_catalog.text, auth_srid::pg_catalog.int4, "
-                             "srtext::pg_catalog.text, proj4text::pg_catalog.text FROM "
-                             "{}.spatial_ref_sys WHERE srid OPERATOR(pg_catalog.=) {}",
-                             quoted_name(schemas.at(0)[0].as<std::string_view>()), srid)));
+    const std::string schema = quoted_name(schemas.at(0)[0].as<std::string_view>());
+    return must(query_rows(
+        context, fmt::format("SELECT {} FROM {}.spatial_ref_sys WHERE {} LIMIT 1", columns, schema,
+                             fmt::format(fmt::runtime(condition), schema))));
+}
+
+bool is_user_system(std::int32_t srid) {
+    return !find_built_in_system(srid);
+}
+
+/// Returns the definition of an SRID that a user has added.
+std::string read_system_definition(EvalContext& context, std::int32_t srid) {
+    const PendingRows rows =
+        query_systems(context,
+                      "auth_name::pg_catalog.text, auth_srid::pg_catalog.int4, "
+                      "srtext::pg_catalog.text, proj4text::pg_catalog.text",
+                      fmt::format("srid OPERATOR(pg_catalog.=) {}", srid));
     if (rows.empty())
         fail(error(SqlState::kInternalError, "SRID {} is not in spatial_ref_sys", srid)
                  .hint("Insert its definition there, as srtext or proj4text."));
@@ -415,6 +428,7 @@ constexpr Definition kConversions[] = {
         "st_transform(geom geometry, from_proj text, to_proj text) -> geometry"),
     strict<transform_between>(
         "postgis_transform_geometry(geom geometry, text, text, int4) -> geometry"),
+    strict<is_user_system>("postgis_is_user_system(srid int4) -> bool"),
     row_set<system_rows>("postgis_built_in_systems(OUT srid int4, OUT auth_name text, OUT srtext "
                          "text, OUT proj4text text) -> setof record"),
 };
@@ -434,6 +448,12 @@ std::string system_definition(Call& call, std::int32_t srid) {
     std::string& definition = call.kept<std::map<std::int32_t, std::string>>()[srid];
     if (definition.empty()) definition = read_system_definition(call.context, srid);
     return definition;
+}
+
+Result<bool> has_user_systems(EvalContext& session) {
+    return caught([&] {
+        return !query_systems(session, "srid", "{0}.postgis_is_user_system(srid)").empty();
+    });
 }
 
 Definitions conversions() {

@@ -158,6 +158,7 @@ Geometry geodetic_segmentize(Geometry geography, double max_length) {
 
 /// Returns the direction of the center of mass of the shapes with the highest dimension.
 Geometry geodetic_centroid(const Geometry& geography) {
+    if (geography.is(Kind::kPoint) && !geography.is_empty()) return geography;
     const Geometry model{Kind::kPoint, false, false, geography.srid};
     Vector3 sum;
     for (const Geometry& shape : extracted(geography, {}).parts) {

@@ -135,8 +135,9 @@ Geometry wrap_x(Geos& geos, Geometry geometry, double wrap, double move) {
             each_position(piece, [&](Position& p) { p.x += move; });
     };
     if (!(box->low.x < wrap && wrap < box->high.x)) return move_if_beyond(geometry), geometry;
-    Geometry pieces =
-        split(geos, geometry, geometry.line({{wrap, box->low.y - 1}, {wrap, box->high.y + 1}}));
+    Geometry blade = geometry.line({{wrap, box->low.y - 1}, {wrap, box->high.y + 1}});
+    blade.has_z = false;  // GEOS would average the heights of both lines at a cut
+    Geometry pieces = split(geos, geometry, blade);
     std::ranges::for_each(pieces.parts, move_if_beyond);
     return unary_union(geos, std::move(pieces), {});
 }

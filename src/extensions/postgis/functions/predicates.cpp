@@ -1,4 +1,5 @@
 // Spatial relationships and validity, computed by GEOS.
+#include <unordered_map>
 #include "extensions/postgis/functions/shared.h"
 #include "types/type_parts.h"
 
@@ -9,50 +10,67 @@ using PlainTest = char (*)(GEOSContextHandle_t, const GEOSGeometry*, const GEOSG
 using PreparedTest = char (*)(GEOSContextHandle_t, const GEOSPreparedGeometry*,
                               const GEOSGeometry*);
 
-/// The argument of the previous row. In a join or with a constant it repeats, and is then indexed once.
-class RepeatedShape {
+/// The converted arguments of a batch of rows. A constant, or a row of a join, is converted and indexed once.
+class BatchShapes {
   public:
-    /// Returns whether the shape equals that of the previous call.
-    bool repeats(Stored shape) {
-        const std::string_view bytes = shape.bytes();
-        if (bytes.size() == bytes_.size() && (bytes.data() == bytes_.data() || bytes == bytes_))
-            return true;
-        prepared_.reset();
-        shape_.reset();
-        bytes_ = bytes;
-        return false;
+    const Geos::Shape& shape(Geos& geos, Stored stored) { return find(geos, stored).shape; }
+    const Geos::Prepared& prepared(Geos& geos, Stored stored) {
+        Converted& converted = find(geos, stored);
+        if (!converted.prepared)
+            converted.prepared =
+                geos.make<GEOSPreparedGeom_destroy_r>(GEOSPrepare_r, converted.shape);
+        return converted.prepared;
     }
-    const Geos::Shape& shape(Geos& geos) {
-        if (!shape_) shape_ = geos.shape_of(Stored(bytes_).decode());
-        return shape_;
-    }
-    const Geos::Prepared& prepared(Geos& geos) {
-        if (!prepared_)
-            prepared_ = geos.make<GEOSPreparedGeom_destroy_r>(GEOSPrepare_r, shape(geos));
-        return prepared_;
+    bool contains(Stored stored) const { return shapes_.contains(stored.bytes().data()); }
+    /// Call before each row. It may evict all shapes but those of the previous row.
+    void limit_memory() {
+        constexpr std::size_t kMaxBytes = 16 << 20;
+        if (bytes_ <= kMaxBytes) return;
+        std::erase_if(shapes_, [&](const auto& each) { return each.second.last_use + 2 < uses_; });
+        bytes_ = 0;
     }
 
   private:
-    std::string_view bytes_;  // in the batch's argument vector
-    Geos::Shape shape_;
-    Geos::Prepared prepared_;
+    struct Converted {
+        Geos::Shape shape;
+        Geos::Prepared prepared;
+        std::size_t last_use = 0;
+    };
+
+    Converted& find(Geos& geos, Stored stored) {
+        Converted& converted = shapes_[stored.bytes().data()];
+        converted.last_use = uses_++;
+        if (!converted.shape) {
+            converted.shape = geos.shape_of(stored.decode());
+            bytes_ += stored.bytes().size();
+        }
+        return converted;
+    }
+
+    std::unordered_map<const char*, Converted> shapes_;  // by their address in the batch's vectors
+    std::size_t bytes_ = 0;  // of the values that were converted since the last eviction
+    std::size_t uses_ = 0;
 };
 
-/// A point is always tested by locating it in the other shape. The plain tests of GEOS round differently near an edge,
+/// A point is always tested by locating it in the other shape. The other tests of GEOS round differently near an edge,
 /// so the answer would otherwise depend on the preceding rows.
 bool test_shapes(Call& call, Stored a, Stored b, PlainTest plain, PreparedTest prepared,
                  bool is_symmetric) {
-    auto& [first, second] = call.kept<std::pair<RepeatedShape, RepeatedShape>>();
+    auto& shapes = call.kept<BatchShapes>();
     Geos& geos = call.geos();
-    const bool first_repeats = first.repeats(a), second_repeats = second.repeats(b);
-    if (prepared && a.kind() < Kind::kCollection && b.kind() < Kind::kCollection) {
-        const bool prefers_second = a.kind() == Kind::kPoint ||
-                                    (b.kind() != Kind::kPoint && second_repeats && !first_repeats);
-        if (is_symmetric && prefers_second)
-            return geos.call(prepared, second.prepared(geos), first.shape(geos));
-        return geos.call(prepared, first.prepared(geos), second.shape(geos));
-    }
-    return geos.call(plain, first.shape(geos), second.shape(geos));
+    shapes.limit_memory();
+    if (!prepared || a.kind() >= Kind::kCollection || b.kind() >= Kind::kCollection)
+        return geos.call(plain, shapes.shape(geos, a), shapes.shape(geos, b));
+    const auto gain = [&](Stored shape) {
+        return std::tuple(shape.kind() != Kind::kPoint, shapes.contains(shape),
+                          shape.bytes().size());
+    };
+    if (is_symmetric && gain(b) > gain(a)) std::swap(a, b);
+    return geos.call(prepared, shapes.prepared(geos, a), shapes.shape(geos, b));
+}
+
+bool is_point_and_area(Stored point, Stored area) {
+    return point.kind() == Kind::kPoint && area.is_polygonal();
 }
 
 /// Returns whether the geometries can have a common point.
@@ -62,8 +80,10 @@ bool can_meet(Stored a, Stored b) {
 }
 
 bool intersects(Call& call, Stored a, Stored b) {
-    return can_meet(a, b) &&
-           test_shapes(call, a, b, GEOSIntersects_r, GEOSPreparedIntersects_r, true);
+    if (!can_meet(a, b)) return false;
+    if (a.kind() == Kind::kPoint) std::swap(a, b);
+    if (is_point_and_area(b, a)) return a.locate(b.box().low) != PointLocation::kOutside;
+    return test_shapes(call, a, b, GEOSIntersects_r, GEOSPreparedIntersects_r, true);
 }
 
 bool is_disjoint(Call& call, Stored a, Stored b) {
@@ -80,13 +100,16 @@ char contains_properly_plain(GEOSContextHandle_t context, const GEOSGeometry* a,
     return GEOSRelatePattern_r(context, a, b, "T**FF*FF*");
 }
 
-template <PlainTest plain, PreparedTest prepared>
+/// A polygon encloses a point whose location is at least `least`.
+template <PlainTest plain, PreparedTest prepared, PointLocation least = PointLocation::kInside>
 bool encloses(Call& call, Stored a, Stored b) {
-    return can_meet(a, b) && test_shapes(call, a, b, plain, prepared, false);
+    if (!can_meet(a, b) || !a.box().contains(b.box())) return false;
+    if (is_point_and_area(b, a)) return a.locate(b.box().low) >= least;
+    return test_shapes(call, a, b, plain, prepared, false);
 }
 
 constexpr auto contains = encloses<GEOSContains_r, GEOSPreparedContains_r>;
-constexpr auto covers = encloses<GEOSCovers_r, GEOSPreparedCovers_r>;
+constexpr auto covers = encloses<GEOSCovers_r, GEOSPreparedCovers_r, PointLocation::kBoundary>;
 
 template <auto test>
 bool converse(Call& call, Stored a, Stored b) {

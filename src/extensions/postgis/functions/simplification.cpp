@@ -80,7 +80,8 @@ std::vector<double> effective_areas(const Positions& points, std::size_t min_cou
 }
 
 Geometry filter_by_area(Geometry geometry, double threshold, std::int32_t sets_area) {
-    if (geometry.dimension() == 0) return geometry;
+    if (geometry.dimension() == 0 || (geometry.is(Kind::kLineString) && geometry.points.size() < 3))
+        return geometry;
     each_shape(geometry, [&](Geometry& shape) {
         if (!shape.is(Kind::kLineString) && !shape.is(Kind::kPolygon)) return;
         each_sequence(shape, [&](Geometry& line) {

@@ -4,11 +4,14 @@
 
 namespace aerolith::postgis {
 
+enum class PointLocation { kOutside, kBoundary, kInside };
+
 /// A view of a stored value of type geometry or geography. The format is little endian:
-///   `srid i32 | kind u8 | flags u8 (1: z, 2: m, 4: empty) | [xmin, ymin, xmax, ymax f64] | body`
+///   `srid i32 | kind u8 | flags u8 (1: z, 2: m, 4: empty, 8: strips) | [xmin, ymin, xmax, ymax f64] | body | [strips]`
 /// Only a point and an empty geometry have no box. The body of a point is its ordinates, if any. Other bodies are a
 /// `count u32` and either that many positions, or that many parts, each as `kind u8 | count u32 | ...`.
-/// Geometries are equal if their bytes are.
+/// A polygon or multipolygon with a long ring ends with its strips: `ymin, ymax f64` for each 32 edges of each such ring,
+/// and then their `count u32`. Geometries are equal if their bytes are.
 class Stored {
   public:
     Stored() = default;
@@ -26,9 +29,13 @@ class Stored {
     bool is_empty() const { return bytes_[5] & kEmpty; }
     /// Returns the exact bounds in the plane. REQUIRES: !is_empty().
     Bounds box() const;
+    bool is_polygonal() const { return kind() == Kind::kPolygon || kind() == Kind::kMultiPolygon; }
+    /// Locates a point without decoding. It is inside if it is in the shell of a polygon and in none of its holes.
+    /// REQUIRES: is_polygonal() and !is_empty().
+    PointLocation locate(const Position& point) const;
 
   private:
-    enum Flag { kZ = 1, kM = 2, kEmpty = 4 };
+    enum Flag { kZ = 1, kM = 2, kEmpty = 4, kStrips = 8 };
     static constexpr std::size_t kHeaderBytes = 6, kBoxBytes = 32;
 
     std::string_view bytes_;
